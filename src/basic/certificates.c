@@ -77,7 +77,7 @@ static const char *next_block(const char *text, const char *p) {
         return NULL;
 }
 
-int certificate_next(const char *pem, const char **cursor, const char **ret_start, X509 **ret, char **reterr) {
+int certificate_next(const char *pem, const char **cursor, const char **ret_start, X509 **ret, Error **reterr) {
         _cleanup_(BIO_free_allp) BIO *bio = NULL;
         const char *start = next_block(pem, *cursor), *end, *next;
 
@@ -106,7 +106,7 @@ int certificate_next(const char *pem, const char **cursor, const char **ret_star
         return 1;
 }
 
-int certificates_parse(const char *pem, Certificates *list, char **reterr) {
+int certificates_parse(const char *pem, Certificates *list, Error **reterr) {
         const char *cursor = pem, *start;
         int r;
 

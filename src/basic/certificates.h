@@ -6,6 +6,7 @@
 #include <openssl/x509.h>
 #include <stdbool.h>
 
+#include "error.h"
 #include "cleanup.h"
 
 #define PEM_SIZE_MAX (1024U * 1024U)
@@ -28,9 +29,9 @@ int certificates_add_all(Certificates *list, const Certificates *more) _must_che
 /* Finds the next certificate of a PEM text from *cursor on, which is moved behind its last line. Keys and comments are
  * skipped. Returns 1, 0 at the end, or -EBADMSG. *ret_start is where its first line begins. */
 int certificate_next(const char *pem, const char **cursor, const char **ret_start, X509 **ret,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;
 /* Adds all certificates of a PEM text, which may be NULL, to the list. */
-int certificates_parse(const char *pem, Certificates *list, char **reterr) _must_check_;
+int certificates_parse(const char *pem, Certificates *list, Error **reterr) _must_check_;
 /* Returns the list as PEM, "" if it is empty. Caller frees; NULL on OOM. */
 char *certificates_format(const Certificates *list);
 

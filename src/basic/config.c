@@ -454,7 +454,7 @@ static int fill_defaults(Config *c) {
         return 0;
 }
 
-static int read_config_files(Reader *r, const char *dir, char **reterr) {
+static int read_config_files(Reader *r, const char *dir, Error **reterr) {
         _cleanup_free_ char *main_file = format("%s/%s", dir, CONFIG_FILE);
         _cleanup_free_ char *dropins = format("%s/%s", dir, CONFIG_DROPIN_DIR);
         _cleanup_strv_ char **names = NULL;
@@ -491,7 +491,7 @@ static int read_config_files(Reader *r, const char *dir, char **reterr) {
 }
 
 static int load(const char *dir, const char *dropin, const char *text, Config **ret, char ***ret_warnings,
-                char **reterr) {
+                Error **reterr) {
         _cleanup_(config_freep) Config *c = calloc(1, sizeof(Config));
         _cleanup_strv_ char **errors = NULL, **warnings = NULL;
         _cleanup_free_ char *joined = NULL;
@@ -523,11 +523,11 @@ static int load(const char *dir, const char *dropin, const char *text, Config **
         return 0;
 }
 
-int config_load(const char *dir, Config **ret, char ***ret_warnings, char **reterr) {
+int config_load(const char *dir, Config **ret, char ***ret_warnings, Error **reterr) {
         return load(dir, NULL, NULL, ret, ret_warnings, reterr);
 }
 
-int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, char **reterr) {
+int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, Error **reterr) {
         return load(dir, dropin, text, ret, NULL, reterr);
 }
 

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "error.h"
 #include "cleanup.h"
 
 #define CONFIG_DIR "/etc/dhetcd"
@@ -61,9 +62,9 @@ typedef struct Config {
 /* Reads DIR/dhetcd.conf and its drop-ins; dir NULL: CONFIG_DIR. Files that are not there are no error. A value that
  * means nothing is -EINVAL, with file and line of each in *reterr; unknown sections and keys, and lines that drop an
  * earlier value, are only noted in *ret_warnings (a string vector; NULL where there are none; may itself be NULL). */
-int config_load(const char *dir, Config **ret, char ***ret_warnings, char **reterr) _must_check_;
+int config_load(const char *dir, Config **ret, char ***ret_warnings, Error **reterr) _must_check_;
 /* As config_load(), as if the drop-in of that name had this text. */
-int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, char **reterr) _must_check_;
+int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, Error **reterr) _must_check_;
 /* As config_load(), but passes over invalid lines. It is for reporting a failure, whose cause may be such a line. */
 int config_load_lenient(const char *dir, Config **ret) _must_check_;
 Config *config_free(Config *c);

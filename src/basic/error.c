@@ -11,12 +11,12 @@ static int fail_closed(int error) {
         return error < 0 ? error : -ENOTRECOVERABLE;
 }
 
-static void replace_text(char **reterr, char *text) {
+static void replace_text(Error **reterr, char *text) {
         free(*reterr);
         *reterr = text;
 }
 
-int fail(char **reterr, int error, const char *format, ...) {
+int fail(Error **reterr, int error, const char *format, ...) {
         char *text = NULL;
         va_list ap;
 
@@ -30,7 +30,7 @@ int fail(char **reterr, int error, const char *format, ...) {
         return fail_closed(error);
 }
 
-int fail_prefix(char **reterr, int error, const char *format, ...) {
+int fail_prefix(Error **reterr, int error, const char *format, ...) {
         _cleanup_free_ char *context = NULL;
         char *text = NULL;
         va_list ap;
@@ -50,7 +50,7 @@ int fail_prefix(char **reterr, int error, const char *format, ...) {
         return error;
 }
 
-int fail_to_read(char **reterr, int error, const char *path, size_t max) {
+int fail_to_read(Error **reterr, int error, const char *path, size_t max) {
         static const char *const units[] = { "bytes", "KiB", "MiB" };
         size_t unit = 0;
 
@@ -64,7 +64,7 @@ int fail_to_read(char **reterr, int error, const char *path, size_t max) {
         return fail(reterr, error, "%s cannot be read: it is larger than the limit of %zu %s", path, max, units[unit]);
 }
 
-int fail_also(char **reterr, int first, int error, const char *why) {
+int fail_also(Error **reterr, int first, int error, const char *why) {
         char *text = NULL;
 
         why = error_text(why, error);

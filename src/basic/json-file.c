@@ -7,7 +7,7 @@
 
 #define FILE_SIZE_MAX (8U * 1024U * 1024U)
 
-int record_take_format(json_t *record, const char *path, char **reterr) {
+int record_take_format(json_t *record, const char *path, Error **reterr) {
         const json_t *version = json_object_get(record, "format");
 
         if (!version)
@@ -33,7 +33,7 @@ json_t *record_with_format(const json_t *record) {
         return TAKE_PTR(copy);
 }
 
-int json_file_read(const char *path, json_t **ret, char **reterr) {
+int json_file_read(const char *path, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *v = NULL;
         _cleanup_free_ char *text = NULL;
         int r = path ? read_file(path, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) : -ENOMEM;
@@ -52,7 +52,7 @@ int json_file_read(const char *path, json_t **ret, char **reterr) {
         return 0;
 }
 
-int json_file_write(const char *path, const json_t *v, char **reterr) {
+int json_file_write(const char *path, const json_t *v, Error **reterr) {
         _cleanup_json_ json_t *record = json_is_object(v) ? record_with_format(v) : json_incref((json_t *) v);
         _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
         int r;

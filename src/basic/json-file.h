@@ -4,6 +4,7 @@
 /* JSON that root keeps for itself: jobs, plans, locks, notes. Every object is stored with the version of its format,
  * as the member "format", which callers neither set nor see. */
 
+#include "error.h"
 #include "json-util.h"
 
 /* The format that this release writes, and the newest that it reads. It is raised only when an earlier release would
@@ -12,15 +13,15 @@
 
 /* Checks and removes the "format" of a record that was read from `path`. A record without one is of 1.0.0 or earlier.
  * Returns -EPROTONOSUPPORT for a newer format, and -EBADMSG for an invalid one. */
-int record_take_format(json_t *record, const char *path, char **reterr) _must_check_;
+int record_take_format(json_t *record, const char *path, Error **reterr) _must_check_;
 
 /* Returns a shallow copy of an object with "format" as its first member; NULL on OOM. */
 json_t *record_with_format(const json_t *record);
 
 /* Reads a JSON object or array. Returns -EBADMSG for anything else, -EPROTONOSUPPORT for an object of a newer format,
  * and -ENOENT, without a text, if there is no file. */
-int json_file_read(const char *path, json_t **ret, char **reterr) _must_check_;
+int json_file_read(const char *path, json_t **ret, Error **reterr) _must_check_;
 
 /* Writes the file durably, readable only by root. A NULL value or path is -ENOMEM, so that a caller need not check what
  * it has just made. */
-int json_file_write(const char *path, const json_t *v, char **reterr) _must_check_;
+int json_file_write(const char *path, const json_t *v, Error **reterr) _must_check_;

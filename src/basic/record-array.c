@@ -10,7 +10,7 @@ static const char *only_key(const RecordType *type) {
         return type->fields->member;
 }
 
-int record_read_array(const RecordType *type, const json_t *array, void *ret, char **reterr) {
+int record_read_array(const RecordType *type, const json_t *array, void *ret, Error **reterr) {
         _cleanup_json_ json_t *object = json_pack("{sO?}", only_key(type), array);
 
         if (!object)

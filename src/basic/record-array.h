@@ -5,5 +5,5 @@
 
 #include "record.h"
 
-int record_read_array(const RecordType *type, const json_t *array, void *ret, char **reterr) _must_check_;
+int record_read_array(const RecordType *type, const json_t *array, void *ret, Error **reterr) _must_check_;
 json_t *record_write_array(const RecordType *type, const void *record);

@@ -27,11 +27,11 @@ static const char *split_key(const char *key, char ret[static KEY_MAX]) {
 
 /* ---- reading ---- */
 
-static int wrong_type(const Field *f, const char *expected, char **reterr) {
+static int wrong_type(const Field *f, const char *expected, Error **reterr) {
         return fail(reterr, -EBADMSG, "\"%s\" is not %s", key_of(f), expected);
 }
 
-static int find_value(const Field *f, const json_t *json, const json_t **ret, char **reterr) {
+static int find_value(const Field *f, const json_t *json, const json_t **ret, Error **reterr) {
         char component[KEY_MAX];
 
         for (const char *rest = f->flat ? NULL : key_of(f); rest && json;) {
@@ -47,7 +47,7 @@ static int find_value(const Field *f, const json_t *json, const json_t **ret, ch
         return 0;
 }
 
-static int read_number(const Field *f, const json_t *value, void *member, char **reterr) {
+static int read_number(const Field *f, const json_t *value, void *member, Error **reterr) {
         int64_t n = value ? json_integer_value(value) : f->absent;
 
         if (value && !json_is_integer(value))
@@ -70,7 +70,7 @@ static int read_number(const Field *f, const json_t *value, void *member, char *
         }
 }
 
-static int read_strv(const Field *f, const json_t *value, Pool **pool, const char ***ret, char **reterr) {
+static int read_strv(const Field *f, const json_t *value, Pool **pool, const char ***ret, Error **reterr) {
         const char **list;
 
         if (!value)
@@ -91,9 +91,9 @@ static int read_strv(const Field *f, const json_t *value, Pool **pool, const cha
         return 0;
 }
 
-static int read_fields(const RecordType *type, const json_t *json, Pool **pool, char *record, char **reterr);
+static int read_fields(const RecordType *type, const json_t *json, Pool **pool, char *record, Error **reterr);
 
-static int read_nested(const Field *f, const json_t *value, Pool **pool, void *nested, char **reterr) {
+static int read_nested(const Field *f, const json_t *value, Pool **pool, void *nested, Error **reterr) {
         int r;
 
         if (value && !json_is_object(value))
@@ -105,7 +105,7 @@ static int read_nested(const Field *f, const json_t *value, Pool **pool, void *n
         return r;
 }
 
-static int read_pointer(const Field *f, const json_t *value, Pool **pool, void **ret, char **reterr) {
+static int read_pointer(const Field *f, const json_t *value, Pool **pool, void **ret, Error **reterr) {
         void *nested;
         int r;
 
@@ -124,7 +124,7 @@ static int read_pointer(const Field *f, const json_t *value, Pool **pool, void *
         return 0;
 }
 
-static int read_list(const Field *f, const json_t *value, Pool **pool, char *record, char **reterr) {
+static int read_list(const Field *f, const json_t *value, Pool **pool, char *record, Error **reterr) {
         size_t n = json_array_size(value), size = f->record()->size;
         char *items;
 
@@ -147,7 +147,7 @@ static int read_list(const Field *f, const json_t *value, Pool **pool, char *rec
         return 0;
 }
 
-static int read_field(const Field *f, const json_t *value, Pool **pool, char *record, char **reterr) {
+static int read_field(const Field *f, const json_t *value, Pool **pool, char *record, Error **reterr) {
         void *member = record + f->offset;
 
         switch (f->type) {
@@ -178,7 +178,7 @@ static int read_field(const Field *f, const json_t *value, Pool **pool, char *re
 }
 
 /* `json` is NULL for a nested record that is absent: its members get their defaults, and none is required. */
-static int read_fields(const RecordType *type, const json_t *json, Pool **pool, char *record, char **reterr) {
+static int read_fields(const RecordType *type, const json_t *json, Pool **pool, char *record, Error **reterr) {
         for (const Field *f = type->fields; f < type->fields + type->n_fields; f++) {
                 const json_t *value = NULL;
                 int r;
@@ -196,7 +196,7 @@ static int read_fields(const RecordType *type, const json_t *json, Pool **pool, 
         return 0;
 }
 
-int record_read(const RecordType *type, const json_t *json, Pool **pool, void *ret, char **reterr) {
+int record_read(const RecordType *type, const json_t *json, Pool **pool, void *ret, Error **reterr) {
         assert(pool);
         assert(ret);
 
@@ -207,7 +207,7 @@ int record_read(const RecordType *type, const json_t *json, Pool **pool, void *r
         return read_fields(type, json, pool, ret, reterr);
 }
 
-int record_read_owned(const RecordType *type, const json_t *json, void *ret, char **reterr) {
+int record_read_owned(const RecordType *type, const json_t *json, void *ret, Error **reterr) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         int r;
 
@@ -233,7 +233,7 @@ void record_read_members(const RecordType *type, RecordLookup lookup, const void
         }
 }
 
-int record_load(const RecordType *type, const char *path, void *ret, char **reterr) {
+int record_load(const RecordType *type, const char *path, void *ret, Error **reterr) {
         _cleanup_json_ json_t *json = NULL;
         int r;
 
@@ -357,7 +357,7 @@ json_t *record_write_member(const RecordType *type, const void *record, size_t o
         return write_value(f, record);
 }
 
-int record_save(const RecordType *type, const char *path, const void *record, char **reterr) {
+int record_save(const RecordType *type, const char *path, const void *record, Error **reterr) {
         _cleanup_json_ json_t *json = record_write(type, record);
 
         return json_file_write(path, json, reterr);

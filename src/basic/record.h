@@ -18,6 +18,7 @@
 
 #include <stddef.h>
 
+#include "error.h"
 #include "json-util.h"
 #include "pool.h"
 
@@ -65,11 +66,11 @@ struct RecordType {
 
 /* Returns -EBADMSG, with the key in *reterr, if a value has the wrong type or a required one is absent. `ret` is
  * overwritten, and points into `json` and the pool. */
-int record_read(const RecordType *type, const json_t *json, Pool **pool, void *ret, char **reterr) _must_check_;
+int record_read(const RecordType *type, const json_t *json, Pool **pool, void *ret, Error **reterr) _must_check_;
 
 /* The same for a record that begins with its own pool, which then holds a reference to `json`. The record is empty
  * after a failure. */
-int record_read_owned(const RecordType *type, const json_t *json, void *ret, char **reterr) _must_check_;
+int record_read_owned(const RecordType *type, const json_t *json, void *ret, Error **reterr) _must_check_;
 
 /* Returns NULL if memory runs out or a string is not UTF-8. The result shares no JSON with the record, so several
  * threads may write the same one. */
@@ -82,8 +83,8 @@ void record_read_members(const RecordType *type, RecordLookup lookup, const void
 json_t *record_write_member(const RecordType *type, const void *record, size_t offset, const char **ret_key);
 
 /* Read and write a record in a file, as json-file.h has it. Loading returns -ENOENT if there is none. */
-int record_load(const RecordType *type, const char *path, void *ret, char **reterr) _must_check_;
-int record_save(const RecordType *type, const char *path, const void *record, char **reterr) _must_check_;
+int record_load(const RecordType *type, const char *path, void *ret, Error **reterr) _must_check_;
+int record_save(const RecordType *type, const char *path, const void *record, Error **reterr) _must_check_;
 
 /* clang-format off */
 /* For a struct that only occurs inside other records, and so needs no pool. */
@@ -93,16 +94,16 @@ int record_save(const RecordType *type, const char *path, const void *record, ch
 
 #define DECLARE_RECORD(Type, name)                                                                                     \
         DECLARE_RECORD_PART(Type, name);                                                                               \
-        _unused_ _must_check_ static inline int name##_read(const json_t *json, Type *ret, char **reterr) {            \
+        _unused_ _must_check_ static inline int name##_read(const json_t *json, Type *ret, Error **reterr) {            \
                 return record_read_owned(name##_type(), json, ret, reterr);                                            \
         }                                                                                                              \
         _unused_ static inline json_t *name##_write(const Type *record) {                                              \
                 return record_write(name##_type(), record);                                                            \
         }                                                                                                              \
-        _unused_ _must_check_ static inline int name##_load(const char *path, Type *ret, char **reterr) {              \
+        _unused_ _must_check_ static inline int name##_load(const char *path, Type *ret, Error **reterr) {              \
                 return record_load(name##_type(), path, ret, reterr);                                                  \
         }                                                                                                              \
-        _unused_ _must_check_ static inline int name##_save(const char *path, const Type *record, char **reterr) {     \
+        _unused_ _must_check_ static inline int name##_save(const char *path, const Type *record, Error **reterr) {     \
                 return record_save(name##_type(), path, record, reterr);                                               \
         }                                                                                                              \
         _unused_ static inline void name##_done(Type *record) {                                                        \

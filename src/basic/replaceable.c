@@ -25,7 +25,7 @@ static long mount_of(int fd) {
         return id;
 }
 
-static int check_attributes(int fd, const char *path, char **reterr) {
+static int check_attributes(int fd, const char *path, Error **reterr) {
         int flags = 0;
 
         if (ioctl(fd, FS_IOC_GETFLAGS, &flags) < 0)
@@ -37,7 +37,7 @@ static int check_attributes(int fd, const char *path, char **reterr) {
         return 0;
 }
 
-static int check_file(int dir_fd, const char *name, const char *path, char **reterr) {
+static int check_file(int dir_fd, const char *name, const char *path, Error **reterr) {
         _cleanup_free_ char *dir = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         _cleanup_close_ int at = -EBADF, fd = -EBADF;
         struct stat st;
@@ -69,14 +69,14 @@ bool directory_is_mount_point(const char *path) {
         return parent >= 0 && mount_of(fd) != mount_of(parent);
 }
 
-int replaceable_check(int dir_fd, const char *name, const char *path, char **reterr) {
+int replaceable_check(int dir_fd, const char *name, const char *path, Error **reterr) {
         if (faccessat(dir_fd, ".", W_OK, AT_EACCESS) < 0)
                 return fail(reterr, -errno, "%s cannot be replaced: %s", path, strerror(errno));
         return check_file(dir_fd, name, path, reterr);
 }
 
 /* Of a path that is not there yet: what it will be made in. */
-static int check_parent(const char *path, char **reterr) {
+static int check_parent(const char *path, Error **reterr) {
         _cleanup_free_ char *dir = strdup(path);
         _cleanup_close_ int fd = -EBADF;
         char *slash;
@@ -88,7 +88,7 @@ static int check_parent(const char *path, char **reterr) {
         return fd < 0 ? 0 : check_attributes(fd, dir, reterr);
 }
 
-int replaceable_check_path(const char *path, char **reterr) {
+int replaceable_check_path(const char *path, Error **reterr) {
         _cleanup_free_ char *real = realpath(path, NULL), *dir = NULL;
         _cleanup_close_ int fd = -EBADF;
         const char *slash;

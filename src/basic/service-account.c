@@ -13,7 +13,7 @@ static bool is_number(const char *s) {
         return *s && strspn(s, "0123456789") == strlen(s);
 }
 
-static int find_group(const char *name, gid_t *ret, char **reterr) {
+static int find_group(const char *name, gid_t *ret, Error **reterr) {
         const struct group *group;
 
         if (is_number(name)) {
@@ -29,7 +29,8 @@ static int find_group(const char *name, gid_t *ret, char **reterr) {
         return 0;
 }
 
-int service_account_find(const char *user, const char *group, char *const *groups, ServiceAccount *ret, char **reterr) {
+int service_account_find(const char *user, const char *group, char *const *groups, ServiceAccount *ret,
+                         Error **reterr) {
         const struct passwd *p;
         int r;
 

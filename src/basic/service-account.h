@@ -3,6 +3,7 @@
 
 #include <sys/types.h>
 
+#include "error.h"
 #include "cleanup.h"
 
 #define SERVICE_GROUPS_MAX 1024
@@ -18,6 +19,6 @@ typedef struct ServiceAccount {
 /* Looks up a unit's User=, Group= and SupplementaryGroups=, which are names or numbers. The last two may be NULL or
  * empty. Returns -ESRCH if one does not exist. */
 int service_account_find(const char *user, const char *group, char *const *groups, ServiceAccount *ret,
-                         char **reterr) _must_check_;
+                         Error **reterr) _must_check_;
 
 int service_account_become(const ServiceAccount *a) _must_check_;

@@ -26,7 +26,7 @@ typedef struct Resolve {
 
 /* The mask of an ACL stands where the group's bits do, so that no entry gives more than they say. In a directory with
  * the sticky bit nobody replaces what is root's. */
-static int check_owner(const char *path, const struct stat *st, char **reterr) {
+static int check_owner(const char *path, const struct stat *st, Error **reterr) {
         if (st->st_uid != 0)
                 return fail(reterr, -EPERM, "%s belongs to the user with the ID %u, not to root", path,
                             (unsigned) st->st_uid);
@@ -73,7 +73,7 @@ bool link_is_of_root(const char *link) {
 }
 
 /* The symlink that is the last component of what is resolved. */
-static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
+static int follow_symlink(Resolve *s, uid_t owner, Error **reterr) {
         char target[PATH_MAX], rest[PATH_MAX];
         ssize_t n;
 
@@ -100,7 +100,7 @@ static int follow_symlink(Resolve *s, uid_t owner, char **reterr) {
         return 0;
 }
 
-static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **ret, char **reterr) {
+static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **ret, Error **reterr) {
         Resolve s = { .real = "", .roots = roots, .guide = guide };
         int r;
 
@@ -138,12 +138,12 @@ static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **r
         return *ret ? 0 : -ENOMEM;
 }
 
-int untrusted_path_resolve(const char *path, char **ret, char **reterr) {
+int untrusted_path_resolve(const char *path, char **ret, Error **reterr) {
         return resolve_symlinks(path, /* roots= */ false, /* guide= */ NULL, ret, reterr);
 }
 
 /* What the path leads to, all that is below it, and where links in it lead. */
-static int check_tree(const char *path, char **reterr) {
+static int check_tree(const char *path, Error **reterr) {
         FTS *tree = fts_open((char *const[]){ (char *) path, NULL }, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
         FTSENT *e;
         int r = 0;
@@ -167,7 +167,7 @@ static int check_tree(const char *path, char **reterr) {
         return r;
 }
 
-int root_owned_check(const char *path, char **reterr) {
+int root_owned_check(const char *path, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         int r = resolve_symlinks(path, /* roots= */ true, /* guide= */ NULL, &real, reterr);
 
@@ -212,7 +212,7 @@ int untrusted_path_open(const char *path) {
         return walk_path(path, NULL);
 }
 
-int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_size, char **reterr) {
+int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_size, Error **reterr) {
         _cleanup_free_ char *real = NULL, *parent = NULL;
         _cleanup_close_ int dir = -EBADF, fd = -EBADF;
         uid_t guide = 0;

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "error.h"
 #include "cleanup.h"
 
 /* A link cannot be edited, only replaced. So whoever owns it, it counts as root's if nobody else may write the
@@ -15,16 +16,16 @@ bool link_is_of_root(const char *link);
 
 /* The path without symlinks. Those of root (or of our own user) are followed, one of somebody else is -EPERM. What is
  * not there yet is kept as it is given. Caller frees. */
-int untrusted_path_resolve(const char *path, char **ret, char **reterr) _must_check_;
+int untrusted_path_resolve(const char *path, char **ret, Error **reterr) _must_check_;
 
 /* Reads a regular file of at most `max` bytes that another account owns, or the way to it: links of root (or of our own
  * user) are followed, one of somebody else only to a file of the same user, so that nobody has us read for him what he
  * may not read. Never waits. No message has anything of the content; nor may the caller's. *ret as of read_file(). */
-int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_size, char **reterr) _must_check_;
+int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_size, Error **reterr) _must_check_;
 
 /* Whether nobody but root can change what is at the path, so that root may run it: it, all that is below it, and every
  * directory and link on the way belong to root, and nobody else may write them. -EPERM with the first that is not. */
-int root_owned_check(const char *path, char **reterr) _must_check_;
+int root_owned_check(const char *path, Error **reterr) _must_check_;
 
 /* Opens the directory at an absolute path that has no symlink: -ELOOP or -ENOTDIR where somebody has put one there. A
  * descriptor or a negative errno. */

@@ -274,7 +274,7 @@ static int report_invalid_answer(int error, const char *why) {
 
 int client_read_record(const json_t *json, const RecordType *type, void *ret) {
         _cleanup_(probe_failure_done) ProbeFailure failure = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (probe_failure_receive(json, &failure))
@@ -306,7 +306,7 @@ int client_ask_record(sd_bus *bus, const char *method, const char *argument, con
 
 int client_ask_array(sd_bus *bus, const char *method, const RecordType *type, void *ret, json_t **ret_json) {
         _cleanup_json_ json_t *json = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = client_ask(bus, method, NULL, &json);

@@ -90,7 +90,8 @@ static void add_known_hosts(char ***hosts, const char *path) {
 /* Those of jobs, of all users, and of this one. Owned; NULL: none. */
 static char **known_hosts(void) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *why = NULL, *own = format("%s/.ssh/known_hosts", getenv("HOME") ?: "");
+        _cleanup_free_ char *own = format("%s/.ssh/known_hosts", getenv("HOME") ?: "");
+        _cleanup_free_ Error *why = NULL;
         char **hosts = NULL;
 
         if (config_load(NULL, &config, NULL, &why) >= 0)

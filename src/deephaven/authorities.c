@@ -35,7 +35,7 @@ static int format_certificates(const Certificates *list, const Certificates *exc
         return *ret ? 0 : -ENOMEM;
 }
 
-int authorities_of(const char *pem, char **ret_pem, char **reterr) {
+int authorities_of(const char *pem, char **ret_pem, Error **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
@@ -45,7 +45,7 @@ int authorities_of(const char *pem, char **ret_pem, char **reterr) {
         return format_certificates(&list, NULL, ret_pem);
 }
 
-int authorities_missing(const char *pem, const char *add, char **ret_pem, char **reterr) {
+int authorities_missing(const char *pem, const char *add, char **ret_pem, Error **reterr) {
         _cleanup_(certificates_done) Certificates present = { .n = 0 }, wanted = { .n = 0 };
         int r;
 
@@ -101,7 +101,7 @@ int chain_validity(const Certificates *chain, uint64_t *ret_not_before, uint64_t
         return previous ? 0 : -ENODATA;
 }
 
-int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *ret_not_after, char **reterr) {
+int certificate_validity(const char *pem, uint64_t *ret_not_before, uint64_t *ret_not_after, Error **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
@@ -143,7 +143,7 @@ static int no_password(char *buffer, int size, int writing, void *userdata) {
         return 0;
 }
 
-static int search_certificates(Candidate *c, const char *text, char **reterr) {
+static int search_certificates(Candidate *c, const char *text, Error **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
 
@@ -162,7 +162,7 @@ static int search_certificates(Candidate *c, const char *text, char **reterr) {
         return 0;
 }
 
-static int search_file(Search *s, const char *path, char **reterr) {
+static int search_file(Search *s, const char *path, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         _cleanup_(BIO_free_allp) BIO *bio = NULL;
         Candidate *c = &s->items[s->n];
@@ -188,7 +188,7 @@ static int search_file(Search *s, const char *path, char **reterr) {
         return r < 0 ? r : (bio ? 0 : -ENOMEM);
 }
 
-static int search_directory(Search *s, const char *dir, char **reterr) {
+static int search_directory(Search *s, const char *dir, Error **reterr) {
         struct dirent **entries;
         int n, r = 0;
 
@@ -213,7 +213,7 @@ static int search_directory(Search *s, const char *dir, char **reterr) {
         return r;
 }
 
-int client_credentials_find(const char *dir, char **ret_cert_path, char **ret_key_path, char **reterr) {
+int client_credentials_find(const char *dir, char **ret_cert_path, char **ret_key_path, Error **reterr) {
         _cleanup_free_ char *cert = NULL, *key = NULL;
         _cleanup_(search_done) Search s = { .n = 0 };
         int r;

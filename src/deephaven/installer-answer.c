@@ -27,7 +27,7 @@ DEFINE_RECORD(FolderAnswer, folder_answer,
         FIELD(jar));
 /* clang-format on */
 
-int installer_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) {
+int installer_inspect(const char *dir, bool need_jar, Installer *ret, Error **reterr) {
         int r;
 
         r = installer_find(dir, ret, reterr);
@@ -39,7 +39,8 @@ int installer_inspect(const char *dir, bool need_jar, Installer *ret, char **ret
 
 int installer_answer_print(const char *dir, bool need_jar) {
         _cleanup_(folder_answer_done) FolderAnswer answer = {};
-        _cleanup_free_ char *why = NULL, *line = NULL;
+        _cleanup_free_ char *line = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(installer_done) Installer i = {};
         _cleanup_json_ json_t *json = NULL;
         int r;
@@ -57,7 +58,7 @@ int installer_answer_print(const char *dir, bool need_jar) {
 }
 
 /* The owner can make the unit answer anything. That only decides what is run as the same account. */
-int installer_answer_read(char *text, Installer *i, char **reterr) {
+int installer_answer_read(char *text, Installer *i, Error **reterr) {
         _cleanup_(folder_answer_done) FolderAnswer answer = {};
         _cleanup_json_ json_t *json = json_loads(strsep(&text, "\n"), 0, NULL);
         _cleanup_free_ char *error = NULL;

@@ -6,10 +6,10 @@
 #include "installer.h"
 
 /* installer_find(), and with `need_jar` installer_need_jar(). */
-int installer_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) _must_check_;
+int installer_inspect(const char *dir, bool need_jar, Installer *ret, Error **reterr) _must_check_;
 
 /* "dhetcd-worker folder": does the same, and prints the result. Returns an exit status. */
 int installer_answer_print(const char *dir, bool need_jar);
 
 /* Completes an Installer that has its folder and its owner from such a result. The text is modified. */
-int installer_answer_read(char *text, Installer *i, char **reterr) _must_check_;
+int installer_answer_read(char *text, Installer *i, Error **reterr) _must_check_;

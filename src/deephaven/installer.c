@@ -143,7 +143,7 @@ static char *mending_command(const Faults *f, Fault fault) {
 }
 
 /* Returns -EPERM if there are any. */
-static int report_faults(const Faults *f, char **reterr) {
+static int report_faults(const Faults *f, Error **reterr) {
         _cleanup_strv_ char **sentences = NULL, **commands = NULL;
         _cleanup_free_ char *cause = NULL, *command = NULL;
         int r = 0;
@@ -175,7 +175,7 @@ static int report_faults(const Faults *f, char **reterr) {
 }
 
 /* Replaces the link that ends at `end` of `path` with its target. */
-static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], size_t end, char **reterr) {
+static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], size_t end, Error **reterr) {
         _cleanup_free_ char *followed = NULL;
         char target[PATH_MAX] = "";
         int kept;
@@ -197,7 +197,7 @@ static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], si
 }
 
 /* Adds to the faults, and fails only if the path leads to no such file. */
-static int walk_path(const char *path, mode_t type, Faults *faults, char **reterr) {
+static int walk_path(const char *path, mode_t type, Faults *faults, Error **reterr) {
         Walk w = { .path = path, .faults = faults };
         char present[PATH_MAX], entry[PATH_MAX];
         struct stat st = { .st_mode = S_IFDIR };
@@ -236,7 +236,7 @@ static int walk_path(const char *path, mode_t type, Faults *faults, char **reter
         return 0;
 }
 
-int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, char **reterr) {
+int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, Error **reterr) {
         _cleanup_(faults_done) Faults faults = { .uid = uid, .gid = gid };
         int r;
 
@@ -257,7 +257,7 @@ static bool is_jar(const char *name) {
 }
 
 /* Lists the jars that exist. Several names of one file count once. */
-static int list_jars(const char *dir, const char *wanted, char ***ret, char **reterr) {
+static int list_jars(const char *dir, const char *wanted, char ***ret, Error **reterr) {
         _cleanup_(closedirp) DIR *d = opendir(dir);
         _cleanup_strv_ char **names = NULL;
         struct stat first = {}, st;
@@ -282,7 +282,7 @@ static int list_jars(const char *dir, const char *wanted, char ***ret, char **re
 }
 
 /* The jars of earlier upgrades often stay in the folder. */
-static int choose_jar(const Installer *i, char **ret, char **reterr) {
+static int choose_jar(const Installer *i, char **ret, Error **reterr) {
         _cleanup_free_ char *wanted = format(JAR_PREFIX "%s" JAR_SUFFIX, installer_setting(i, "DH_VERSION") ?: "");
         _cleanup_strv_ char **names = NULL;
         int r;
@@ -307,7 +307,7 @@ static int choose_jar(const Installer *i, char **ret, char **reterr) {
 }
 
 /* An earlier run with sudo may have left the file to root. */
-static int check_cnf_is_owners(const Installer *i, char **reterr) {
+static int check_cnf_is_owners(const Installer *i, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, i->dir);
         struct stat st;
 
@@ -320,8 +320,8 @@ static int check_cnf_is_owners(const Installer *i, char **reterr) {
                     i->user, advise("run", "chown -h %u %s", (unsigned) i->uid, SHELL_QUOTED(path)));
 }
 
-int installer_need_jar(Installer *i, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int installer_need_jar(Installer *i, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r, result;
 
         if (i->jar)
@@ -342,7 +342,7 @@ int installer_need_jar(Installer *i, char **reterr) {
 
 /* ---- all of it ---- */
 
-static int read_cnf(Installer *i, const char *path, char **reterr) {
+static int read_cnf(Installer *i, const char *path, Error **reterr) {
         _cleanup_free_ char *text = NULL, *described = NULL;
         const CnfFinding *wrong;
         size_t size;
@@ -373,7 +373,7 @@ static int read_cnf(Installer *i, const char *path, char **reterr) {
 }
 
 /* Names all that is wrong with the folder at once. The scripts source cluster.cnf. */
-static int check_paths(Installer *i, const char *cnf, char **reterr) {
+static int check_paths(Installer *i, const char *cnf, Error **reterr) {
         _cleanup_(faults_done) Faults faults = { .uid = i->uid, .gid = i->gid };
         _cleanup_free_ char *jar = NULL;
         int r;
@@ -399,7 +399,7 @@ static int check_paths(Installer *i, const char *cnf, char **reterr) {
         return report_faults(&faults, reterr);
 }
 
-static int find_owner(Installer *i, char **reterr) {
+static int find_owner(Installer *i, Error **reterr) {
         const struct passwd *p;
         struct stat st;
 
@@ -423,7 +423,7 @@ static int find_owner(Installer *i, char **reterr) {
         return i->user ? 0 : -ENOMEM;
 }
 
-int installer_find(const char *dir, Installer *ret, char **reterr) {
+int installer_find(const char *dir, Installer *ret, Error **reterr) {
         _cleanup_(installer_done) Installer i = { .dir = strdup(dir), .script = format("%s/" INSTALLER_SCRIPT, dir) };
         _cleanup_free_ char *cnf = format("%s/" CNF_FILE, dir);
         bool is_current;

@@ -27,10 +27,10 @@ void installer_done(Installer *i);
 
 /* Inspects the folder, an absolute path. Fails, with cause and command, if the installer cannot be run; with
  * -EACCES if the caller may not look at the folder. */
-int installer_find(const char *dir, Installer *ret, char **reterr) _must_check_;
+int installer_find(const char *dir, Installer *ret, Error **reterr) _must_check_;
 
 /* Finds the jar, which is needed once cluster.cnf is edited, and checks that the owner may edit that file. */
-int installer_need_jar(Installer *i, char **reterr) _must_check_;
+int installer_need_jar(Installer *i, Error **reterr) _must_check_;
 
 /* Returns the value of a key of cluster.cnf; NULL if it is missing or empty. */
 const char *installer_setting(const Installer *i, const char *key);
@@ -38,4 +38,4 @@ const char *installer_setting(const Installer *i, const char *key);
 /* Whether a path, and everything on the way to it, can be changed by nobody but `uid` and root; the group of that user,
  * `gid`, counts as the user, but not where it is root's. Links are followed. -EPERM names all that is wrong. `type`:
  * S_IFREG or S_IFDIR. */
-int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, char **reterr) _must_check_;
+int installer_check_path(const char *path, mode_t type, uid_t uid, gid_t gid, Error **reterr) _must_check_;

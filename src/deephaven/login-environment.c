@@ -175,7 +175,7 @@ static int read_shell(const struct passwd *account, const char *flags) {
 
 /* ---- what other accounts can change ---- */
 
-static int check_startup_files(const struct passwd *account, char **reterr) {
+static int check_startup_files(const struct passwd *account, Error **reterr) {
         _cleanup_free_ char *patterns = NULL;
         _cleanup_(globfree) glob_t found = {};
 
@@ -229,7 +229,7 @@ static void restrict_path(const char *usual) {
 
 /* ---- all of it ---- */
 
-static int apply_login(bool root_only, char **reterr) {
+static int apply_login(bool root_only, Error **reterr) {
         _cleanup_free_ char *usual_path = strdup(getenv("PATH") ?: "/usr/sbin:/usr/bin:/sbin:/bin");
         const struct passwd *account = getpwuid(getuid());
         int r;
@@ -261,7 +261,7 @@ static int apply_login(bool root_only, char **reterr) {
 
 void login_environment_apply(const Config *config) {
         if (config->script_login_environment) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = apply_login(getuid() == 0 && !config->scripts_writable_by_others, &why);
 
                 if (r < 0)

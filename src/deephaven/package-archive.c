@@ -94,7 +94,7 @@ PackageArchive *package_archive_free(PackageArchive *p) {
         return NULL;
 }
 
-static int fail_damaged_archive(struct archive *a, const char *what, char **reterr) {
+static int fail_damaged_archive(struct archive *a, const char *what, Error **reterr) {
         return fail(reterr, -EBADMSG, "%s: %s", what, archive_error_string(a) ?: "damaged");
 }
 
@@ -115,7 +115,7 @@ static uint32_t little_endian(const unsigned char *p) {
         return (uint32_t) p[0] | (uint32_t) p[1] << 8 | (uint32_t) p[2] << 16 | (uint32_t) p[3] << 24;
 }
 
-static int read_archive_data(struct archive *a, Secret *ret, char **reterr) {
+static int read_archive_data(struct archive *a, Secret *ret, Error **reterr) {
         for (;;) {
                 ssize_t n;
                 int r;
@@ -157,7 +157,7 @@ static bool header_is_whole(struct archive *a, int result) {
                (result == ARCHIVE_WARN && (strstr(text, "can't be converted from") || strstr(text, "Can't translate")));
 }
 
-static int gunzip(const void *packed, size_t size, Secret *ret, char **reterr) {
+static int gunzip(const void *packed, size_t size, Secret *ret, Error **reterr) {
         _cleanup_(archive_free_readerp) struct archive *a = archive_read_new();
         struct archive_entry *entry;
         int r;
@@ -177,7 +177,7 @@ static int gunzip(const void *packed, size_t size, Secret *ret, char **reterr) {
         return 0;
 }
 
-static int read_data(struct archive *a, PackageEntry *e, char **reterr) {
+static int read_data(struct archive *a, PackageEntry *e, Error **reterr) {
         size_t size = (size_t) archive_entry_size(e->metadata), done = 0;
 
         if (size > UNPACKED_MAX)
@@ -238,7 +238,7 @@ static void copy_each_xattr_once(struct archive_entry *from, struct archive_entr
 }
 
 static int read_entry(struct archive *a, struct archive_entry *metadata, PackageArchive *p, size_t *total,
-                      char **reterr) {
+                      Error **reterr) {
         const PackageEntry *original;
         PackageEntry *e, *grown;
         int r;
@@ -273,7 +273,7 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
         return original ? package_entry_set_data(e, original->data, original->size) : read_data(a, e, reterr);
 }
 
-int package_archive_read(const void *packed, size_t size, PackageArchive **ret, char **reterr) {
+int package_archive_read(const void *packed, size_t size, PackageArchive **ret, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = calloc(1, sizeof(PackageArchive));
         _cleanup_(secret_done) Secret tar = { .size = 0 };
         _cleanup_(archive_free_readerp) struct archive *a = archive_read_new();
@@ -311,7 +311,7 @@ int package_archive_read(const void *packed, size_t size, PackageArchive **ret, 
         return 0;
 }
 
-int package_archive_read_file(const char *path, PackageArchive **ret, char **reterr) {
+int package_archive_read_file(const char *path, PackageArchive **ret, Error **reterr) {
         _cleanup_free_ char *packed = NULL;
         size_t size;
         int r;
@@ -338,7 +338,7 @@ static bool needs_pax(const PackageArchive *p) {
         return false;
 }
 
-static int write_entry(struct archive *a, const PackageEntry *e, char **reterr) {
+static int write_entry(struct archive *a, const PackageEntry *e, Error **reterr) {
         size_t done = 0;
 
         if (!header_is_whole(a, archive_write_header(a, e->metadata)))
@@ -385,7 +385,7 @@ static int open_writer(struct archive *a, bool pax, Secret *packed) {
         return archive_write_open(a, packed, NULL, on_write, NULL) == ARCHIVE_OK ? 0 : -ENOMEM;
 }
 
-int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, char **reterr) {
+int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, Error **reterr) {
         _cleanup_(secret_done) Secret packed = { .size = 0 };
         _cleanup_(archive_free_writerp) struct archive *a = archive_write_new();
         int r;

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct PackageEntry {
@@ -27,12 +28,12 @@ PackageArchive *package_archive_free(PackageArchive *p);
 DEFINE_CLEANUP(PackageArchive *, package_archive_free)
 
 /* Takes only what package.h says is accepted; -EBADMSG with the entry's name for anything else. */
-int package_archive_read(const void *packed, size_t size, PackageArchive **ret, char **reterr) _must_check_;
+int package_archive_read(const void *packed, size_t size, PackageArchive **ret, Error **reterr) _must_check_;
 /* The same of a file, which is no symlink; an error names it. */
-int package_archive_read_file(const char *path, PackageArchive **ret, char **reterr) _must_check_;
+int package_archive_read_file(const char *path, PackageArchive **ret, Error **reterr) _must_check_;
 
 /* Packs the entries; -EFBIG where the result is too large. The same entries give the same bytes. */
-int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, char **reterr) _must_check_;
+int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, Error **reterr) _must_check_;
 
 /* Whether two archives are the same, entry by entry: paths, types, modes, owners, times, links, xattrs, ACLs, contents.
  */

@@ -28,7 +28,7 @@ static bool is_plain_ascii(const char *s) {
         return true;
 }
 
-static int canonical_path(const char *raw, char **ret, char **reterr) {
+static int canonical_path(const char *raw, char **ret, Error **reterr) {
         _cleanup_free_ char *path = malloc(strlen(raw) + 1);
         unsigned depth = 0;
         char *p = path;
@@ -71,7 +71,7 @@ static bool is_below_top(const char *path) {
 
 /* A script that copies the file of a client may follow a link, and the client's owner can read the result. So in that
  * half, a link may lead only to where the vendor's own client files are. */
-static int check_absolute_link(const char *path, const char *target, char **reterr) {
+static int check_absolute_link(const char *path, const char *target, Error **reterr) {
         if (strstr(target, "/.."))
                 return refuse(reterr, path,
                               "is a symbolic link with \"..\" in its absolute target, which is not allowed");
@@ -83,7 +83,7 @@ static int check_absolute_link(const char *path, const char *target, char **rete
 
 /* A relative link's ".." may only lead it, and not above the top directory. With no entry below a link
  * (package_check_tree()) its own directory is a real one, and so no chain of links gets out. */
-static int check_link(const char *path, const char *target, char **reterr) {
+static int check_link(const char *path, const char *target, Error **reterr) {
         size_t above = 0; /* directories between the top and the link: what ".." may climb */
         bool down = false;
 
@@ -108,7 +108,7 @@ static int check_link(const char *path, const char *target, char **reterr) {
         return 0;
 }
 
-static int check_type(struct archive_entry *e, const char *path, char **reterr) {
+static int check_type(struct archive_entry *e, const char *path, Error **reterr) {
         mode_t mode = archive_entry_perm(e);
 
         if (archive_entry_hardlink(e))
@@ -149,7 +149,7 @@ static bool has_plausible_times(struct archive_entry *metadata) {
         return true;
 }
 
-int package_check_entry(struct archive_entry *metadata, char **ret_path, char **reterr) {
+int package_check_entry(struct archive_entry *metadata, char **ret_path, Error **reterr) {
         const char *raw = archive_entry_pathname(metadata);
         _cleanup_free_ char *path = NULL;
         int r;
@@ -183,7 +183,7 @@ static int compare_path(const void *key, const void *entry) {
         return strcmp(key, (*(const PackageEntry *const *) entry)->path);
 }
 
-static int check_parents(const PackageEntry *e, const PackageEntry **sorted, size_t n, char **reterr) {
+static int check_parents(const PackageEntry *e, const PackageEntry **sorted, size_t n, Error **reterr) {
         char parent[PATH_LENGTH_MAX + 1];
 
         for (const char *slash = e->path; (slash = strchr(slash, '/')); slash++) {
@@ -199,7 +199,7 @@ static int check_parents(const PackageEntry *e, const PackageEntry **sorted, siz
         return 0;
 }
 
-int package_check_tree(const PackageArchive *p, char **reterr) {
+int package_check_tree(const PackageArchive *p, Error **reterr) {
         _cleanup_free_ const PackageEntry **sorted = calloc(p->n + 1, sizeof(*sorted));
         int r;
 

@@ -8,10 +8,10 @@
 #define PACKAGE_TOP "dh-etcd"
 
 /* Checks one entry as it was read and returns its canonical path. */
-int package_check_entry(struct archive_entry *metadata, char **ret_path, char **reterr) _must_check_;
+int package_check_entry(struct archive_entry *metadata, char **ret_path, Error **reterr) _must_check_;
 
 /* Checks all entries together: none twice, none below something that is not a directory. */
-int package_check_tree(const PackageArchive *p, char **reterr) _must_check_;
+int package_check_tree(const PackageArchive *p, Error **reterr) _must_check_;
 
 /* Returns whether the entry has a plain relative path outside of the top directory. */
 bool package_entry_is_beside_top(struct archive_entry *metadata);

@@ -31,7 +31,7 @@ PackageInfo *package_info_free(PackageInfo *p) {
         return NULL;
 }
 
-static int collect_nodes(const char *initial_cluster, PackageInfo *info, char **reterr) {
+static int collect_nodes(const char *initial_cluster, PackageInfo *info, Error **reterr) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
         int r;
 
@@ -70,7 +70,7 @@ static bool begins_with(const char *list, const char *start) {
 
 /* A generator may give each node a list that ends with that node, so one list may be the beginning of another. *cluster
  * is the longest initial-cluster so far. */
-static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, char **reterr) {
+static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, Error **reterr) {
         int r;
 
         if (c->name && strv_append(&info->configured, c->name) < 0)
@@ -97,7 +97,7 @@ static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, char **
         return 0;
 }
 
-static int collect_configs(const PackageArchive *p, PackageInfo *info, char **reterr) {
+static int collect_configs(const PackageArchive *p, PackageInfo *info, Error **reterr) {
         _cleanup_free_ char *cluster = NULL;
 
         info->nodes = calloc(1, sizeof(char *));
@@ -124,7 +124,7 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, char **re
         return 0;
 }
 
-static int check_certificates_parse(const PackageArchive *p, char **reterr) {
+static int check_certificates_parse(const PackageArchive *p, Error **reterr) {
         const char *previous = NULL;
 
         for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++) {
@@ -150,7 +150,7 @@ static bool is_absolute_link(const PackageEntry *e) {
 }
 
 /* An absolute link in the server half may lead anywhere, so no link of a client may get there through it. */
-static int check_client_links(const PackageArchive *p, char **reterr) {
+static int check_client_links(const PackageArchive *p, Error **reterr) {
         bool any_absolute = false;
 
         for (size_t i = 0; i < p->n; i++)
@@ -164,7 +164,7 @@ static int check_client_links(const PackageArchive *p, char **reterr) {
         return 0;
 }
 
-int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
+int package_inspect(const char *path, PackageInfo **ret, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_(package_info_freep) PackageInfo *info = calloc(1, sizeof(PackageInfo));
         int r;
@@ -196,7 +196,7 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) {
 /* Reads the password of a user: 1, or 0 where there is none. `buffer` is one byte larger than any password may be.
  * Nothing on the way may be a symlink: the directory belongs to a user who is not root. */
 static int read_password(int client_fd, const char *user, char buffer[static PASSWORD_SIZE_MAX + 1], size_t *ret_size,
-                         char **reterr) {
+                         Error **reterr) {
         _cleanup_close_ int dir_fd = -EBADF, fd = -EBADF;
         struct stat st;
         ssize_t n;
@@ -230,7 +230,7 @@ static int read_password(int client_fd, const char *user, char buffer[static PAS
 }
 
 /* 1 when the entry is the password of a user, and another one from now on. */
-static int merge_password(PackageEntry *e, int client_fd, char **reterr) {
+static int merge_password(PackageEntry *e, int client_fd, Error **reterr) {
         char password[PASSWORD_SIZE_MAX + 1];
         _cleanup_free_ char *user = NULL;
         const char *name, *slash;
@@ -262,7 +262,7 @@ static int merge_password(PackageEntry *e, int client_fd, char **reterr) {
         return r;
 }
 
-static int merge_passwords(PackageArchive *p, const char *client_dir, char **reterr) {
+static int merge_passwords(PackageArchive *p, const char *client_dir, Error **reterr) {
         _cleanup_close_ int client_fd = open(client_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         int changed = 0;
 
@@ -279,7 +279,7 @@ static int merge_passwords(PackageArchive *p, const char *client_dir, char **ret
         return changed;
 }
 
-int package_store(const char *path, const PackageArchive *p, char **reterr) {
+int package_store(const char *path, const PackageArchive *p, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *again = NULL;
         _cleanup_free_ char *packed = NULL;
         size_t size;
@@ -298,7 +298,7 @@ int package_store(const char *path, const PackageArchive *p, char **reterr) {
         return r < 0 ? fail(reterr, r, "it cannot be replaced: %s", strerror(-r)) : 0;
 }
 
-int package_merge(const char *path, const char *client_dir, const Membership *m, char **reterr) {
+int package_merge(const char *path, const char *client_dir, const Membership *m, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         int passwords, bundles, r;
 
@@ -320,7 +320,7 @@ int package_merge(const char *path, const char *client_dir, const Membership *m,
         return r < 0 ? fail_prefix(reterr, r, "%s", path) : 1;
 }
 
-int package_copy(const char *from, const char *to, mode_t mode, char **reterr) {
+int package_copy(const char *from, const char *to, mode_t mode, Error **reterr) {
         _cleanup_free_ char *data = NULL;
         size_t size;
         int r;

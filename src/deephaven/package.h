@@ -14,6 +14,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define PACKAGE_SIZE_MAX (16U * 1024U * 1024U)
@@ -32,7 +33,7 @@ typedef struct PackageInfo {
 PackageInfo *package_info_free(PackageInfo *p);
 DEFINE_CLEANUP(PackageInfo *, package_info_free)
 
-int package_inspect(const char *path, PackageInfo **ret, char **reterr) _must_check_;
+int package_inspect(const char *path, PackageInfo **ret, Error **reterr) _must_check_;
 
 /* Rewrites the package atomically and durably (owner, mode and xattrs of the file kept, entries in their order with all
  * their metadata):
@@ -41,10 +42,10 @@ int package_inspect(const char *path, PackageInfo **ret, char **reterr) _must_ch
  *  - entries beside dh-etcd/ are dropped;
  *  - its clients and its members trust the present members too, as package_update() has it.
  * The result is read again and compared before it replaces the file. 1 when changed, 0 when it already was so. */
-int package_merge(const char *path, const char *client_dir, const Membership *m, char **reterr) _must_check_;
+int package_merge(const char *path, const char *client_dir, const Membership *m, Error **reterr) _must_check_;
 
 /* Replaces the file by these entries, in the same way. */
-int package_store(const char *path, const PackageArchive *p, char **reterr) _must_check_;
+int package_store(const char *path, const PackageArchive *p, Error **reterr) _must_check_;
 
 /* Copies a package durably. A path that is NULL counts as a lack of memory. */
-int package_copy(const char *from, const char *to, mode_t mode, char **reterr) _must_check_;
+int package_copy(const char *from, const char *to, mode_t mode, Error **reterr) _must_check_;

@@ -88,7 +88,7 @@ static int check_client(Clients *c, const PackageEntry *e) {
         return what ? add_problem(c->list, path, what) : 0;
 }
 
-int unpacked_check_clients(const char *package, const char *client_dir, char ***list, char **reterr) {
+int unpacked_check_clients(const char *package, const char *client_dir, char ***list, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         Clients c = { .dir = client_dir, .list = list };
         _cleanup_close_ int fd = -EBADF;

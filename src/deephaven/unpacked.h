@@ -6,12 +6,13 @@
 
 #include <sys/types.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Checks that `client_dir`/USER/password is as in the package, and that no other file was cut to nothing, for each user
  * that has a directory there, of whom there is one at least. Hidden files are the generator's own. Which hosts the root
  * client is given to is the vendor's choice, and one that was there before may stay as it was. */
-int unpacked_check_clients(const char *package, const char *client_dir, char ***list, char **reterr) _must_check_;
+int unpacked_check_clients(const char *package, const char *client_dir, char ***list, Error **reterr) _must_check_;
 
 /* Checks by owners and modes that the user can read the file at `path`, below `top`. The user is assumed to be a member
  * of any group but root's. */

@@ -9,10 +9,10 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 
-int vendor_scripts_check(char **reterr) {
+int vendor_scripts_check(Error **reterr) {
         static const char *const trees[] = { DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR };
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = config_load(NULL, &config, NULL, reterr);
 
         if (r < 0 || config->scripts_writable_by_others)

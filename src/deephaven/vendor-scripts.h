@@ -3,11 +3,12 @@
 
 /* Who can write the vendor's scripts, which run as root, on this host. */
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Returns 0 if only root can change the scripts, or dhetcd.conf accepts that others can; else -EPERM, and *reterr says
  * who can and what to do. */
-int vendor_scripts_check(char **reterr) _must_check_;
+int vendor_scripts_check(Error **reterr) _must_check_;
 
 /* Begins the line that dhetcd adds to a script's output for a question that Answer= does not cover. */
 #define DIALOG_UNANSWERED "dhetcd: Unanswered question: "

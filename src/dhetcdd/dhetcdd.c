@@ -93,7 +93,7 @@ static int open_daemon_bus(Daemon *d) {
 
 /* This comes before anything is pruned. */
 static void import_history(sd_bus *bus) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = history_import_own(&why);

@@ -241,7 +241,7 @@ static bool has_members(const HistoryEntry *e, char *const *members) {
 }
 
 static int append_job(const Import *im, const OldJob *job, const char *initial_cluster, const char *cluster_id,
-                      History *h, char **reterr) {
+                      History *h, Error **reterr) {
         const JobKind *kind = job_kind_from_string(job->order.kind);
         _cleanup_(history_entry_done) HistoryEntry e = {
                 .job = job->order.job,
@@ -289,7 +289,7 @@ static int append_job(const Import *im, const OldJob *job, const char *initial_c
         return history_append(h, &e, reterr);
 }
 
-int history_import(const char *dir, const char *initial_cluster, const char *cluster_id, History *ret, char **reterr) {
+int history_import(const char *dir, const char *initial_cluster, const char *cluster_id, History *ret, Error **reterr) {
         _cleanup_(import_done) Import im = { .dir = dir };
         int r;
 
@@ -319,7 +319,7 @@ int history_import(const char *dir, const char *initial_cluster, const char *clu
         return 0;
 }
 
-int history_import_own(char **reterr) {
+int history_import_own(Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(history_done) History h = {};
         _cleanup_free_ char *latest = NULL;

@@ -13,7 +13,7 @@ static char *stuck_text(const Job *j, const char *why) {
 
 /* ---- requests ---- */
 
-int job_check_idle(const JobQueue *q, const char *advice, char **reterr) {
+int job_check_idle(const JobQueue *q, const char *advice, Error **reterr) {
         const Job *ahead = job_queue_next(q);
         _cleanup_free_ char *what = NULL;
 
@@ -28,7 +28,7 @@ int job_check_idle(const JobQueue *q, const char *advice, char **reterr) {
 /* The job that has locked this host must be the named one, and stuck. A job of another host is taken over first, so
  * that its host does not go on with it when it comes back. */
 static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
-                            char **reterr) {
+                            Error **reterr) {
         const char *named = json_get_string(options, "job");
         const char *backup = kind->takes_backup ? json_get_string(options, "from-snapshot") : NULL;
         const Job *j;
@@ -54,7 +54,7 @@ static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t
         return 0;
 }
 
-int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock, char **reterr) {
+int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock, Error **reterr) {
         if (!kind->queues || json_is_false(json_object_get(options, "wait"))) {
                 int r = job_check_idle(q, kind->queues ? " or omit --no-wait" : "", reterr);
                 if (r < 0)
@@ -66,7 +66,7 @@ int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, con
 }
 
 /* Neither of its two hosts has the log of all steps. */
-static int refuse_taken_over(const Job *j, char **reterr) {
+static int refuse_taken_over(const Job *j, Error **reterr) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, " && dhetcd remove ");
 
         if (!nodes)
@@ -75,7 +75,7 @@ static int refuse_taken_over(const Job *j, char **reterr) {
                     advise("To take its nodes out of the cluster", "dhetcd remove %s", nodes));
 }
 
-int job_check_rollback(const Job *j, char **reterr) {
+int job_check_rollback(const Job *j, Error **reterr) {
         if (!job_adds_members(j->kind) || j->kind->removes)
                 return fail(reterr, -EINVAL, "Job %s (%s) cannot be rolled back: only an addition can", j->id,
                             j->kind->name);
@@ -90,7 +90,7 @@ int job_check_rollback(const Job *j, char **reterr) {
         return 0;
 }
 
-int job_check_rollback_log(const Job *j, TxnState log, bool committed, char **reterr) {
+int job_check_rollback_log(const Job *j, TxnState log, bool committed, Error **reterr) {
         if (j->state == JOB_SUCCEEDED && log == TXN_SUCCEEDED && !committed)
                 return fail(reterr, -EINVAL,
                             "Job %s has no promotion in this host's log: there is nothing to roll back here. If "

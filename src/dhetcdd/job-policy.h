@@ -10,12 +10,12 @@
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 
 /* Returns -EBUSY if a job runs or waits; `advice` ends the sentence. */
-int job_check_idle(const JobQueue *q, const char *advice, char **reterr) _must_check_;
+int job_check_idle(const JobQueue *q, const char *advice, Error **reterr) _must_check_;
 
 /* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is
  * refused. `lock` is this host's, and has no job if the host is not locked. */
 int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
-              char **reterr) _must_check_;
+              Error **reterr) _must_check_;
 
 /* Returns the stuck job for which a job of this kind is refused when its turn comes, or NULL. A stuck job is not tried
  * again while another one waits for its locks, so neither would end. */
@@ -47,5 +47,5 @@ Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log);
 bool job_queue_may_retry(const JobQueue *q);
 
 /* These return -EINVAL if the job cannot be rolled back, by its record and by its log. The worker checks the rest. */
-int job_check_rollback(const Job *j, char **reterr) _must_check_;
-int job_check_rollback_log(const Job *j, TxnState log, bool committed, char **reterr) _must_check_;
+int job_check_rollback(const Job *j, Error **reterr) _must_check_;
+int job_check_rollback_log(const Job *j, TxnState log, bool committed, Error **reterr) _must_check_;

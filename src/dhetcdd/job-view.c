@@ -56,7 +56,8 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
 }
 
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
-        _cleanup_free_ char *reason = NULL, *error = NULL, *unreadable = NULL;
+        _cleanup_free_ char *reason = NULL;
+        _cleanup_free_ Error *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         JobNotes notes;
         TxnState state;

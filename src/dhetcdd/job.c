@@ -211,7 +211,7 @@ static int copy_optional(const char *s, char **ret) {
         return s && !*ret ? -ENOMEM : 0;
 }
 
-int job_from_record(const JobRecord *record, Job **ret, char **reterr) {
+int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
         const JobOrder *order = &record->order;
         const JobAudit audit = {
@@ -257,7 +257,7 @@ int job_from_record(const JobRecord *record, Job **ret, char **reterr) {
         return 0;
 }
 
-int job_from_json(const json_t *v, Job **ret, char **reterr) {
+int job_from_json(const json_t *v, Job **ret, Error **reterr) {
         _cleanup_(job_record_done) JobRecord record = {};
         int r;
 
@@ -283,7 +283,7 @@ static int mark_open(const Job *j, const char *dir, bool open) {
         return r != 0 ? r : write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1);
 }
 
-int job_save(const Job *j, const char *jobs_dir, char **reterr) {
+int job_save(const Job *j, const char *jobs_dir, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/%s", jobs_dir, j->id), *path = format("%s/%s/job.json", jobs_dir, j->id);
         _cleanup_json_ json_t *v = job_to_json(j);
         int r;
@@ -389,7 +389,7 @@ void job_failpoints(FILE *out) {
 }
 #endif
 
-int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
+int job_load(const char *jobs_dir, const char *id, Job **ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/%s/job.json", jobs_dir, id);
         _cleanup_(job_freep) Job *j = NULL;
         _cleanup_json_ json_t *v = NULL;
@@ -408,7 +408,7 @@ int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) {
         return 0;
 }
 
-int job_check_records(const Job *j, const char *jobs_dir, char **reterr) {
+int job_check_records(const Job *j, const char *jobs_dir, Error **reterr) {
         static const char *const names[] = { "plan.json", DHETCD_CHANGES_FILE, JOB_LOST_HOSTS_FILE };
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
@@ -430,7 +430,7 @@ char *job_dir(const Job *j, const char *jobs_dir) {
         return format("%s/%s", jobs_dir, j->id);
 }
 
-int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) {
+int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, Error **reterr) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir), *reason = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         const char *why, *advice;
@@ -458,7 +458,7 @@ char *job_unit_name(const Job *j) {
         return format(DHETCD_JOB_UNIT, j->id);
 }
 
-int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **reterr) {
+int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, Error **reterr) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
 
         if (!dir)

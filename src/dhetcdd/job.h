@@ -74,16 +74,16 @@ int job_close_rollback(Job *j, JobState state, const char *text);
 bool job_nodes_are_valid(char *const *nodes); /* 1 to JOB_NODES_MAX addresses */
 
 JobRecord job_to_record(const Job *j); /* points into the job */
-int job_from_record(const JobRecord *record, Job **ret, char **reterr) _must_check_;
+int job_from_record(const JobRecord *record, Job **ret, Error **reterr) _must_check_;
 json_t *job_to_json(const Job *j); /* NULL on OOM */
-int job_from_json(const json_t *v, Job **ret, char **reterr) _must_check_;
+int job_from_json(const json_t *v, Job **ret, Error **reterr) _must_check_;
 
 /* Writes JOBS-DIR/ID/job.json, creating the directory. Until the job has ended for good, JOBS-DIR/ID/open exists too,
  * so that dhetcd-recover.service runs. */
-int job_save(const Job *j, const char *jobs_dir, char **reterr) _must_check_;
-int job_load(const char *jobs_dir, const char *id, Job **ret, char **reterr) _must_check_;
+int job_save(const Job *j, const char *jobs_dir, Error **reterr) _must_check_;
+int job_load(const char *jobs_dir, const char *id, Job **ret, Error **reterr) _must_check_;
 /* Checks that the job's log and the other records beside job.json can be read, where they exist. */
-int job_check_records(const Job *j, const char *jobs_dir, char **reterr) _must_check_;
+int job_check_records(const Job *j, const char *jobs_dir, Error **reterr) _must_check_;
 
 /* Remove what a crash leaves: the "open" marker of an ended job, and the files of a job that was never written and so
  * never begun. Return 1 if something was removed. */
@@ -100,9 +100,9 @@ char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
 
 /* Reads the state from the job's log; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's
  * sentence or NULL. A log that cannot be read is the error, with its text in *reterr. */
-int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, char **reterr) _must_check_;
+int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, Error **reterr) _must_check_;
 
 /* Returns the name of its worker's unit; NULL on OOM. */
 char *job_unit_name(const Job *j);
 
-int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, char **reterr) _must_check_;
+int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, Error **reterr) _must_check_;

@@ -34,7 +34,8 @@ static int job_of_other_host(const char *id, JobView *ret) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(outcome_file_done) HostOutcome outcome = {};
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_free_ char *path = host_plan_path(id), *why = NULL;
+        _cleanup_free_ char *path = host_plan_path(id);
+        _cleanup_free_ Error *why = NULL;
         JobOrder *order = &ret->record.order;
         const char *host, *ended;
         bool locked;
@@ -72,7 +73,7 @@ static int job_of_other_host(const char *id, JobView *ret) {
 /* A job of this host whose record was not loaded into the queue. */
 static int unloaded_job(const char *id, JobView *ret) {
         _cleanup_(job_freep) Job *j = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (v0_is_job(DHETCD_JOBS_DIR, id))

@@ -42,7 +42,7 @@ bool add_timer_takes(const char *on) {
         return n > 0 && n <= ON_SIZE_MAX && strspn(on, taken) == n && strspn(on, " ") < n;
 }
 
-int add_timer_write(const char *dir, const char *node, const Schedule *schedule, char **reterr) {
+int add_timer_write(const char *dir, const char *node, const Schedule *schedule, Error **reterr) {
         _cleanup_json_ json_t *json = schedule_write(schedule), *stored = record_with_format(json);
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node),
                             *path = format("%s/50-schedule.conf", folder), *record = json_to_text(stored, JSON_COMPACT),
@@ -58,14 +58,14 @@ int add_timer_write(const char *dir, const char *node, const Schedule *schedule,
         return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
 }
 
-int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, char **reterr) {
+int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, Error **reterr) {
         _cleanup_free_ char *path = note_path(dir, node);
 
         return schedule_turn_save(path, turn, reterr);
 }
 
 /* The note is removed after the drop-in, because a drop-in without its note would make the date due again. */
-int add_timer_remove(const char *dir, const char *node, char **reterr) {
+int add_timer_remove(const char *dir, const char *node, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node), *path = add_timer_path(dir, node),
                             *note = note_path(dir, node);
         int r;
@@ -109,7 +109,7 @@ static const char *find_calendar(const char *path, Pool **pool) {
 
 /* An earlier release removes a schedule without its note, so a note may belong to another schedule. */
 static int read_note(const char *dir, const char *node, const char *on, Pool **pool, const ScheduleTurn **ret,
-                     char **reterr) {
+                     Error **reterr) {
         ScheduleTurn *turn = pool_calloc(pool, 1, sizeof(ScheduleTurn));
         _cleanup_free_ char *path = note_path(dir, node);
         json_t *json = NULL;
@@ -135,7 +135,7 @@ static int read_note(const char *dir, const char *node, const char *on, Pool **p
         return 0;
 }
 
-static int parse_schedule_file(const char *path, const char *node, Pool **pool, Schedule *ret, char **reterr) {
+static int parse_schedule_file(const char *path, const char *node, Pool **pool, Schedule *ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         _cleanup_json_ json_t *v = NULL;
         const char *record;
@@ -164,7 +164,8 @@ static int parse_schedule_file(const char *path, const char *node, Pool **pool, 
 
 /* Returns -ENOENT if the folder has only the operator's own drop-ins. */
 static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *ret) {
-        _cleanup_free_ char *path = add_timer_path(dir, node), *why = NULL;
+        _cleanup_free_ char *path = add_timer_path(dir, node);
+        _cleanup_free_ Error *why = NULL;
         const char *on;
         struct stat st;
         int r;

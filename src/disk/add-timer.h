@@ -17,10 +17,10 @@ char *add_timer_path(const char *dir, const char *node); /* of the drop-in */
  * the rest. */
 bool add_timer_takes(const char *on);
 
-int add_timer_write(const char *dir, const char *node, const Schedule *schedule, char **reterr) _must_check_;
-int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, char **reterr) _must_check_;
+int add_timer_write(const char *dir, const char *node, const Schedule *schedule, Error **reterr) _must_check_;
+int add_timer_note(const char *dir, const char *node, const ScheduleTurn *turn, Error **reterr) _must_check_;
 /* Removes a schedule, keeping the operator's own drop-ins. Returns 0 also if there is none. */
-int add_timer_remove(const char *dir, const char *node, char **reterr) _must_check_;
+int add_timer_remove(const char *dir, const char *node, Error **reterr) _must_check_;
 
 /* Reads all schedules, the unreadable ones too. The caller frees *ret also after a failure. */
 int add_timers_read(const char *dir, ScheduleList *ret) _must_check_;

@@ -41,7 +41,7 @@ char *data_directory_scratch(const char *path, const char *job) {
         return format("%s/dhetcd-%s-scratch", path, job);
 }
 
-int data_directory_remove_scratch(const char *path, const char *job, char **reterr) {
+int data_directory_remove_scratch(const char *path, const char *job, Error **reterr) {
         _cleanup_free_ char *scratch = data_directory_scratch(path, job);
         _cleanup_close_ int fd = untrusted_path_open(path);
         char at[PATH_MAX];
@@ -58,7 +58,7 @@ int data_directory_remove_scratch(const char *path, const char *job, char **rete
         return 0;
 }
 
-static int resolve_data_paths(const char *path, const char *tag, Paths *ret, char **reterr) {
+static int resolve_data_paths(const char *path, const char *tag, Paths *ret, Error **reterr) {
         static const char allowed[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-";
         _cleanup_free_ char *real = NULL;
         struct stat st;
@@ -95,7 +95,7 @@ const char *data_directory_state_to_string(DataDirectoryState state) {
         return (size_t) state < ELEMENTSOF(names) ? names[state] : "unknown";
 }
 
-static int state_of(const char *path, DataDirectoryState *ret, char **reterr) {
+static int state_of(const char *path, DataDirectoryState *ret, Error **reterr) {
         int r = dir_is_empty(path);
 
         if (r == -ENOENT)
@@ -109,7 +109,7 @@ static int state_of(const char *path, DataDirectoryState *ret, char **reterr) {
         return 0;
 }
 
-int data_directory_state(const char *path, DataDirectoryState *ret, char **reterr) {
+int data_directory_state(const char *path, DataDirectoryState *ret, Error **reterr) {
         _cleanup_(paths_done) Paths paths = { .data = NULL };
         int r;
 
@@ -136,7 +136,7 @@ bool data_directory_runs(const char *path) {
 
 /* An empty directory at `path` with owner and mode of the one at `like`. One that is there is set right, so that the
  * next call completes what a crash between the two has left. */
-static int make_empty_like(const char *path, const char *like, char **reterr) {
+static int make_empty_like(const char *path, const char *like, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         struct stat st, now;
         int r;
@@ -161,14 +161,14 @@ static int make_empty_like(const char *path, const char *like, char **reterr) {
 }
 
 /* Nothing to do, but an earlier call may have died before its fsync. */
-static int nothing_moved(const Paths *paths, char **reterr) {
+static int nothing_moved(const Paths *paths, Error **reterr) {
         int r = fsync_parent(paths->data);
 
         return r < 0 && r != -ENOENT ? fail(reterr, r, "%s cannot be synced: %s", paths->data, strerror(-r)) : 0;
 }
 
 /* Both are in one directory. */
-static int move(const char *from, const char *to, char **reterr) {
+static int move(const char *from, const char *to, Error **reterr) {
         _cleanup_free_ char *parent = strndup(from, (size_t) (strrchr(from, '/') - from) ?: 1);
         _cleanup_close_ int fd = parent ? untrusted_path_open(parent) : -ENOMEM;
         char from_at[PATH_MAX], to_at[PATH_MAX];
@@ -182,7 +182,7 @@ static int move(const char *from, const char *to, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be renamed to %s: %s", from, to, strerror(-r)) : 0;
 }
 
-int data_directory_move_aside(const char *path, const char *tag, char **reterr) {
+int data_directory_move_aside(const char *path, const char *tag, Error **reterr) {
         _cleanup_(paths_done) Paths paths = { .data = NULL };
         DataDirectoryState state;
         int moved, r;
@@ -212,7 +212,7 @@ int data_directory_move_aside(const char *path, const char *tag, char **reterr) 
 
 /* PATH.dhetcd-TAG-undone, then …-undone-2 and so on: nothing etcd wrote is ever overwritten. *ret_last is the newest
  * one that is there (NULL: none), *ret_free the first that is not. */
-static int undone_paths(const Paths *paths, char **ret_last, char **ret_free, char **reterr) {
+static int undone_paths(const Paths *paths, char **ret_last, char **ret_free, Error **reterr) {
         _cleanup_free_ char *last = NULL;
 
         for (unsigned i = 1; i <= UNDONE_MAX; i++) {
@@ -238,7 +238,7 @@ static int undone_paths(const Paths *paths, char **ret_last, char **ret_free, ch
                     paths->aside, UNDONE_MAX - 1);
 }
 
-static int move_to_undone(const Paths *paths, char **reterr) {
+static int move_to_undone(const Paths *paths, Error **reterr) {
         _cleanup_free_ char *last = NULL, *free_path = NULL;
         int r;
 
@@ -247,7 +247,7 @@ static int move_to_undone(const Paths *paths, char **reterr) {
 }
 
 /* Something was moved aside: it comes back. rename() replaces an empty directory, so there is no moment without one. */
-static int bring_back(const Paths *paths, DataDirectoryState now, char **reterr) {
+static int bring_back(const Paths *paths, DataDirectoryState now, Error **reterr) {
         int r;
 
         if (now == DATA_DIRECTORY_IN_USE) {
@@ -259,7 +259,7 @@ static int bring_back(const Paths *paths, DataDirectoryState now, char **reterr)
         return r < 0 ? r : 1;
 }
 
-static int make_absent(const Paths *paths, DataDirectoryState now, char **reterr) {
+static int make_absent(const Paths *paths, DataDirectoryState now, Error **reterr) {
         int r;
 
         if (now == DATA_DIRECTORY_IN_USE) {
@@ -270,7 +270,7 @@ static int make_absent(const Paths *paths, DataDirectoryState now, char **reterr
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", paths->data, strerror(-r)) : 1;
 }
 
-static int make_empty(const Paths *paths, DataDirectoryState now, char **reterr) {
+static int make_empty(const Paths *paths, DataDirectoryState now, Error **reterr) {
         _cleanup_free_ char *last = NULL, *unused = NULL, *parent = NULL;
         int r;
 
@@ -291,7 +291,7 @@ static int make_empty(const Paths *paths, DataDirectoryState now, char **reterr)
         return r < 0 ? r : 1;
 }
 
-int data_directory_move_back(const char *path, const char *tag, DataDirectoryState was, char **reterr) {
+int data_directory_move_back(const char *path, const char *tag, DataDirectoryState was, Error **reterr) {
         _cleanup_(paths_done) Paths paths = { .data = NULL };
         DataDirectoryState now;
         int moved, r;
@@ -319,7 +319,7 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
                     paths.data, paths.aside, advise(NULL, "ls -d %s*", paths.data));
 }
 
-int data_directory_make_empty(const char *path, const char *tag, char **reterr) {
+int data_directory_make_empty(const char *path, const char *tag, Error **reterr) {
         _cleanup_(paths_done) Paths paths = { .data = NULL };
         DataDirectoryState now;
         int r;

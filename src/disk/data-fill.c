@@ -39,7 +39,7 @@ static void staging_done(Staging *s) {
 }
 
 /* Whoever owns the directory above may have put something else there before it is opened: then it is not root's. */
-static int staging_open(const char *path, Staging *ret, char **reterr) {
+static int staging_open(const char *path, Staging *ret, Error **reterr) {
         _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         char at[PATH_MAX];
         struct stat st;
@@ -95,7 +95,7 @@ static int sync_entry(int at, const char *name, unsigned depth) {
 }
 
 /* On disk first; then in place, where an empty directory is replaced and a full one is not. */
-static int staging_finish(const Staging *s, const char *path, char **reterr) {
+static int staging_finish(const Staging *s, const char *path, Error **reterr) {
         struct stat st;
         int r;
 
@@ -191,7 +191,7 @@ static int copy_entry(int from, int to, const char *name, const char *as, unsign
         return 0;
 }
 
-int data_fill_copy(const char *path, const char *from, char **reterr) {
+int data_fill_copy(const char *path, const char *from, Error **reterr) {
         _cleanup_(staging_done) Staging s = { -EBADF, -EBADF, NULL };
         _cleanup_close_ int source = untrusted_path_open(from);
         int r;
@@ -216,7 +216,7 @@ static void seed_database(const char *similar, int to) {
         (void) unlink(similar);
 }
 
-int data_copy_member(int from, const char *to, const char *similar, char **reterr) {
+int data_copy_member(int from, const char *to, const char *similar, Error **reterr) {
         _cleanup_close_ int fd = open(to, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         int r;
 
@@ -234,7 +234,7 @@ int data_copy_member(int from, const char *to, const char *similar, char **reter
 
 /* ---- what a program makes ---- */
 
-static int run_fill_program(char *const *argv, char **reterr) {
+static int run_fill_program(char *const *argv, Error **reterr) {
         _cleanup_strv_ char **all = strv_copy(argv);
         int status;
         pid_t pid;
@@ -275,7 +275,7 @@ static int give_all(uid_t uid, gid_t gid) {
         return r;
 }
 
-int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, char **reterr) {
+int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Error **reterr) {
         _cleanup_(staging_done) Staging s = { -EBADF, -EBADF, NULL };
         int r;
 

@@ -5,18 +5,19 @@
  * written in a directory that only root can enter, and moved into place as a whole: nobody is led elsewhere by a
  * link, and etcd finds either an empty directory or a complete one. What fills is for a process of its own. */
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Fills the data directory with a copy of the directory `from`: files and directories, with owner, mode and time of
  * change. -ELOOP where a symbolic link is in it. */
-int data_fill_copy(const char *path, const char *from, char **reterr) _must_check_;
+int data_fill_copy(const char *path, const char *from, Error **reterr) _must_check_;
 
 /* Fills the data directory by running a program with "--data-dir DIRECTORY" added. The result belongs to uid:gid. */
-int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, char **reterr) _must_check_;
+int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Error **reterr) _must_check_;
 
 /* Frees the disk space left in use by a call that was killed. */
 void data_fill_forget(const char *path);
 
 /* Copies the folder "member" of an open data directory into a folder that only root can reach. Nothing is synced.
  * `similar` is NULL, or a file that is much like the database. It is used up: only the differences are written. */
-int data_copy_member(int from, const char *to, const char *similar, char **reterr) _must_check_;
+int data_copy_member(int from, const char *to, const char *similar, Error **reterr) _must_check_;

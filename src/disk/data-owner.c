@@ -54,7 +54,7 @@ static int visit(Walk *w, int at, const char *name, const char *path, unsigned d
         return r < 0 || !S_ISDIR(st.st_mode) ? r : visit_entries(w, fd, path, depth);
 }
 
-int data_owner_each(const char *path, DataOwnerEach each, void *userdata, char **reterr) {
+int data_owner_each(const char *path, DataOwnerEach each, void *userdata, Error **reterr) {
         Walk w = { .each = each, .userdata = userdata };
         _cleanup_close_ int fd = untrusted_path_open(path);
         int r = fd == -ENOENT ? 0 : fd < 0 ? fd : visit(&w, fd, ".", "", 0);

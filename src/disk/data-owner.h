@@ -5,6 +5,7 @@
 
 #include <sys/stat.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define DATA_OWNER_ENTRIES_MAX 4096U
@@ -15,4 +16,4 @@ typedef int (*DataOwnerEach)(int fd, const char *path, const struct stat *st, vo
 
 /* Visits the directory and all below it, on its file system only, following no symlink. Returns 0, also where it is not
  * there; -E2BIG for more than DATA_OWNER_ENTRIES_MAX entries. */
-int data_owner_each(const char *path, DataOwnerEach each, void *userdata, char **reterr) _must_check_;
+int data_owner_each(const char *path, DataOwnerEach each, void *userdata, Error **reterr) _must_check_;

@@ -32,7 +32,7 @@ static bool is_of_system(const char *path) {
         return false;
 }
 
-int data_path_find(const char *path, const char *elsewhere, char **ret, char **reterr) {
+int data_path_find(const char *path, const char *elsewhere, char **ret, Error **reterr) {
         DataPlace p;
         int r;
 
@@ -51,14 +51,14 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, char **r
         return *ret ? 0 : -ENOMEM;
 }
 
-int data_path_find_configured(const char *path, char **ret, char **reterr) {
+int data_path_find_configured(const char *path, char **ret, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         int r = config_load(NULL, &config, NULL, reterr);
 
         return r < 0 ? r : data_path_find(path, config->data_directory, ret, reterr);
 }
 
-int data_path_check_writable(const char *path, char **reterr) {
+int data_path_check_writable(const char *path, Error **reterr) {
         char copy[PATH_MAX], *above = copy;
 
         if (strlen(path) >= sizeof(copy))
@@ -75,7 +75,7 @@ int data_path_check_writable(const char *path, char **reterr) {
                     strerror(errno), advise(NULL, "systemctl edit dhetcdd"), above);
 }
 
-int data_place_find_own(DataPlace *ret, char **reterr) {
+int data_place_find_own(DataPlace *ret, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *real = NULL;
         int r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);

@@ -9,14 +9,14 @@
 /* Resolves the data directory to a path without symlinks: a plain path below DH_ETCD_DATA_ROOT, or below `elsewhere`
  * (root's configuration; may be NULL). A symlink that root made may lead anywhere but into the system, one of somebody
  * else is -EPERM. Caller frees. */
-int data_path_find(const char *path, const char *elsewhere, char **ret, char **reterr) _must_check_;
+int data_path_find(const char *path, const char *elsewhere, char **ret, Error **reterr) _must_check_;
 
 /* The same, with what dhetcd.conf says. */
-int data_path_find_configured(const char *path, char **ret, char **reterr) _must_check_;
+int data_path_find_configured(const char *path, char **ret, Error **reterr) _must_check_;
 
 /* Whether it could be made and filled here: -EROFS on a read-only file system, as systemd makes for us what root has
  * not set aside. `path` is without symlinks. */
-int data_path_check_writable(const char *path, char **reterr) _must_check_;
+int data_path_check_writable(const char *path, Error **reterr) _must_check_;
 
 /* The data directory that config.yaml names, where root has set aside a place for it. */
-int data_place_find_own(DataPlace *ret, char **reterr) _must_check_;
+int data_place_find_own(DataPlace *ret, Error **reterr) _must_check_;

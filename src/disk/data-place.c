@@ -37,7 +37,7 @@ static bool is_plain_path(const char *path) {
                !(n >= 3 && streq(path + n - 3, "/.."));
 }
 
-int data_place_find(const char *path, DataPlace *ret, char **reterr) {
+int data_place_find(const char *path, DataPlace *ret, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         const char *slash;
         int r;
@@ -83,7 +83,7 @@ static bool same_owner(const PlaceOwner *a, const PlaceOwner *b) {
 }
 
 /* By descriptor, so that what is checked is what is changed. */
-int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, char **reterr) {
+int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, Error **reterr) {
         _cleanup_close_ int fd = untrusted_path_open(path);
         struct stat st;
 
@@ -98,7 +98,7 @@ int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, ch
         return fsync(fd) < 0 ? fail(reterr, -errno, "%s cannot be synced: %s", path, strerror(errno)) : 0;
 }
 
-static int restore_owner(const char *path, const PlaceOwner *owner, char **reterr) {
+static int restore_owner(const char *path, const PlaceOwner *owner, Error **reterr) {
         if (!owner)
                 return data_place_set_owner(path, 0, 0, 0700, reterr);
         return data_place_set_owner(path, owner->uid, owner->gid, owner->mode, reterr);
@@ -142,13 +142,13 @@ static Action what_to_do(const PlaceNote *was, const DataPlace *p) {
         return same_owner(read_owner(p->path, &owner), was->owner) ? NOTHING : OWN;
 }
 
-static int remove_empty(const DataPlace *p, char **reterr) {
+static int remove_empty(const DataPlace *p, Error **reterr) {
         int r = untrusted_path_remove(p->path);
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", p->path, strerror(-r)) : 1;
 }
 
-int data_place_restore(const PlaceNote *was, char **reterr) {
+int data_place_restore(const PlaceNote *was, Error **reterr) {
         Action action;
         DataPlace p;
         int r;

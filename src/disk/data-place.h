@@ -15,13 +15,13 @@ typedef struct DataPlace {
 } DataPlace;
 
 /* Resolves a plain absolute path, at least two deep. A symlink that root made is followed, another one is -EPERM. */
-int data_place_find(const char *path, DataPlace *ret, char **reterr) _must_check_;
+int data_place_find(const char *path, DataPlace *ret, Error **reterr) _must_check_;
 
 /* Whether a directory, without links, is the vendor's own for etcd's data: then it is etcd's, too. Not where root's
  * link leads from there to the top of a disk, like /data. */
 bool data_place_is_vendors(const char *parent);
 
-int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, char **reterr) _must_check_;
+int data_place_set_owner(const char *path, uid_t uid, gid_t gid, mode_t mode, Error **reterr) _must_check_;
 
 typedef struct PlaceOwner {
         unsigned uid, gid, mode;
@@ -41,7 +41,7 @@ const PlaceNote *data_place_inspect(const char *path, bool parent, Pool **pool);
 
 /* Restores the place: one that was not there is removed while it is empty, an empty one is made again, owner and mode
  * are set. What is in it is never touched. 1 when anything was changed. */
-int data_place_restore(const PlaceNote *was, char **reterr) _must_check_;
+int data_place_restore(const PlaceNote *was, Error **reterr) _must_check_;
 
 /* What is different now, as a sentence; NULL where nothing is. A parent may have come to be there while all that is in
  * it was moved aside by us. Caller frees. */

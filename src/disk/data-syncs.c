@@ -96,7 +96,7 @@ static void run_syncs(int fd, int results) {
         }
 }
 
-int data_syncs_start(const char *path, DataSyncs *s, char **reterr) {
+int data_syncs_start(const char *path, DataSyncs *s, Error **reterr) {
         _cleanup_close_ int dir = -EBADF, fd = -EBADF, to_parent = -EBADF;
         int ends[2];
 
@@ -142,7 +142,7 @@ static int64_t read_result(const DataSyncs *s) {
         return read(s->results, &result, sizeof(result)) == sizeof(result) ? result : 0;
 }
 
-int data_syncs_finish(DataSyncs *s, uint64_t *ret_usec, unsigned *ret_count, char **reterr) {
+int data_syncs_finish(DataSyncs *s, uint64_t *ret_usec, unsigned *ret_count, Error **reterr) {
         uint64_t samples[SAMPLES_MAX];
         unsigned n = 0;
 

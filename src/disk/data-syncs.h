@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct DataSyncs {
@@ -23,7 +24,7 @@ typedef struct DataSyncs {
 void data_syncs_done(DataSyncs *s);
 
 /* Begins in the folder, or else in its nearest parent that exists. `path` is absolute and without symlinks. */
-int data_syncs_start(const char *path, DataSyncs *s, char **reterr) _must_check_;
+int data_syncs_start(const char *path, DataSyncs *s, Error **reterr) _must_check_;
 
 /* Waits for the child, and returns the median and the number of its syncs. Fails if too few have ended in time. */
-int data_syncs_finish(DataSyncs *s, uint64_t *ret_usec, unsigned *ret_count, char **reterr) _must_check_;
+int data_syncs_finish(DataSyncs *s, uint64_t *ret_usec, unsigned *ret_count, Error **reterr) _must_check_;

@@ -20,13 +20,13 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(nodes, .empty = EMPTY_OMIT));
 /* clang-format on */
 
-int installer_run_note(const InstallerRun *run, char **reterr) {
+int installer_run_note(const InstallerRun *run, Error **reterr) {
         assert(run && run->job && run->dir);
 
         return installer_run_save(RECORD_PATH, run, reterr);
 }
 
-int installer_run_renew(const char *job, char **reterr) {
+int installer_run_renew(const char *job, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun run = {};
 
         if (installer_run_load(RECORD_PATH, &run, NULL) < 0 || !streq(run.job, job))
@@ -34,7 +34,7 @@ int installer_run_renew(const char *job, char **reterr) {
         return installer_run_note(&run, reterr);
 }
 
-int installer_run_forget(char **reterr) {
+int installer_run_forget(Error **reterr) {
         int r;
 
         r = unlink_durable(RECORD_PATH);

@@ -14,13 +14,13 @@ typedef struct InstallerRun {
 DECLARE_RECORD(InstallerRun, installer_run);
 
 /* Writes the record before a run, and again after one that has stopped short. */
-int installer_run_note(const InstallerRun *run, char **reterr) _must_check_;
+int installer_run_note(const InstallerRun *run, Error **reterr) _must_check_;
 
 /* Writes the record again if it is that job's, whose installer may have installed a cluster.cnf before it was ended. */
-int installer_run_renew(const char *job, char **reterr) _must_check_;
+int installer_run_renew(const char *job, Error **reterr) _must_check_;
 
 /* Removes the record after a complete run. */
-int installer_run_forget(char **reterr) _must_check_;
+int installer_run_forget(Error **reterr) _must_check_;
 
 /* Returns whether there is a record, and nobody has installed a cluster.cnf on this host since it was written. */
 bool installer_run_find(InstallerRun *ret);

@@ -26,7 +26,7 @@ void host_lock_done(HostLock *lock) {
         lock_file_done(lock);
 }
 
-int host_lock_read(HostLock *ret, char **reterr) {
+int host_lock_read(HostLock *ret, Error **reterr) {
         _cleanup_(lock_file_done) HostLock lock = {};
         int r;
 
@@ -70,7 +70,7 @@ bool host_outcome_find(const char *job, HostOutcome *ret) {
         return outcome_file_load(path, ret, NULL) != -ENOENT;
 }
 
-int host_records_check(const char *job, char **reterr) {
+int host_records_check(const char *job, Error **reterr) {
         static const char *const names[] = { "plan.json", "outcome.json" };
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {

@@ -20,7 +20,7 @@ typedef struct HostLock {
 DECLARE_RECORD(HostLock, lock_file);
 
 void host_lock_done(HostLock *lock);
-int host_lock_read(HostLock *ret, char **reterr) _must_check_; /* 1 if locked, 0 if not */
+int host_lock_read(HostLock *ret, Error **reterr) _must_check_; /* 1 if locked, 0 if not */
 
 /* The host's copy of a job's plan, from which another host can end the job. Caller frees; NULL on OOM. */
 char *host_plan_path(const char *job);
@@ -41,4 +41,4 @@ char *host_outcome_path(const char *job);
 bool host_outcome_find(const char *job, HostOutcome *ret);
 
 /* Checks that the host's copy of a job's plan and its outcome can be read, where they exist. */
-int host_records_check(const char *job, char **reterr) _must_check_;
+int host_records_check(const char *job, Error **reterr) _must_check_;

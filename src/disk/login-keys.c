@@ -162,7 +162,7 @@ char *login_keys_find_named(const char *text, const char *hostname) {
         return NULL;
 }
 
-int ssh_file_check_lines(const char *path, const char *text, char **reterr) {
+int ssh_file_check_lines(const char *path, const char *text, Error **reterr) {
         for (const char *cr = strchr(text, '\r'); cr; cr = strchr(cr + 1, '\r'))
                 if (!strchr("\n", cr[strspn(cr, BLANKS)]))
                         return fail(reterr, -EBADMSG,
@@ -303,7 +303,7 @@ static int read_keys(LoginFile *f) {
         return strlen(f->text) == size ? 0 : -EILSEQ;
 }
 
-int login_file_open(const char *account, bool create, LoginFile *ret, char **reterr) {
+int login_file_open(const char *account, bool create, LoginFile *ret, Error **reterr) {
         const struct passwd *user = getpwnam(account);
         _cleanup_free_ char *home = NULL, *folder = NULL;
         int r;
@@ -340,7 +340,7 @@ int login_file_open(const char *account, bool create, LoginFile *ret, char **ret
         return ssh_file_check_lines(ret->path, ret->text, reterr);
 }
 
-int login_file_open_path(const char *path, LoginFile *ret, char **reterr) {
+int login_file_open_path(const char *path, LoginFile *ret, Error **reterr) {
         _cleanup_free_ char *folder = NULL;
         int r;
 
@@ -363,7 +363,7 @@ int login_file_open_path(const char *path, LoginFile *ret, char **reterr) {
         return ssh_file_check_lines(ret->path, ret->text, reterr);
 }
 
-int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, char **reterr) {
+int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, Error **reterr) {
         _cleanup_free_ char *text = NULL, *path = format("/proc/self/fd/%d/./%s", f->dir_fd, file_name(f));
         int r;
 

@@ -49,7 +49,7 @@ bool public_key_is_valid(const char *key);
 
 /* Fails if CR alone ends a line. OpenSSH takes all such lines for one, and an edit of that one would
  * drop the others. */
-int ssh_file_check_lines(const char *path, const char *text, char **reterr) _must_check_;
+int ssh_file_check_lines(const char *path, const char *text, Error **reterr) _must_check_;
 
 /* Returns the text without the lines of setup for that address, and with one for `key` unless that is NULL. Other lines
  * stay as they are. Returns -EINVAL if the key or an address could be mistaken for something else. */
@@ -74,10 +74,10 @@ typedef struct LoginFile {
 void login_file_done(LoginFile *f);
 
 /* Follows no link of the account. With `create`, a missing folder .ssh is made. */
-int login_file_open(const char *account, bool create, LoginFile *ret, char **reterr) _must_check_;
+int login_file_open(const char *account, bool create, LoginFile *ret, Error **reterr) _must_check_;
 
 /* The same for another file of keys, which exists. */
-int login_file_open_path(const char *path, LoginFile *ret, char **reterr) _must_check_;
+int login_file_open_path(const char *path, LoginFile *ret, Error **reterr) _must_check_;
 
 /* Calls login_keys_replace(), and stores the result. Returns 1 if the file has changed. */
-int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, char **reterr) _must_check_;
+int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, Error **reterr) _must_check_;

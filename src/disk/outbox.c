@@ -43,7 +43,7 @@ static int put_into(const char *dir, const char *name, const char *channel, cons
         return write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
 }
 
-static int put_for_channel(const char *name, const char *channel, const char *text, char **reterr) {
+static int put_for_channel(const char *name, const char *channel, const char *text, Error **reterr) {
         int r;
 
         if (put_into(OUTBOX_DIR, name, channel, text) >= 0)
@@ -55,7 +55,7 @@ static int put_for_channel(const char *name, const char *channel, const char *te
         return 1;
 }
 
-int outbox_put(const Notification *n, char **reterr) {
+int outbox_put(const Notification *n, Error **reterr) {
         const bool resolved = n->n_gone > 0 && n->n_appeared == 0;
         _cleanup_free_ char *name = format("%" PRIu64 "-%s", now_real(), resolved ? "resolved" : n->event),
                             *text = NULL;
@@ -87,7 +87,7 @@ unsigned outbox_count_failed(void) {
         return glob(BOTH_DIRS "/*.error", GLOB_BRACE, NULL, &found) == 0 ? (unsigned) found.gl_pathc : 0;
 }
 
-int outbox_withdraw(const char *event, char **reterr) {
+int outbox_withdraw(const char *event, Error **reterr) {
         _cleanup_free_ char *pattern = format(BOTH_DIRS "/*-%s.{mail,webhook}", event);
         _cleanup_(globfree) glob_t found = {};
         int result = 0;

@@ -24,9 +24,9 @@ DECLARE_RECORD(Notification, notification);
 bool outbox_has_recipient(void);
 
 /* Returns 1, or 0 if there is no recipient. On a full disk the files are kept in /run. */
-int outbox_put(const Notification *n, char **reterr) _must_check_;
+int outbox_put(const Notification *n, Error **reterr) _must_check_;
 
 unsigned outbox_count_failed(void);
 
 /* Removes the waiting messages of an event. If there were any, returns -ECOMM with the causes. */
-int outbox_withdraw(const char *event, char **reterr) _must_check_;
+int outbox_withdraw(const char *event, Error **reterr) _must_check_;

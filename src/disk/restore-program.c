@@ -58,7 +58,7 @@ static int etcd_minor_version(const char *const *directories, int wanted) {
 }
 
 /* An unknown version is no objection: a rescue is the last resort, and a failed restore is rolled back. */
-static int check_program(const char *const *directories, const char *path, bool is_etcdctl, char **reterr) {
+static int check_program(const char *const *directories, const char *path, bool is_etcdctl, Error **reterr) {
         int minor, etcd;
 
         minor = minor_version(path, "version");
@@ -81,10 +81,11 @@ static int check_program(const char *const *directories, const char *path, bool 
         return 0;
 }
 
-int restore_program_find(const char *const *directories, char **ret, char **reterr) {
+int restore_program_find(const char *const *directories, char **ret, Error **reterr) {
         static const char *const standard[] = { "/usr/bin", "/usr/local/bin", NULL };
         static const char *const names[] = { "etcdutl", "etcdctl" };
-        _cleanup_free_ char *objections = NULL, *where = NULL;
+        _cleanup_free_ char *where = NULL;
+        _cleanup_free_ Error *objections = NULL;
         int error = 0;
 
         assert(ret);
@@ -94,7 +95,8 @@ int restore_program_find(const char *const *directories, char **ret, char **rete
 
         for (size_t i = 0; i < ELEMENTSOF(names); i++)
                 for (const char *const *directory = directories; *directory; directory++) {
-                        _cleanup_free_ char *path = format("%s/%s", *directory, names[i]), *why = NULL;
+                        _cleanup_free_ char *path = format("%s/%s", *directory, names[i]);
+                        _cleanup_free_ Error *why = NULL;
                         int r;
 
                         if (!path)

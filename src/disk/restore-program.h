@@ -4,11 +4,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Finds the etcdutl or etcdctl that restores a backup for this host's etcd, and returns its path, which the caller
  * frees. `directories` ends with NULL; NULL stands for /usr/bin and /usr/local/bin. Returns -ENOENT if none fits. */
-int restore_program_find(const char *const *directories, char **ret, char **reterr) _must_check_;
+int restore_program_find(const char *const *directories, char **ret, Error **reterr) _must_check_;
 
 /* Returns whether the program can raise the revision, as those of etcd 3.4.27 and 3.5.10 and later can. */
 bool restore_program_bumps(const char *program);

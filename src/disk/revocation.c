@@ -50,7 +50,7 @@ int revocation_list_files(const Sshd *sshd, const char *account, char ***ret) {
         return 0;
 }
 
-static int check_file(const char *path, const char *address, const char *key, char **reterr) {
+static int check_file(const char *path, const char *address, const char *key, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;
@@ -69,7 +69,8 @@ static int check_file(const char *path, const char *address, const char *key, ch
         return fail(reterr, -EEXIST, "sshd still finds the key in line %d of %s", r, path);
 }
 
-int revocation_check_files(const Sshd *sshd, const char *account, const char *address, const char *key, char **reterr) {
+int revocation_check_files(const Sshd *sshd, const char *account, const char *address, const char *key,
+                           Error **reterr) {
         _cleanup_strv_ char **files = NULL;
         int r;
 
@@ -109,7 +110,7 @@ static int make_command(const Sshd *sshd, const struct passwd *user, const char 
 }
 
 int revocation_check_command(const Sshd *sshd, const char *account, const char *address, const char *key,
-                             char **reterr) {
+                             Error **reterr) {
         const struct passwd *user = getpwnam(account);
         _cleanup_strv_ char **argv = NULL;
         _cleanup_free_ char *output = NULL;

@@ -12,11 +12,11 @@ int revocation_list_files(const Sshd *sshd, const char *account, char ***ret) _m
 
 /* Fails if one of these files has a line of setup for the address, or has the key. `key` may be NULL. */
 int revocation_check_files(const Sshd *sshd, const char *account, const char *address, const char *key,
-                           char **reterr) _must_check_;
+                           Error **reterr) _must_check_;
 
 /* The same for the output of AuthorizedKeysCommand, which only a root without a sandbox can run. */
 int revocation_check_command(const Sshd *sshd, const char *account, const char *address, const char *key,
-                             char **reterr) _must_check_;
+                             Error **reterr) _must_check_;
 
 /* Lists the sockets of the established TCP connections from these addresses, which commas separate, as the links in
  * /proc/PID/fd name them. With `sshd`, only those to its ports are listed. */

@@ -24,7 +24,7 @@ char *const host_unit_files[] = { (char *) UNIT_DIR DH_ETCD_UNIT, (char *) UNIT_
                                   (char *) UNIT_DIR "multi-user.target.wants/" DH_ETCD_UNIT, NULL };
 
 /* The tree, or the one that it will be made in: /A/B at least. */
-static int add_tree(char ***roots, const char *path, char **reterr) {
+static int add_tree(char ***roots, const char *path, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         struct stat st;
         char *slash;
@@ -40,7 +40,7 @@ static int add_tree(char ***roots, const char *path, char **reterr) {
 }
 
 /* Root's own links may lead elsewhere. Nobody's lead into what the whole system trusts. */
-static int add_elsewhere(char ***roots, const char *path, bool directory, char **reterr) {
+static int add_elsewhere(char ***roots, const char *path, bool directory, Error **reterr) {
         static const char *const of_system[] = { "/etc/ssl", "/etc/pki", "/usr", "/etc/ca-certificates" };
         _cleanup_free_ char *real = path ? realpath(path, NULL) : NULL, *trusted = NULL;
         int r;
@@ -85,7 +85,7 @@ static int add_shared_client_files(char ***roots) {
         return 0;
 }
 
-int host_roots(char ***ret, char **reterr) {
+int host_roots(char ***ret, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_strv_ char **roots = NULL;
         int r;
@@ -118,7 +118,7 @@ int host_roots(char ***ret, char **reterr) {
 /* ---- what is in the way ---- */
 
 static void add_obstacle(char ***list, const char *path) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (path && strv_length(*list) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
                 obstacle_add(list, "%s", why ?: path);
@@ -167,7 +167,7 @@ void obstacle_add(char ***list, const char *fmt, ...) {
 char **host_obstacles(void) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_strv_ char **roots = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char **list = NULL;
 
         if (host_roots(&roots, &why) < 0)

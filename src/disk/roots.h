@@ -3,6 +3,7 @@
 
 /* What jobs change on a host, and snapshots hold. */
 
+#include "basic/error.h"
 #include "basic/json-util.h"
 
 /* The etcd configuration directory, the vendor's sysconfig directory for etcd, and the files of the dh-etcd unit, as
@@ -10,7 +11,7 @@
  * where root has put them elsewhere, the directory of config.yaml and the files of the CAs that it trusts, and
  * files that clients share. -EPERM where somebody who is not root has made a link that leads out of them. Caller
  * frees. */
-int host_roots(char ***ret, char **reterr) _must_check_;
+int host_roots(char ***ret, Error **reterr) _must_check_;
 
 /* Of these the files of the dh-etcd unit, which systemd and the vendor's script change in place. */
 extern char *const host_unit_files[];

@@ -148,7 +148,7 @@ int set_aside_find(HostFacts *facts) {
         return 0;
 }
 
-int set_aside_remove(const AsideFacts *folder, char **reterr) {
+int set_aside_remove(const AsideFacts *folder, Error **reterr) {
         _cleanup_free_ char *parent = strndup(folder->path, (size_t) (strrchr(folder->path, '/') - folder->path));
         _cleanup_close_ int fd = -EBADF;
         char at[PATH_MAX];

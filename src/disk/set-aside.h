@@ -9,4 +9,4 @@
 /* Sets the fact "set_aside", the oldest folder first. */
 int set_aside_find(HostFacts *facts) _must_check_;
 
-int set_aside_remove(const AsideFacts *folder, char **reterr) _must_check_;
+int set_aside_remove(const AsideFacts *folder, Error **reterr) _must_check_;

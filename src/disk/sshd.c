@@ -268,7 +268,7 @@ static int run_sshd(const char *connection, const char *unit, Sshd *ret) {
 }
 
 static int ask_at_port(const char *account, const char *from, const char *own_address, unsigned port, Sshd *ret,
-                       char **reterr) {
+                       Error **reterr) {
         static const char *const units[] = { "ssh.service", "sshd.service", NULL };
         _cleanup_free_ char *connection =
                 format("user=%s,host=%s,addr=%s,laddr=%s,lport=%u", account, from, from, own_address, port);
@@ -287,7 +287,7 @@ static int ask_at_port(const char *account, const char *from, const char *own_ad
 }
 
 /* The settings may depend on the port, which only the first answer tells. */
-int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, char **reterr) {
+int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, Error **reterr) {
         SshdListener l;
         int r;
 

@@ -6,6 +6,7 @@
 
 #include <pwd.h>
 
+#include "basic/error.h"
 #include "basic/pool.h"
 #include "basic/string-util.h"
 
@@ -34,7 +35,7 @@ void sshd_done(Sshd *s);
 int sshd_parse(const char *text, Sshd *ret) _must_check_;
 
 /* Asks this host's sshd about a login from that address, with the options of the running server. */
-int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, char **reterr) _must_check_;
+int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, Error **reterr) _must_check_;
 
 /* Replaces %h, %u, %U and %%, and with a key ("TYPE BASE64", or NULL) also %t and %k. Caller frees; NULL on OOM. */
 char *sshd_expand(const char *word, const struct passwd *user, const char *key);

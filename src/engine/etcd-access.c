@@ -23,7 +23,7 @@ void etcd_access_done(EtcdAccess *access) {
 }
 
 /* Returns 1 if the file has changed. It exists afterwards, even if it is empty. */
-static int add_trusted(const Work *w, const Certificates *more, char **reterr) {
+static int add_trusted(const Work *w, const Certificates *more, Error **reterr) {
         _cleanup_free_ char *path = work_trust_path(w), *old = NULL, *text = NULL;
         _cleanup_certificates_ Certificates all = {};
         int r;
@@ -51,7 +51,7 @@ static int add_trusted(const Work *w, const Certificates *more, char **reterr) {
         return 1;
 }
 
-int work_trust(Work *w, const Certificates *certificates, char **reterr) {
+int work_trust(Work *w, const Certificates *certificates, Error **reterr) {
         int r = add_trusted(w, certificates, reterr);
 
         if (r > 0 && w->etcd)
@@ -60,7 +60,7 @@ int work_trust(Work *w, const Certificates *certificates, char **reterr) {
 }
 
 /* Lists the certificate of a member's client port, and the CAs of its files. dhetcd 1.0 reports only the CAs. */
-static int list_of_member(const HostFacts *facts, Certificates *list, char **reterr) {
+static int list_of_member(const HostFacts *facts, Certificates *list, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;
 
@@ -78,7 +78,7 @@ static int list_of_member(const HostFacts *facts, Certificates *list, char **ret
         return certificates_parse(facts->authorities, list, reterr);
 }
 
-int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
+int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) {
         _cleanup_certificates_ Certificates list = {};
         _cleanup_free_ char *configured = NULL;
         int r;
@@ -108,7 +108,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) {
 /* ---- a member whose certificate is not known yet ---- */
 
 /* ssh vouches for the host, and root there for the member's files. */
-static int fetch_certificate(Work *w, const char *name, char **reterr) {
+static int fetch_certificate(Work *w, const char *name, Error **reterr) {
         const char *cluster_id = w->roster.cluster_id ?: w->access.cluster_id;
         _cleanup_(host_client_freep) HostClient *client = NULL;
         _cleanup_certificates_ Certificates list = {};
@@ -145,8 +145,8 @@ static bool is_peer_url(const Work *w, const char *url, uint16_t port) {
 }
 
 /* A loop that polls an endpoint must not log in to its host each time, so an answer is kept for a while. */
-static int on_unknown_certificate(const char *endpoint, void *userdata, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int on_unknown_certificate(const char *endpoint, void *userdata, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Work *w = userdata;
         char host[HOST_MAX];
         const json_t *last;
@@ -184,8 +184,9 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, char **r
 
 /* ---- the root client ---- */
 
-static int read_client_file(const char *name, char **ret, char **reterr) {
-        _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL, *why = NULL;
+static int read_client_file(const char *name, char **ret, Error **reterr) {
+        _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, name), *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!path)
@@ -209,7 +210,7 @@ static void wipe(char **s) {
         free(*s);
 }
 
-int work_open_etcd(Work *w, char **reterr) {
+int work_open_etcd(Work *w, Error **reterr) {
         _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *cert = NULL, *key = NULL;
         _cleanup_(wipe) char *password = NULL;
         int r;

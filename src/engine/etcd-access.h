@@ -18,14 +18,14 @@ void etcd_access_done(EtcdAccess *access);
 
 /* Adds to the certificates that the worker trusts, DIR/trust.pem, durably. Returns 1 if any was new, and then
  * reconnects the client. */
-int work_trust(Work *w, const Certificates *certificates, char **reterr) _must_check_;
+int work_trust(Work *w, const Certificates *certificates, Error **reterr) _must_check_;
 char *work_trust_path(const Work *w);
 
 /* Trusts CAFile=, and the member of this host, whose facts these are. */
-int work_seed_trust(Work *w, const HostFacts *facts, char **reterr) _must_check_;
+int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) _must_check_;
 
 /* (Re)makes the etcd client with the root client's user and password. */
-int work_open_etcd(Work *w, char **reterr) _must_check_;
+int work_open_etcd(Work *w, Error **reterr) _must_check_;
 /* Lets the client log in at the members of the roster. It keeps its connections and its token. 0 or -ENOMEM. */
 int work_set_voters(Work *w) _must_check_;
 /* Accepts whichever member answers at a member's URL: restored members have new IDs. */

@@ -27,7 +27,7 @@ static bool was_set_up(void) {
         return path_exists(LOGIN_IDENTITY_FILE) != 0;
 }
 
-static int revoke_on(const Work *w, Host *h, const char *address, char **reterr) {
+static int revoke_on(const Work *w, Host *h, const char *address, Error **reterr) {
         _cleanup_(changed_answer_done) ChangedAnswer answer = {};
         _cleanup_json_ json_t *json = NULL;
         json_t *request;
@@ -55,7 +55,7 @@ static int revoke_on(const Work *w, Host *h, const char *address, char **reterr)
 
 static int revoke_on_hosts(Work *w, const char *address, Revocation *ret) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (streq(h->address, address))

@@ -9,7 +9,7 @@
 
 /* ---- etcd ---- */
 
-int view_open(Work *w, HostFacts *ret_own, char **reterr) {
+int view_open(Work *w, HostFacts *ret_own, Error **reterr) {
         int r;
 
         r = describe_this_host(w, ret_own, reterr);
@@ -23,7 +23,7 @@ int view_open(Work *w, HostFacts *ret_own, char **reterr) {
         return work_open_etcd(w, reterr);
 }
 
-int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
+int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, Error **reterr) {
         int r;
 
         r = inspect_member_list(INSPECTOR(w), own, need_quorum, v, reterr);
@@ -52,7 +52,7 @@ int view_query_metrics(Work *w, View *v) {
         return inspect_metrics(INSPECTOR(w), v);
 }
 
-int view_gather_members(Work *w, View *v, char **reterr) {
+int view_gather_members(Work *w, View *v, Error **reterr) {
         EtcdMembers *list;
         int r;
 
@@ -69,7 +69,7 @@ int view_gather_members(Work *w, View *v, char **reterr) {
         return view_query_members(w, v);
 }
 
-int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) {
+int view_gather_cluster(Work *w, const HostFacts *own, View *v, Error **reterr) {
         int r;
 
         r = view_list_members(w, own, /* need_quorum= */ false, v, reterr);
@@ -172,7 +172,7 @@ static int add_examined_hosts(Work *w, char *const *addresses) {
         return 0;
 }
 
-static int add_own_host(Work *w, const HostFacts *own, char **reterr) {
+static int add_own_host(Work *w, const HostFacts *own, Error **reterr) {
         char address[ADDRESS_MAX];
         uint16_t port;
         Host *h;
@@ -186,7 +186,7 @@ static int add_own_host(Work *w, const HostFacts *own, char **reterr) {
         return work_add_this_host(w, own, &h, reterr);
 }
 
-static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, char **reterr) {
+static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
@@ -227,7 +227,7 @@ static int examine_hosts(Work *w, View *v) {
 }
 
 /* A host that cannot ask etcd at all is examined all the same. */
-static int examine_cluster(Work *w, HostFacts *own, View *v, char **reterr) {
+static int examine_cluster(Work *w, HostFacts *own, View *v, Error **reterr) {
         int r;
 
         r = view_open(w, own, reterr);
@@ -237,9 +237,9 @@ static int examine_cluster(Work *w, HostFacts *own, View *v, char **reterr) {
         return view_gather_cluster(w, own, v, reterr);
 }
 
-int view_gather_installation(Work *w, View *v, char **reterr) {
+int view_gather_installation(Work *w, View *v, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         v->now = now_real();

@@ -11,9 +11,9 @@
 
 /* Asks this host for its facts, and opens the job's etcd client unless it has one. Fails if this host has no usable
  * root client. */
-int view_open(Work *w, HostFacts *ret_own, char **reterr) _must_check_;
+int view_open(Work *w, HostFacts *ret_own, Error **reterr) _must_check_;
 
-int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, char **reterr) _must_check_;
+int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, Error **reterr) _must_check_;
 int view_query_members(Work *w, View *v) _must_check_;
 int view_query_member(Work *w, View *v, ViewMember *m) _must_check_;
 int view_query_metrics(Work *w, View *v) _must_check_;
@@ -22,13 +22,13 @@ int view_gather_hosts(Work *w, HostDetail detail, View *v) _must_check_;
 int view_gather_survey(Work *w, SurveyFlags flags, View *v) _must_check_;
 
 /* Lists and queries the members for a job that has a roster. Fails unless one of its voters gives a quorum's list. */
-int view_gather_members(Work *w, View *v, char **reterr) _must_check_;
+int view_gather_members(Work *w, View *v, Error **reterr) _must_check_;
 
 /* All that "dhetcd cluster" shows, with or without a quorum. */
-int view_gather_cluster(Work *w, const HostFacts *own, View *v, char **reterr) _must_check_;
+int view_gather_cluster(Work *w, const HostFacts *own, View *v, Error **reterr) _must_check_;
 
 /* Gathers the cluster, and examines every host that may matter: this one, all members, where no quorum answers those
  * that this host's config.yaml names, and those whose job has locked one of them. They are added to the roster. */
-int view_gather_installation(Work *w, View *v, char **reterr) _must_check_;
+int view_gather_installation(Work *w, View *v, Error **reterr) _must_check_;
 
 int work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret) _must_check_;

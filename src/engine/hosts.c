@@ -14,21 +14,21 @@ int skip_step(char **ret_why, const char *why) {
         return 0;
 }
 
-int describe_host(Work *w, Host *h, char **reterr) {
+int describe_host(Work *w, Host *h, Error **reterr) {
         host_facts_done(&h->facts);
         return host_describe(h->client, CALL_TIMEOUT, &h->facts, reterr);
 }
 
-int snapshot_host(Work *w, Host *h, char **reterr) {
+int snapshot_host(Work *w, Host *h, Error **reterr) {
         return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
 }
 
-int lock_for_job(Work *w, Host *h, LockRequest request, char **reterr) {
+int lock_for_job(Work *w, Host *h, LockRequest request, Error **reterr) {
         request.coordinator = work_this_host(w)->address;
         return host_lock(h->client, w->job, &request, CALL_TIMEOUT, reterr);
 }
 
-static int send_plan(Work *w, Host *h, char **reterr) {
+static int send_plan(Work *w, Host *h, Error **reterr) {
         _cleanup_json_ json_t *plan = NULL;
         int r;
 
@@ -42,7 +42,7 @@ static int send_plan(Work *w, Host *h, char **reterr) {
         return lock_for_job(w, h, (LockRequest){ .plan = plan, .reopen = w->revert != REVERT_NONE }, reterr);
 }
 
-int distribute_plan(Work *w, char **reterr) {
+int distribute_plan(Work *w, Error **reterr) {
         int r = work_save_plan(w, reterr);
 
         return r < 0 ? r : on_hosts(w, NULL, send_plan, reterr);
@@ -58,7 +58,8 @@ bool others_were_asked(const Work *w) {
 /* ---- what they print ---- */
 
 static int relay(Work *w, Host *h, const char *step, const char *script) {
-        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, w->job, step, script), *why = NULL;
+        _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, w->job, step, script);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **lines = NULL;
         int r;
 
@@ -74,7 +75,7 @@ static int relay(Work *w, Host *h, const char *step, const char *script) {
         return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;
 }
 
-static int relay_host(Work *w, Host *h, char **reterr) {
+static int relay_host(Work *w, Host *h, Error **reterr) {
         int r = 0;
 
         if (!h->relayed)
@@ -157,14 +158,14 @@ int query_hosts(Work *w, HostQuery query, void *userdata) {
         return result;
 }
 
-static int run_host_work(Work *w, Host *h, void *userdata, char **reterr) {
+static int run_host_work(Work *w, Host *h, void *userdata, Error **reterr) {
         const HostWork *work = userdata;
 
         return (*work)(w, h, reterr);
 }
 
 int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery work, void *userdata,
-                  char **reterr) {
+                  Error **reterr) {
         _cleanup_free_ Thread *threads = run_threads(w, wanted, work, userdata);
         int result = 0;
 
@@ -188,11 +189,11 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
         return result;
 }
 
-int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, Error **reterr) {
         return on_hosts_with(w, wanted, run_host_work, &work, reterr);
 }
 
-int describe_this_host(const Work *w, HostFacts *ret, char **reterr) {
+int describe_this_host(const Work *w, HostFacts *ret, Error **reterr) {
         _cleanup_(host_client_freep) HostClient *own = NULL;
         int r;
 

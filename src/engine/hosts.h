@@ -10,25 +10,25 @@ int skip_step(char **ret_why, const char *why);
 
 /* What is done to one host. It runs beside the others of its kind, each in a thread: it may use the host's client, and
  * of the job what does not change meanwhile; no transaction and no etcd client. */
-typedef int (*HostWork)(Work *w, Host *h, char **reterr);
+typedef int (*HostWork)(Work *w, Host *h, Error **reterr);
 
 /* Runs the function in parallel for all hosts that `wanted` selects (NULL: all). The first failure in the order of the
  * hosts is returned, with the texts of all, once all have ended. */
-int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) _must_check_;
+int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, Error **reterr) _must_check_;
 
 /* The same for questions: all hosts are asked, and their reach in the roster stays as it is. */
-typedef int (*HostQuery)(Work *w, Host *h, void *userdata, char **reterr);
+typedef int (*HostQuery)(Work *w, Host *h, void *userdata, Error **reterr);
 int query_hosts(Work *w, HostQuery query, void *userdata) _must_check_;
 
 /* As on_hosts(), with an argument that all threads share. */
 int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery work, void *userdata,
-                  char **reterr) _must_check_;
+                  Error **reterr) _must_check_;
 
 /* Refreshes h->facts. */
-int describe_host(Work *w, Host *h, char **reterr) _must_check_;
+int describe_host(Work *w, Host *h, Error **reterr) _must_check_;
 
 /* Needs no roster. */
-int describe_this_host(const Work *w, HostFacts *ret, char **reterr) _must_check_;
+int describe_this_host(const Work *w, HostFacts *ret, Error **reterr) _must_check_;
 
 /* Selects hosts for on_hosts(). */
 static inline bool is_member(const Work *w, const Host *h) {
@@ -39,13 +39,13 @@ static inline bool is_new(const Work *w, const Host *h) {
 }
 
 /* Locks a host for the job; the request's coordinator is set to this host. */
-int lock_for_job(Work *w, Host *h, LockRequest request, char **reterr) _must_check_;
+int lock_for_job(Work *w, Host *h, LockRequest request, Error **reterr) _must_check_;
 
 /* Takes a snapshot of the host before the present step. */
-int snapshot_host(Work *w, Host *h, char **reterr) _must_check_;
+int snapshot_host(Work *w, Host *h, Error **reterr) _must_check_;
 
 /* Saves the plan, and sends it to every host that the job has locked. */
-int distribute_plan(Work *w, char **reterr) _must_check_;
+int distribute_plan(Work *w, Error **reterr) _must_check_;
 
 /* Whether a job about other hosts may have asked any of them for its lock. */
 bool others_were_asked(const Work *w);

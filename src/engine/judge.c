@@ -21,7 +21,7 @@ static bool sets_baseline(Moment moment) {
         return moment == MOMENT_PREFLIGHT || moment == MOMENT_REMOVAL || moment == MOMENT_MAINTENANCE;
 }
 
-static int collect_refusals(const Findings *findings, Moment moment, char **reterr) {
+static int collect_refusals(const Findings *findings, Moment moment, Error **reterr) {
         unsigned n = 0;
         int result = 0;
 
@@ -39,7 +39,7 @@ static int collect_refusals(const Findings *findings, Moment moment, char **rete
         return result;
 }
 
-static int refuse(const View *v, Moment moment, const json_t *baseline, char **reterr) {
+static int refuse(const View *v, Moment moment, const json_t *baseline, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
@@ -50,11 +50,11 @@ static int refuse(const View *v, Moment moment, const json_t *baseline, char **r
         return collect_refusals(&findings, moment, reterr);
 }
 
-int judge_refusals(Work *w, const View *v, Moment moment, char **reterr) {
+int judge_refusals(Work *w, const View *v, Moment moment, Error **reterr) {
         return refuse(v, moment, w->roster.baseline, reterr);
 }
 
-int judge_obstacles(Work *w, const View *v, Moment moment, char **reterr) {
+int judge_obstacles(Work *w, const View *v, Moment moment, Error **reterr) {
         return refuse(v, moment, /* baseline= */ NULL, reterr);
 }
 
@@ -75,7 +75,7 @@ bool judge_refuses_only_for(const Work *w, const View *v, Moment moment, const c
         return found;
 }
 
-int judge(Work *w, const View *v, Moment moment, char **reterr) {
+int judge(Work *w, const View *v, Moment moment, Error **reterr) {
         const json_t *baseline = sets_baseline(moment) ? NULL : w->roster.baseline;
         _cleanup_(findings_done) Findings findings = {};
         int r;

@@ -10,14 +10,14 @@
 void view_set_job(View *v, const Work *w);
 
 /* Fails with the messages of all findings that stop a job at that moment. */
-int judge_refusals(Work *w, const View *v, Moment moment, char **reterr) _must_check_;
+int judge_refusals(Work *w, const View *v, Moment moment, Error **reterr) _must_check_;
 
 /* The same with the findings alone that stop a job whatever the baseline has. */
-int judge_obstacles(Work *w, const View *v, Moment moment, char **reterr) _must_check_;
+int judge_obstacles(Work *w, const View *v, Moment moment, Error **reterr) _must_check_;
 
 /* As judge_refusals(), for a view that is complete. If nothing is refused, logs the warnings that the baseline does not
  * have. Before a job's first change that is all of them, and the findings become the roster's baseline. */
-int judge(Work *w, const View *v, Moment moment, char **reterr) _must_check_;
+int judge(Work *w, const View *v, Moment moment, Error **reterr) _must_check_;
 
 /* Returns whether all findings that stop the job are of that check. */
 bool judge_refuses_only_for(const Work *w, const View *v, Moment moment, const char *id);

@@ -40,8 +40,8 @@ void member_check_dependents(Work *w) {
                                            h->address, *unit, shell_word(*unit, "UNIT"));
 }
 
-int member_retire(Work *w, Host *h, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int member_retire(Work *w, Host *h, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = host_unit_verb(h->client, w->job, MEMBER_RETIRE_STEP, "stop", w->config->step_timeout_usec, reterr);

@@ -14,4 +14,4 @@ void member_check_dependents(Work *w);
 /* For a member that has left the cluster: stops and disables its etcd, and moves its data aside. The job must have
  * locked the host. */
 #define MEMBER_RETIRE_STEP "remove-stop" /* names the calls, and the folder of the data */
-int member_retire(Work *w, Host *h, char **reterr) _must_check_;
+int member_retire(Work *w, Host *h, Error **reterr) _must_check_;

@@ -58,7 +58,7 @@ static const json_t *recall(const void *work, const char *key) {
 }
 
 /* Takes the value. */
-static int remember(Work *w, const char *key, json_t *value, char **reterr) {
+static int remember(Work *w, const char *key, json_t *value, Error **reterr) {
         if (w->transaction)
                 return txn_remember(w->transaction, key, value, reterr);
 
@@ -72,14 +72,14 @@ void *notes_read(const Work *w, const RecordType *type, void *ret) {
         return ret;
 }
 
-int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) {
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) {
         const char *key;
         json_t *value = record_write_member(type, record, offset, &key);
 
         return remember(w, key, value, reterr);
 }
 
-int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) {
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) {
         const char *key;
         _cleanup_json_ json_t *items = record_write_member(type, record, offset, &key), *all = NULL;
         const json_t *before = recall(w, key);
@@ -113,7 +113,7 @@ json_t *notes_for_takeover(const Work *w) {
         return json_object_size(notes) > 0 ? TAKE_PTR(notes) : NULL;
 }
 
-int note_summary(Work *w, char **reterr, const char *format, ...) {
+int note_summary(Work *w, Error **reterr, const char *format, ...) {
         _cleanup_free_ char *text = NULL;
         va_list ap;
 

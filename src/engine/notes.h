@@ -29,8 +29,8 @@ Notes *notes_free(Notes *notes);
                      offsetof(name##_struct, member), reterr)
 
 void *notes_read(const Work *w, const RecordType *type, void *ret);
-int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
-int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, char **reterr) _must_check_;
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) _must_check_;
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) _must_check_;
 
 /* Puts notes into the roster, with which they reach a host that takes the job over. Those that it has already stay. */
 int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
@@ -39,7 +39,7 @@ int notes_share(Work *w, const RecordType *type, const void *record) _must_check
 json_t *notes_for_takeover(const Work *w);
 
 /* Sets the text with which the job ends if it succeeds. */
-int note_summary(Work *w, char **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
+int note_summary(Work *w, Error **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
 
 /* ---- the engine's own notes, beside JobNotes ---- */
 

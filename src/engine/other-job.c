@@ -7,7 +7,7 @@
 #include "basic/names.h"
 #include "basic/problem.h"
 
-int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) {
+int other_job_wait(Work *w, LockQuery ask, void *userdata, Error **reterr) {
         uint64_t deadline = now_boot() + w->request->wait_timeout;
 
         for (;;) {
@@ -25,7 +25,7 @@ int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) {
         }
 }
 
-int other_job_can_end(const char *host, const char *job, const char *coordinator, char **reterr) {
+int other_job_can_end(const char *host, const char *job, const char *coordinator, Error **reterr) {
         _cleanup_free_ char *open = NULL;
 
         if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0)
@@ -51,7 +51,7 @@ static bool is_unreachable(const Work *w, const char *address) {
         return r == -EHOSTUNREACH || r == -ETIMEDOUT;
 }
 
-int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
+int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, Error **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 

@@ -35,12 +35,12 @@ typedef struct Plan {
         bool decides_without_etcd; /* the recovery needs no root client */
         /* Tells the roster what a dead worker may have done, from the job's log. */
         void (*recall)(struct Work *w);
-        int (*undo_commit)(struct Work *w, char **reterr); /* as TxnOps has it */
+        int (*undo_commit)(struct Work *w, Error **reterr); /* as TxnOps has it */
         /* Undoes requests of this host that reached etcd after another host had rolled the job back. */
-        int (*undo_late)(struct Work *w, char **reterr);
+        int (*undo_late)(struct Work *w, Error **reterr);
         /* Repeats the steps after the point of no return for a host that has missed them. Without the function, the
          * host gets the step "finish" if the plan has it. */
-        int (*finish_host)(struct Work *w, struct Host *h, char **reterr);
+        int (*finish_host)(struct Work *w, struct Host *h, Error **reterr);
 
         /* ---- the end; the caller frees the sentences ---- */
 

@@ -16,7 +16,7 @@
 /* An examination listens on the new nodes' ports, so it must have ended when the job's own begins. */
 #define QUIET_USEC (3 * 60 * USEC_PER_SEC)
 
-int preview_job(Work *w, char **reterr) {
+int preview_job(Work *w, Error **reterr) {
         assert(!w->transaction);
 
         return w->steps.steps[0]->apply(w, reterr);
@@ -67,7 +67,8 @@ static int add_window(json_t *options, const char *until, uint64_t date) {
         return 0;
 }
 
-static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd, char **reterr) {
+static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd,
+                            Error **reterr) {
         _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
         const JobOrder order = {
                 .kind = schedule_kind(options), .nodes = schedule->nodes, .options = options, .uid = -1
@@ -117,7 +118,7 @@ static bool a_job_is_running(const View *v) {
 static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline, View *v) {
         _cleanup_(limit_done) Limit limit = { -EBADF, -EBADF };
         const Schedule *schedule = &entry->schedule;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint64_t date = 0, now = now_real();
         int verdict, r;
 

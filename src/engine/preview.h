@@ -7,7 +7,7 @@
 #include "work.h"
 
 /* Runs the examination of a probe's kind of job. Fails if the job would be refused. */
-int preview_job(Work *w, char **reterr) _must_check_;
+int preview_job(Work *w, Error **reterr) _must_check_;
 
 /* Does that for each pending schedule of this host, and adds those that do not pass to the doctor's view. It ends by
  * the deadline (CLOCK_BOOTTIME). */

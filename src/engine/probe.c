@@ -45,7 +45,7 @@ static void warn_of_version(Work *w, const ClusterStatus *cluster) {
 }
 
 /* Only the hosts themselves can tell whether two members are really apart. */
-static int ask_hosts_about_peers(Work *w, View *v, char **reterr) {
+static int ask_hosts_about_peers(Work *w, View *v, Error **reterr) {
         int r;
 
         r = view_gather_installation(w, v, reterr);
@@ -55,7 +55,7 @@ static int ask_hosts_about_peers(Work *w, View *v, char **reterr) {
         return view_gather_survey(w, 0, v);
 }
 
-static int cluster_status(Work *w, ClusterStatus *ret, char **reterr) {
+static int cluster_status(Work *w, ClusterStatus *ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -77,7 +77,7 @@ static int cluster_status(Work *w, ClusterStatus *ret, char **reterr) {
         return view_cluster_status(&v, ret);
 }
 
-static int answer_cluster(Work *w, json_t **ret, char **reterr) {
+static int answer_cluster(Work *w, json_t **ret, Error **reterr) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         int r;
 
@@ -90,7 +90,7 @@ static int answer_cluster(Work *w, json_t **ret, char **reterr) {
 }
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
-static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, char **reterr) {
+static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecast, Error **reterr) {
         int r = preview_job(w, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
@@ -111,7 +111,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_strv_ char **hazards = NULL, **remarks = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         Problem problem = {};
         int r;
@@ -209,7 +209,7 @@ static int gather_logins_and_processes(Work *w, View *v) {
         return inspect_deephaven(&hosts, v);
 }
 
-static int answer_doctor(Work *w, json_t **ret, char **reterr) {
+static int answer_doctor(Work *w, json_t **ret, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         uint64_t deadline = now_boot() + DOCTOR_USEC;
         _cleanup_(view_done) View v = {};
@@ -246,7 +246,7 @@ static int answer_doctor(Work *w, json_t **ret, char **reterr) {
         return write_doctor_answer(&v, &findings, ret);
 }
 
-static int answer_backups(Work *w, json_t **ret, char **reterr) {
+static int answer_backups(Work *w, json_t **ret, Error **reterr) {
         _cleanup_(holders_done) Holders holders = {};
         _cleanup_(catalog_done) Catalog catalog = {};
         int r;
@@ -263,7 +263,7 @@ static int answer_backups(Work *w, json_t **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, char **reterr) {
+static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Error **reterr) {
         char address[ADDRESS_MAX];
         int r;
 
@@ -276,7 +276,7 @@ static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, ch
 }
 
 static int answer_request(const char *text, PlanLookup lookup, const char *dir, int cancel_fd, json_t **ret,
-                          char **reterr) {
+                          Error **reterr) {
         _cleanup_json_ json_t *json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         _cleanup_(probe_request_done) ProbeRequest request = {};
         _cleanup_(work_freep) Work *w = NULL;
@@ -304,7 +304,7 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
 }
 
 json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         json_t *answer = NULL;
         int r;
 

@@ -20,7 +20,7 @@ static bool may_have_data_aside(const Work *w, const Host *h) {
 }
 
 /* Facts from before the end of the job do not list the job's own folders, so a failure here states nothing wrong. */
-static int refresh_facts(Work *w, Host *h, void *userdata, char **reterr) {
+static int refresh_facts(Work *w, Host *h, void *userdata, Error **reterr) {
         return may_have_data_aside(w, h) ? describe_host(w, h, reterr) : 0;
 }
 

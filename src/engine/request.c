@@ -38,7 +38,7 @@ void *request_options(const Request *request, const RecordType *type, void *ret)
         return ret;
 }
 
-static int copy_order(Request *request, const JobOrder *order, const char *source, char **reterr) {
+static int copy_order(Request *request, const JobOrder *order, const char *source, Error **reterr) {
         STRV_FOREACH (node, order->nodes)
                 if (address_check(*node) < 0)
                         return fail(reterr, -EBADMSG, "%s: an entry of \"nodes\" is not an address", source);
@@ -56,7 +56,7 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
 }
 
 int request_parse(const JobKind *kind, const JobOrder *order, const char *source, const Config *config, Request **ret,
-                  char **reterr) {
+                  Error **reterr) {
         _cleanup_(request_freep) Request *request = calloc(1, sizeof(Request));
         EngineOptions options;
         int r;

@@ -25,7 +25,7 @@ typedef struct Request {
 
 /* `source` names the order in errors. */
 int request_parse(const JobKind *kind, const JobOrder *order, const char *source, const Config *config, Request **ret,
-                  char **reterr) _must_check_;
+                  Error **reterr) _must_check_;
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)
 

@@ -25,7 +25,7 @@ static bool is_numeric(const char *name) {
 }
 
 /* Lists the addresses of a host name at which other hosts may reach it. Fails if there is none. */
-static int look_up_host(const char *name, char ***ret, char **reterr) {
+static int look_up_host(const char *name, char ***ret, Error **reterr) {
         _cleanup_(freeaddrinfop) struct addrinfo *found = NULL;
         int r;
 
@@ -71,9 +71,9 @@ static bool is_same_host(const char *ssh_name, const char *name, char *const *ad
 }
 
 /* As look_up_host(), but a name that leads to the ssh side of a HostName= line stands for its etcd address. */
-static int look_up_node(const Config *config, const char *name, char ***ret, char **reterr) {
+static int look_up_node(const Config *config, const char *name, char ***ret, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = look_up_host(name, &addresses, &why);
@@ -106,7 +106,7 @@ static bool names_member(const char *name, const ViewMember *m) {
 }
 
 /* Keeps those of a host's addresses that are members', and adds the members that have this name or ID. */
-static int find_members(Work *w, const char *name, char *const *of_host, char ***ret, char **reterr) {
+static int find_members(Work *w, const char *name, char *const *of_host, char ***ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -132,7 +132,7 @@ static int find_members(Work *w, const char *name, char *const *of_host, char **
         return 0;
 }
 
-static int take_only(const char *name, char *const *addresses, char ret[static ADDRESS_MAX], char **reterr) {
+static int take_only(const char *name, char *const *addresses, char ret[static ADDRESS_MAX], Error **reterr) {
         _cleanup_free_ char *list = strv_join(addresses, ", ");
 
         if (!list)
@@ -145,9 +145,9 @@ static int take_only(const char *name, char *const *addresses, char ret[static A
         return 0;
 }
 
-int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS_MAX], char **reterr) {
+int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS_MAX], Error **reterr) {
         _cleanup_strv_ char **of_host = NULL, **of_members = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!node_name_is_valid(name))

@@ -6,4 +6,4 @@
 
 #include "work.h"
 
-int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS_MAX], char **reterr) _must_check_;
+int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS_MAX], Error **reterr) _must_check_;

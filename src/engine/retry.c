@@ -13,14 +13,14 @@ static bool is_worth_retrying(const Retry *retry, int error) {
         return !retry->is_transient || retry->is_transient(error);
 }
 
-int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, char **reterr) {
+int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Error **reterr) {
         uint64_t deadline = 0;
 
         assert(retry);
         assert(attempt);
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = attempt(w, userdata, &why);

@@ -5,7 +5,7 @@
 
 #include "work.h"
 
-typedef int (*Attempt)(Work *w, void *userdata, char **reterr);
+typedef int (*Attempt)(Work *w, void *userdata, Error **reterr);
 
 typedef struct Retry {
         uint64_t timeout;                /* counted from the first failure */
@@ -16,4 +16,4 @@ typedef struct Retry {
 
 /* Repeats an attempt until it returns 0 or more, which is then returned. Returns the attempt's last error when that is
  * not transient or the time is up, and -ECANCELED or -ESHUTDOWN at once. */
-int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, char **reterr) _must_check_;
+int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Error **reterr) _must_check_;

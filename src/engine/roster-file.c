@@ -47,7 +47,7 @@ static int make_record(const Work *w, RosterRecord *ret) {
         return 0;
 }
 
-int work_save_plan(Work *w, char **reterr) {
+int work_save_plan(Work *w, Error **reterr) {
         _cleanup_free_ char *path = format("%s/plan.json", w->dir);
         _cleanup_(roster_record_done) RosterRecord record = {};
         int r;
@@ -61,7 +61,7 @@ int work_save_plan(Work *w, char **reterr) {
         return roster_record_save(path, &record, reterr);
 }
 
-int work_portable_plan(Work *w, json_t **ret, char **reterr) {
+int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir), *trust = work_trust_path(w), *authorities = NULL;
         _cleanup_(roster_record_done) RosterRecord record = {};
         _cleanup_(job_order_done) JobOrder order = {};
@@ -123,7 +123,7 @@ static int add_stored_host(Work *w, const RosterHost *stored) {
         return stored->hostname && !h->hostname ? -ENOMEM : 0;
 }
 
-int work_take_roster(Work *w, const RosterRecord *record, const char *source, char **reterr) {
+int work_take_roster(Work *w, const RosterRecord *record, const char *source, Error **reterr) {
         int r;
 
         if (!record->cluster_id)
@@ -150,7 +150,7 @@ int work_take_roster(Work *w, const RosterRecord *record, const char *source, ch
         return work_set_entry(w, record->entry);
 }
 
-int work_load_plan(Work *w, char **reterr) {
+int work_load_plan(Work *w, Error **reterr) {
         _cleanup_free_ char *path = format("%s/plan.json", w->dir);
         _cleanup_(roster_record_done) RosterRecord record = {};
         int r;

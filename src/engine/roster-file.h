@@ -7,13 +7,13 @@
 #include "roster.h"
 
 /* Loading returns -ENOENT if the job never saved its roster. */
-int work_save_plan(Work *w, char **reterr) _must_check_;
-int work_load_plan(Work *w, char **reterr) _must_check_;
+int work_save_plan(Work *w, Error **reterr) _must_check_;
+int work_load_plan(Work *w, Error **reterr) _must_check_;
 
 /* The plan as every host keeps it (host_lock()), so that another one can take the job over. Caller frees. */
-int work_portable_plan(Work *w, json_t **ret, char **reterr) _must_check_;
+int work_portable_plan(Work *w, json_t **ret, Error **reterr) _must_check_;
 
 /* Fills an empty roster. `source` names the record in errors. */
-int work_take_roster(Work *w, const RosterRecord *record, const char *source, char **reterr) _must_check_;
+int work_take_roster(Work *w, const RosterRecord *record, const char *source, Error **reterr) _must_check_;
 
 RosterHost host_to_record(const Host *h); /* borrows from the host */

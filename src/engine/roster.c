@@ -139,7 +139,7 @@ void work_drop_last_host(Work *w) {
         host_done(w->roster.hosts + --w->roster.n_hosts);
 }
 
-int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reterr) {
+int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **reterr) {
         char seen[ADDRESS_MAX];
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
@@ -209,7 +209,7 @@ size_t work_members_after(const Work *w) {
         return n;
 }
 
-int work_set_coordinator(Work *w, char **reterr) {
+int work_set_coordinator(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
 
         if (!own)

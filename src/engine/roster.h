@@ -113,10 +113,10 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
                   const char *client_url, uint64_t member_id, Host **ret) _must_check_;
 void work_drop_last_host(Work *w);
 /* Adds this host, if it is neither a member nor new, under the address that the others see. */
-int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, char **reterr) _must_check_;
+int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **reterr) _must_check_;
 
 /* From now on the calls to the hosts say that this host works on the job. */
-int work_set_coordinator(Work *w, char **reterr) _must_check_;
+int work_set_coordinator(Work *w, Error **reterr) _must_check_;
 
 /* From now on they name this entry of the history, or none. */
 int work_set_entry(Work *w, const char *id) _must_check_;

@@ -25,7 +25,7 @@ void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
         tasks_add_on(tasks, /* host= */ NULL, id, text, command);
 }
 
-int tasks_report(Work *w, const Tasks *tasks, char **reterr) {
+int tasks_report(Work *w, const Tasks *tasks, Error **reterr) {
         for (const LeftTask *task = tasks->items; task < tasks->items + tasks->n; task++)
                 log_event(EVENT_LEFT_TO_DO, LOG_NOTICE, &(EventContext){ .job = w->job }, "Left to do: %s%s%s",
                           task->text, task->command ? ": " : "", task->command ?: "");

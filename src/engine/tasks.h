@@ -21,4 +21,4 @@ void tasks_add(Tasks *tasks, const char *id, char *text, char *command);
 void tasks_add_on(Tasks *tasks, const char *host, const char *id, char *text, char *command);
 
 /* Logs the tasks, and keeps them in the job's log. */
-int tasks_report(Work *w, const Tasks *tasks, char **reterr) _must_check_;
+int tasks_report(Work *w, const Tasks *tasks, Error **reterr) _must_check_;

@@ -25,7 +25,7 @@ uint64_t window_needed(Work *w, const char *step) {
         return seconds * USEC_PER_SEC;
 }
 
-int window_check(Work *w, const char *step, char **reterr) {
+int window_check(Work *w, const char *step, Error **reterr) {
         uint64_t now = now_real(), needed, left;
 
         if (w->request->deadline == 0)

@@ -12,7 +12,7 @@
 uint64_t window_needed(Work *w, const char *step);
 
 /* Returns -ETIME if the time needed exceeds the rest of the window. */
-int window_check(Work *w, const char *step, char **reterr) _must_check_;
+int window_check(Work *w, const char *step, Error **reterr) _must_check_;
 
 /* Schedules SIGTERM for this process at the window's end, as if the operator canceled then. */
 int window_arm(const Work *w) _must_check_;

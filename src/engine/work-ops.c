@@ -30,7 +30,7 @@ static void set_current_step(void *world, const Step *step, unsigned index, unsi
         w->reporter.step_begun = now_boot();
 }
 
-static int snapshot_before(Work *w, Host *h, char **reterr) {
+static int snapshot_before(Work *w, Host *h, Error **reterr) {
         int r = snapshot_host(w, h, reterr);
 
         return r < 0 ? fail_prefix(reterr, r, "the snapshot before \"%s\" failed", w->step->name) : 0;
@@ -40,7 +40,7 @@ static bool is_changed(const Work *w, const Host *h) {
         return work_changes(w->step, h);
 }
 
-static int snapshot_hosts(void *world, const Step *step, json_t *digests, char **reterr) {
+static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error **reterr) {
         Work *w = world;
         int r = on_hosts(w, is_changed, snapshot_before, reterr);
 
@@ -51,14 +51,14 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, char *
         return r;
 }
 
-static int undo_commit(void *world, char **reterr) {
+static int undo_commit(void *world, Error **reterr) {
         Work *w = world;
         const Plan *plan = w->plan;
 
         return plan->undo_commit ? plan->undo_commit(w, reterr) : 0;
 }
 
-static int undo(void *world, char **reterr) {
+static int undo(void *world, Error **reterr) {
         return undo_hosts(world, reterr);
 }
 
@@ -165,7 +165,7 @@ static bool going_down(void *world) {
         return host_goes_down();
 }
 
-static int may_begin(void *world, const Step *step, char **reterr) {
+static int may_begin(void *world, const Step *step, Error **reterr) {
         const Work *w = world;
         int r;
 
@@ -189,7 +189,7 @@ static char *canceled(void *world) {
         return copy_or_null(work_stop_cause(w));
 }
 
-static int conclude(void *world, TxnState state, char **reterr) {
+static int conclude(void *world, TxnState state, Error **reterr) {
         Work *w = world;
         int r;
 

@@ -10,7 +10,7 @@
 #include "notes.h"
 #include "systemd/host-state.h"
 
-static int load_config(Work *w, char **reterr) {
+static int load_config(Work *w, Error **reterr) {
         _cleanup_strv_ char **warnings = NULL;
         int r;
 
@@ -22,7 +22,7 @@ static int load_config(Work *w, char **reterr) {
         return 0;
 }
 
-static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const char *source, char **reterr) {
+static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const char *source, Error **reterr) {
         const JobOrder *order = &record->order;
         const JobKind *kind;
         Request *request;
@@ -50,7 +50,7 @@ static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const
         return plan_expand(w->plan, strv_length(request->nodes), &w->steps);
 }
 
-int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, char **reterr) {
+int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, Error **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
         _cleanup_(job_record_done) JobRecord record = {};
         _cleanup_free_ char *path = NULL;
@@ -83,7 +83,7 @@ int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, cha
 }
 
 int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, int cancel_fd, Work **ret,
-                   char **reterr) {
+                   Error **reterr) {
         _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
         int r;
 
@@ -134,7 +134,7 @@ const Step *work_step(const Work *w, const Step *of_plan, unsigned node) {
         return NULL;
 }
 
-int work_drop_members(Work *w, char **reterr) {
+int work_drop_members(Work *w, Error **reterr) {
         char *const *members = NOTES(w, job_notes).already_members;
         _cleanup_(step_list_done) StepList steps = {};
         size_t before = strv_length(w->request->nodes);

@@ -59,13 +59,13 @@ struct Work {
 };
 
 /* Reads job.json and configuration; no connection is made yet. */
-int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, char **reterr) _must_check_;
+int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, Error **reterr) _must_check_;
 Work *work_free(Work *w);
 DEFINE_CLEANUP(Work *, work_free)
 
 /* Creates a Work for a probe, without a job. `dir` is where it may keep files. */
 int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, int cancel_fd, Work **ret,
-                   char **reterr) _must_check_;
+                   Error **reterr) _must_check_;
 
 /* That step of the plan, as the job does it for a node (0: for the job); NULL where it does not. */
 const Step *work_step(const Work *w, const Step *of_plan, unsigned node);
@@ -84,7 +84,7 @@ static inline bool work_skips(const Work *w, const Step *step) {
 }
 
 /* Drops the nodes that the note "already-members" names from the request, with their steps. */
-int work_drop_members(Work *w, char **reterr) _must_check_;
+int work_drop_members(Work *w, Error **reterr) _must_check_;
 
 /* Returns whether a person, or a shutdown, has told the worker to end; the end of the job's window does not count.
  * It consumes the signal, so that Work.cancel_fd is no longer readable. */

@@ -43,7 +43,7 @@ static int on_token(const uint8_t *data, size_t size, void *userdata) {
         return r;
 }
 
-static int authenticate(EtcdClient *c, const char *endpoint, uint64_t deadline, char **reterr) {
+static int authenticate(EtcdClient *c, const char *endpoint, uint64_t deadline, Error **reterr) {
         Pb__AuthenticateRequest message = PB__AUTHENTICATE_REQUEST__INIT;
         EtcdRequest q = {
                 .endpoint = endpoint,
@@ -93,7 +93,7 @@ static bool has_other_voter(char *const *voters, const char *endpoint) {
         return false;
 }
 
-static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, char **reterr) {
+static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, Error **reterr) {
         bool others = has_other_voter(c->voters, endpoint);
         int first, r;
 
@@ -105,7 +105,7 @@ static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, char **
                 return first;
 
         STRV_FOREACH (v, c->voters) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (streq(*v, endpoint))
                         continue;
@@ -120,13 +120,13 @@ static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, char **
         return first;
 }
 
-int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
         assert(c->user);
 
         return authenticate(c, endpoint, deadline_after(timeout), reterr);
 }
 
-int etcd_request(EtcdClient *c, const EtcdRequest *q, char **reterr) {
+int etcd_request(EtcdClient *c, const EtcdRequest *q, Error **reterr) {
         bool with_token, renewed = false;
 
         /* A job that does not depend on etcd goes on without a client. */
@@ -175,7 +175,7 @@ static int on_unary(const uint8_t *data, size_t size, void *userdata) {
         return r;
 }
 
-int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret, char **reterr) {
+int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret, Error **reterr) {
         Unary u = { .descriptor = descriptor };
         _cleanup_message_ ProtobufCMessage *message = NULL;
         int r;

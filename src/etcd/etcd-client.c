@@ -23,7 +23,7 @@ static int copy_option(const char *from, char **to) {
         return from && !*to ? -ENOMEM : 0;
 }
 
-int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr) {
+int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, Error **reterr) {
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
 
         if ((options->user && !options->password) || !options->cert_file != !options->key_file)
@@ -101,7 +101,7 @@ int etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
         return 0;
 }
 
-int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) {
+int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, Error **reterr) {
         const GrpcTls tls = { c->ca_file,     c->cert_file,  c->key_file,
                               c->server_name, c->unverified, c->on_unknown_certificate,
                               c->userdata };
@@ -160,7 +160,7 @@ bool etcd_text_ok(const char *s, size_t max) {
         return true;
 }
 
-int etcd_malformed(const char *endpoint, const char *method, const char *what, char **reterr) {
+int etcd_malformed(const char *endpoint, const char *method, const char *what, Error **reterr) {
         return fail(reterr, -EPROTO, "%s at %s: the answer has %s", grpc_method_name(method), endpoint, what);
 }
 

@@ -21,6 +21,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct EtcdClient EtcdClient;
@@ -33,11 +34,11 @@ typedef struct EtcdOptions {
         const char *server_name; /* for which every server's certificate must be valid; NULL: the endpoint's host */
         bool unverified;         /* any server's certificate is accepted; not allowed with a login */
         /* See GrpcOnUnknownCertificate; may be NULL. */
-        int (*on_unknown_certificate)(const char *endpoint, void *userdata, char **reterr);
+        int (*on_unknown_certificate)(const char *endpoint, void *userdata, Error **reterr);
         void *userdata;
 } EtcdOptions;
 
-int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, char **reterr) _must_check_;
+int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, Error **reterr) _must_check_;
 EtcdClient *etcd_client_free(EtcdClient *c); /* passwords and tokens are wiped */
 DEFINE_CLEANUP(EtcdClient *, etcd_client_free)
 
@@ -96,34 +97,35 @@ int etcd_member_endpoint(const EtcdMember *m, char **ret) _must_check_;
  * repeated once by the client itself; Status goes first without a token, then (refused) with one. */
 /* Not linearizable: what that one member knows; it is asked without a token first, which only a quorum gives. */
 int etcd_member_list(EtcdClient *c, const char *endpoint, bool linearizable, uint64_t timeout, EtcdMembers **ret,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;
 int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *peer_url, uint64_t timeout,
-                            uint64_t *ret_id, char **reterr) _must_check_;
-int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, char **reterr) _must_check_;
-int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, char **reterr) _must_check_;
-int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, char **reterr) _must_check_;
+                            uint64_t *ret_id, Error **reterr) _must_check_;
+int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout,
+                        Error **reterr) _must_check_;
+int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, Error **reterr) _must_check_;
+int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, Error **reterr) _must_check_;
 int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;
 /* Ends the election timeout of a cluster's only member, as a leader does when it hands over: a follower starts an
  * election at once, and a leader ignores it. It is sent to the peer port, so the client needs a peer certificate.
  * Returns 0 once the member has received it; -EACCES if it refuses it, as a member of another cluster does. */
 int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
-                              uint64_t timeout, char **reterr) _must_check_;
+                              uint64_t timeout, Error **reterr) _must_check_;
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 /* Active alarms as text ("NOSPACE at 8e9e05c52164694d"), joined by "; "; NULL where none. > 0 where there are any. */
-int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, char **reterr) _must_check_;
+int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, Error **reterr) _must_check_;
 /* Clears the alarm NOSPACE of one member. */
 int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout,
-                        char **reterr) _must_check_;
+                        Error **reterr) _must_check_;
 /* Discards the history before the revision, on all members, and waits until this one has removed it from its database.
  * Returns 1, or 0 if it was discarded before. */
-int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, char **reterr) _must_check_;
+int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, Error **reterr) _must_check_;
 
 /* A write that the quorum acknowledges: Put of `key`, then a linearizable Range of it, which must give `value` back. */
 int etcd_put_and_read(EtcdClient *c, const char *endpoint, const char *key, const char *value, uint64_t timeout,
-                      char **reterr) _must_check_;
-int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, char **reterr) _must_check_;
+                      Error **reterr) _must_check_;
+int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Streams a snapshot to `path` (temporary beside it, fsync, rename, fsync of the parent; mode 0600) in constant memory.
  * The trailing SHA-256 is verified over what was written (-EBADMSG). `timeout` bounds the time without progress.
@@ -135,19 +137,19 @@ typedef struct EtcdSnapshot {
 /* A negative errno ends it; what a member sends is not trusted to end by itself. */
 typedef int (*EtcdProgress)(uint64_t done, uint64_t remaining, void *userdata);
 int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, EtcdProgress progress,
-                  void *userdata, EtcdSnapshot *ret, char **reterr) _must_check_;
+                  void *userdata, EtcdSnapshot *ret, Error **reterr) _must_check_;
 
 /* Counts the keys that this member has. */
-int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, char **reterr) _must_check_;
+int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, Error **reterr) _must_check_;
 
 /* Finds an existing key to check later. Returns its name in hexadecimal and the revision at which it was seen; its
  * value is not read. *ret_key is NULL if the database has no keys. */
 int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret_key, int64_t *ret_revision,
-                  char **reterr) _must_check_;
+                  Error **reterr) _must_check_;
 /* Checks that the key existed at that revision. Returns 1 if so, or if the revision was compacted; 0 if the data is
  * different or older. */
 int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t revision, uint64_t timeout,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 
 typedef struct EtcdMetrics {
         uint64_t quota, size;      /* quota-backend-bytes (0: none), and the size that is compared with it */
@@ -156,18 +158,18 @@ typedef struct EtcdMetrics {
         uint64_t wal_syncs, wal_sync_usec; /* since its start: their number, and their total time; 0: unknown */
 } EtcdMetrics;
 /* Reads ENDPOINT/metrics. -EPROTO or -ENODATA where the member serves its metrics elsewhere. */
-int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, char **reterr) _must_check_;
+int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, Error **reterr) _must_check_;
 /* Reads "etcd_server_has_leader" from ENDPOINT/metrics, which needs neither token nor quorum: 1, 0, -ENODATA. */
-int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 /* Reads "etcd_server_is_learner" from ENDPOINT/metrics: 1, 0, -ENODATA where it is not there (before 3.4). */
-int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Logs in at this endpoint, anew. Returns 0 also where authentication is off. */
-int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Asks a peer URL for its version with a request of several full-sized packets. Returns 0 if the member answers, which
  * shows that the path carries such packets and that each side accepts the other's certificate. */
-int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, char **reterr) _must_check_;
+int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Returns whether the error may be transient: no leader, no connection, or a timeout. */
 bool etcd_error_is_transient(int error);

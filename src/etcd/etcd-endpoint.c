@@ -109,7 +109,7 @@ static int on_status(const uint8_t *data, size_t size, void *userdata) {
 
 /* Where listen-client-http-urls is set, the other URLs have no metrics. Newer versions of etcd answer only to who has
  * logged in, which nobody has yet: then 0, and *ret_id is left alone. */
-static int read_id_from_status(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *ret_id, char **reterr) {
+static int read_id_from_status(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *ret_id, Error **reterr) {
         Pb__StatusRequest request = PB__STATUS_REQUEST__INIT;
         EtcdRequest q = {
                 .endpoint = url,
@@ -130,7 +130,7 @@ static int read_id_from_status(EtcdClient *c, const char *url, uint64_t deadline
 }
 
 /* Metrics need no login, and no quorum. */
-static int read_id(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *ret_id, char **reterr) {
+static int read_id(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *ret_id, Error **reterr) {
         _cleanup_free_ char *metrics = NULL;
         GrpcChannel *channel;
         const char *found;
@@ -152,7 +152,7 @@ static int read_id(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *
 }
 
 /* 0: it does; what answers as another member is not reached there. */
-static int answers_as(EtcdClient *c, const char *url, uint64_t id, uint64_t deadline, char **reterr) {
+static int answers_as(EtcdClient *c, const char *url, uint64_t id, uint64_t deadline, Error **reterr) {
         uint64_t other = id;
         int r = read_id(c, url, deadline, &other, reterr);
 
@@ -166,7 +166,7 @@ static bool is_silence(int error) {
 }
 
 /* Each URL gets its share of the time, and as much is left for the call itself. */
-static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, char **reterr) {
+static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **reterr) {
         _cleanup_strv_ char **all = NULL;
         _cleanup_free_ char *text = NULL;
         size_t n = strv_length(route->urls);
@@ -174,7 +174,7 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, char **ret
 
         for (size_t i = 0; i < n; i++) {
                 uint64_t now = now_boot(), left = deadline > now ? deadline - now : 0;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 char *url = route->urls[i];
                 int r = answers_as(c, url, route->id, now + left / (n - i + 1), &why);
 
@@ -195,7 +195,7 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, char **ret
         return fail(reterr, result, "%s", error_text(text, result));
 }
 
-int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, char **reterr) {
+int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, Error **reterr) {
         EtcdRoute *route;
         int r = 0;
 
@@ -243,7 +243,7 @@ static int pack_frame(const ProtobufCMessage *message, uint8_t **ret, size_t *re
 }
 
 int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, const GrpcError **ret_why,
-                      uint64_t *ret_messages, char **reterr) {
+                      uint64_t *ret_messages, Error **reterr) {
         GrpcCall call = {
                 .method = q->method,
                 .token = token,

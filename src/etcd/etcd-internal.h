@@ -55,16 +55,16 @@ typedef struct EtcdRequest {
         void *userdata;
 } EtcdRequest;
 
-int etcd_request(EtcdClient *c, const EtcdRequest *q, char **reterr) _must_check_;
+int etcd_request(EtcdClient *c, const EtcdRequest *q, Error **reterr) _must_check_;
 
 /* One try of a request with this token (NULL: none). *ret_why is what etcd's status means, NULL unless it sent an
  * error. */
 int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, const GrpcError **ret_why,
-                      uint64_t *ret_messages, char **reterr) _must_check_;
+                      uint64_t *ret_messages, Error **reterr) _must_check_;
 
 /* A request with one answer, unpacked to *ret (of the type of `descriptor`), for protobuf_c_message_free_unpacked(). */
 int etcd_unary(EtcdClient *c, EtcdRequest q, const ProtobufCMessageDescriptor *descriptor, void *ret,
-               char **reterr) _must_check_;
+               Error **reterr) _must_check_;
 
 /* Unpacks with a bound on memory, as a small message can ask for a large tree. -EPROTO where it is malformed. */
 int etcd_unpack(const ProtobufCMessageDescriptor *descriptor, const uint8_t *data, size_t size, void *ret) _must_check_;
@@ -78,10 +78,11 @@ static inline void etcd_message_freep(void *p) {
 #define _cleanup_message_ _cleanup_(etcd_message_freep)
 
 /* The channel of an endpoint; of several URLs, the one that answers as this member is searched, until the deadline. */
-int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, char **reterr) _must_check_;
+int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret,
+                 Error **reterr) _must_check_;
 /* Notes that a call to the endpoint failed, so that the next one searches its URLs again. */
 void etcd_channel_failed(EtcdClient *c, const char *endpoint);
-int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, char **reterr) _must_check_;
+int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, Error **reterr) _must_check_;
 void etcd_route_done(EtcdRoute *route);
 void etcd_routes_free(EtcdClient *c);
 
@@ -89,7 +90,7 @@ void etcd_routes_free(EtcdClient *c);
 bool etcd_text_ok(const char *s, size_t max);
 
 /* Returns -EPROTO, with a message naming the endpoint, the call, and what the answer lacks. */
-int etcd_malformed(const char *endpoint, const char *method, const char *what, char **reterr) _must_check_;
+int etcd_malformed(const char *endpoint, const char *method, const char *what, Error **reterr) _must_check_;
 
 #define ETCD_CLUSTER "etcdserverpb.Cluster/"
 #define ETCD_MAINTENANCE "etcdserverpb.Maintenance/"

@@ -37,7 +37,7 @@ static int join_texts(char *const *texts, size_t n, char **ret) {
         return clean && !*ret ? -ENOMEM : 0;
 }
 
-int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, char **reterr) {
+int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, Error **reterr) {
         Pb__StatusRequest request = PB__STATUS_REQUEST__INIT;
         _cleanup_message_ Pb__StatusResponse *answer = NULL;
         EtcdRequest q = {
@@ -80,7 +80,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
         return 0;
 }
 
-int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout, char **reterr) {
+int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout, Error **reterr) {
         Pb__MoveLeaderRequest request = PB__MOVE_LEADER_REQUEST__INIT;
         _cleanup_message_ Pb__MoveLeaderResponse *answer = NULL;
         EtcdRequest q = {
@@ -101,7 +101,7 @@ static int discard(const void *data, size_t size, void *userdata) {
 
 /* The message has no term, which raft takes for the member's present one. */
 int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
-                              uint64_t timeout, char **reterr) {
+                              uint64_t timeout, Error **reterr) {
         _cleanup_free_ char *cluster = format("X-Etcd-Cluster-ID: %" PRIx64, cluster_id);
         struct curl_slist version = { .data = (char *) "X-Server-Version: 3.4.0" }; /* etcd requires a version */
         struct curl_slist headers = { .data = cluster, .next = &version };
@@ -133,7 +133,7 @@ int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t clus
 }
 
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
-                 char **reterr) {
+                 Error **reterr) {
         Pb__HashKVRequest request = PB__HASH_KVREQUEST__INIT;
         _cleanup_message_ Pb__HashKVResponse *answer = NULL;
         EtcdRequest q = {
@@ -170,7 +170,7 @@ static int append_alarm(char ***list, const Pb__AlarmMember *alarm) {
         return text ? strv_append(list, text) : -ENOMEM;
 }
 
-int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, char **reterr) {
+int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, Error **reterr) {
         Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
         _cleanup_message_ Pb__AlarmResponse *answer = NULL;
         _cleanup_strv_ char **list = NULL;
@@ -197,7 +197,7 @@ int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **re
         return joined ? 1 : 0;
 }
 
-int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout, char **reterr) {
+int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout, Error **reterr) {
         Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
         _cleanup_message_ Pb__AlarmResponse *answer = NULL;
         EtcdRequest q = {
@@ -213,10 +213,10 @@ int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id,
         return etcd_unary(c, q, &pb__alarm_response__descriptor, &answer, reterr);
 }
 
-int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, char **reterr) {
+int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, Error **reterr) {
         Pb__CompactionRequest request = PB__COMPACTION_REQUEST__INIT;
         _cleanup_message_ Pb__CompactionResponse *answer = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_KV "Compact",
@@ -244,7 +244,7 @@ static bool binary_is(ProtobufCBinaryData b, const char *s) {
 }
 
 static int put(EtcdClient *c, const char *endpoint, const char *key, const char *value, uint64_t deadline,
-               char **reterr) {
+               Error **reterr) {
         Pb__PutRequest request = PB__PUT_REQUEST__INIT;
         _cleanup_message_ Pb__PutResponse *answer = NULL;
         EtcdRequest q = {
@@ -260,7 +260,7 @@ static int put(EtcdClient *c, const char *endpoint, const char *key, const char 
 }
 
 static int range(EtcdClient *c, const char *endpoint, const Pb__RangeRequest *request, uint64_t deadline,
-                 Pb__RangeResponse **ret, char **reterr) {
+                 Pb__RangeResponse **ret, Error **reterr) {
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_KV "Range",
@@ -272,7 +272,7 @@ static int range(EtcdClient *c, const char *endpoint, const Pb__RangeRequest *re
 }
 
 int etcd_put_and_read(EtcdClient *c, const char *endpoint, const char *key, const char *value, uint64_t timeout,
-                      char **reterr) {
+                      Error **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__RangeResponse *answer = NULL;
         uint64_t deadline = deadline_after(timeout);
@@ -314,7 +314,7 @@ static int from_hex(const char *hex, ProtobufCBinaryData *ret) {
         return 0;
 }
 
-int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, char **reterr) {
+int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, Error **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__RangeResponse *answer = NULL;
         int r;
@@ -332,7 +332,7 @@ int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64
 }
 
 int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret_key, int64_t *ret_revision,
-                  char **reterr) {
+                  Error **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__RangeResponse *answer = NULL;
         int r;
@@ -351,10 +351,10 @@ int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **
 }
 
 int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t revision, uint64_t timeout,
-                 char **reterr) {
+                 Error **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__RangeResponse *answer = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = from_hex(key, &request.key);
@@ -373,7 +373,7 @@ int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t r
         return fail(reterr, r, "%s", error_text(why, r));
 }
 
-int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, char **reterr) {
+int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, Error **reterr) {
         Pb__DeleteRangeRequest request = PB__DELETE_RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__DeleteRangeResponse *answer = NULL;
         EtcdRequest q = {
@@ -389,7 +389,7 @@ int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t t
 
 /* ---- metrics ---- */
 
-static int read_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, char **reterr) {
+static int read_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, Error **reterr) {
         uint64_t deadline = deadline_after(timeout);
         GrpcChannel *channel;
         int r;
@@ -403,7 +403,7 @@ static int read_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, c
         return r;
 }
 
-static int find_metric(const char *text, const char *endpoint, const char *name, double *ret, char **reterr) {
+static int find_metric(const char *text, const char *endpoint, const char *name, double *ret, Error **reterr) {
         for (const char *line = text; line && *line; line = strchr(line, '\n')) {
                 line += *line == '\n';
                 if (strncmp(line, name, strlen(name)) == 0 && line[strlen(name)] == ' ') {
@@ -415,7 +415,7 @@ static int find_metric(const char *text, const char *endpoint, const char *name,
 }
 
 /* A gauge that is 0 or 1. */
-static int read_flag(EtcdClient *c, const char *endpoint, const char *name, uint64_t timeout, char **reterr) {
+static int read_flag(EtcdClient *c, const char *endpoint, const char *name, uint64_t timeout, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         double value;
         int r;
@@ -426,11 +426,11 @@ static int read_flag(EtcdClient *c, const char *endpoint, const char *name, uint
         return r < 0 ? r : value != 0;
 }
 
-int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
         return read_flag(c, endpoint, "etcd_server_is_learner", timeout, reterr);
 }
 
-int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
         return read_flag(c, endpoint, "etcd_server_has_leader", timeout, reterr);
 }
 
@@ -452,7 +452,7 @@ static uint64_t bytes_of(double value) {
         return value > 0 && value < (double) INT64_MAX ? (uint64_t) value : 0;
 }
 
-int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, char **reterr) {
+int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         double quota, size, syncs, seconds;
         int r;

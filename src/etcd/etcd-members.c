@@ -101,7 +101,7 @@ static int copy_members(const Pb__MemberListResponse *from, EtcdMembers **ret) {
 }
 
 int etcd_member_list(EtcdClient *c, const char *endpoint, bool linearizable, uint64_t timeout, EtcdMembers **ret,
-                     char **reterr) {
+                     Error **reterr) {
         Pb__MemberListRequest request = PB__MEMBER_LIST_REQUEST__INIT;
         _cleanup_message_ Pb__MemberListResponse *answer = NULL;
         EtcdRequest q = {
@@ -124,7 +124,7 @@ int etcd_member_list(EtcdClient *c, const char *endpoint, bool linearizable, uin
 }
 
 int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *peer_url, uint64_t timeout,
-                            uint64_t *ret_id, char **reterr) {
+                            uint64_t *ret_id, Error **reterr) {
         Pb__MemberAddRequest request = PB__MEMBER_ADD_REQUEST__INIT;
         _cleanup_message_ Pb__MemberAddResponse *answer = NULL;
         char *urls[] = { (char *) peer_url };
@@ -163,7 +163,7 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
         return 0;
 }
 
-int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, char **reterr) {
+int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, Error **reterr) {
         Pb__MemberPromoteRequest request = PB__MEMBER_PROMOTE_REQUEST__INIT;
         _cleanup_message_ Pb__MemberPromoteResponse *answer = NULL;
         EtcdRequest q = {
@@ -178,7 +178,7 @@ int etcd_member_promote(EtcdClient *c, const char *endpoint, uint64_t id, uint64
         return etcd_unary(c, q, &pb__member_promote_response__descriptor, &answer, reterr);
 }
 
-int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, char **reterr) {
+int etcd_member_remove(EtcdClient *c, const char *endpoint, uint64_t id, uint64_t timeout, Error **reterr) {
         Pb__MemberRemoveRequest request = PB__MEMBER_REMOVE_REQUEST__INIT;
         _cleanup_message_ Pb__MemberRemoveResponse *answer = NULL;
         EtcdRequest q = {

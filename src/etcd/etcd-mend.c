@@ -10,7 +10,7 @@
 #include "grpc-transport.h"
 
 static int call_method(EtcdClient *c, const char *endpoint, const char *method, const ProtobufCMessage *request,
-                       uint64_t timeout, char **reterr) {
+                       uint64_t timeout, Error **reterr) {
         _cleanup_message_ Pb__Nothing *answer = NULL;
         Pb__Nothing nothing = PB__NOTHING__INIT;
         EtcdRequest q = {
@@ -27,11 +27,11 @@ bool etcd_auth_is_off(const EtcdClient *c) {
         return c->auth_off;
 }
 
-int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
         return call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", NULL, timeout, reterr);
 }
 
-static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) {
+static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 
@@ -47,7 +47,7 @@ static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout
 }
 
 /* A member may serve its metrics elsewhere. Then only a write shows that it is full. */
-static int check_quota(EtcdClient *c, const char *endpoint, bool was_full, uint64_t timeout, char **reterr) {
+static int check_quota(EtcdClient *c, const char *endpoint, bool was_full, uint64_t timeout, Error **reterr) {
         EtcdMetrics metrics;
 
         if (etcd_metrics(c, endpoint, timeout, &metrics, NULL) < 0 || metrics.quota == 0)
@@ -59,7 +59,7 @@ static int check_quota(EtcdClient *c, const char *endpoint, bool was_full, uint6
                     metrics.size >> 20, metrics.quota >> 20);
 }
 
-int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, char **reterr) {
+int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, Error **reterr) {
         Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
         _cleanup_message_ Pb__AlarmResponse *active = NULL;
         EtcdRequest q = {

@@ -9,7 +9,7 @@
 /* Returns whether etcd has answered the newest login by saying that authentication is off. */
 bool etcd_auth_is_off(const EtcdClient *c);
 /* Needs the user root with the role root. */
-int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, char **reterr) _must_check_;
+int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Returns whether a database of that size leaves clients room to write. */
 static inline bool fits_quota(uint64_t size, uint64_t quota) {
@@ -18,4 +18,4 @@ static inline bool fits_quota(uint64_t size, uint64_t quota) {
 
 /* Clears all alarms. With `shrink`, also discards the history of all keys, and defragments the database. Returns 1 if
  * there were alarms, else 0; -EDQUOT if the database is still full. */
-int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, char **reterr) _must_check_;
+int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, Error **reterr) _must_check_;

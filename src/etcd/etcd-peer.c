@@ -13,7 +13,7 @@ static int discard(const void *data, size_t size, void *userdata) {
         return 0;
 }
 
-int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, char **reterr) {
+int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, Error **reterr) {
         _cleanup_free_ char *padding = format("x-dhetcd-padding: %0*d", PADDING_SIZE, 0);
         Transfer transfer = {
                 .what = "/version",

@@ -38,7 +38,7 @@ static int on_blob(const uint8_t *data, size_t size, void *userdata) {
 
 /* Fills the open file; in the end its content is synced and verified. */
 static int download(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, Download *d,
-                    EtcdSnapshot *ret, char **reterr) {
+                    EtcdSnapshot *ret, Error **reterr) {
         Pb__SnapshotRequest request = PB__SNAPSHOT_REQUEST__INIT;
         EtcdRequest q = {
                 .endpoint = endpoint,
@@ -73,7 +73,7 @@ static int download(EtcdClient *c, const char *endpoint, const char *path, uint6
 }
 
 int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, EtcdProgress progress,
-                  void *userdata, EtcdSnapshot *ret, char **reterr) {
+                  void *userdata, EtcdSnapshot *ret, Error **reterr) {
         Download d = { .progress = progress, .userdata = userdata };
         _cleanup_close_ int fd = -EBADF;
         char temporary[PATH_MAX];

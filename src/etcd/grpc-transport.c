@@ -235,7 +235,7 @@ static CURLcode set_transfer(GrpcChannel *ch, Transfer *t, const char *url) {
         return CURLE_OK;
 }
 
-static int prepare(GrpcChannel *ch, Transfer *t, char **reterr) {
+static int prepare(GrpcChannel *ch, Transfer *t, Error **reterr) {
         _cleanup_free_ char *url = format("%s%s%s", ch->base ?: ch->endpoint, *t->path == '/' ? "" : "/", t->path);
         bool is_new = !ch->easy;
         CURLcode code = CURLE_OK;
@@ -389,7 +389,7 @@ static void drop_duration(char *text) {
                 memmove(at, at + 10 + digits, strlen(at + 10 + digits) + 1);
 }
 
-static int explain_curl(GrpcChannel *ch, const Transfer *t, CURLcode code, char **reterr) {
+static int explain_curl(GrpcChannel *ch, const Transfer *t, CURLcode code, Error **reterr) {
         const char *raw = ch->error[0] ? ch->error : curl_easy_strerror(code);
         char text[CURL_ERROR_SIZE];
         long os_errno = 0;
@@ -402,7 +402,7 @@ static int explain_curl(GrpcChannel *ch, const Transfer *t, CURLcode code, char 
         return fail(reterr, r, "%s at %s: %s%s", t->what, ch->endpoint, r == -EKEYREJECTED ? "TLS: " : "", text);
 }
 
-static int explain_transfer_failure(GrpcChannel *ch, const Transfer *t, int error, char **reterr) {
+static int explain_transfer_failure(GrpcChannel *ch, const Transfer *t, int error, Error **reterr) {
         if (error == -ETIMEDOUT)
                 return fail(reterr, error, "%s at %s: timed out", t->what, ch->endpoint);
         if (error == -ECANCELED)
@@ -411,7 +411,7 @@ static int explain_transfer_failure(GrpcChannel *ch, const Transfer *t, int erro
 }
 
 /* The transfer has ended by itself; its connection may be kept when it ended well. */
-static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) {
+static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, Error **reterr) {
         long version = 0;
 
         if (t->handler_error < 0)
@@ -428,7 +428,7 @@ static int conclude(GrpcChannel *ch, Transfer *t, CURLcode code, char **reterr) 
         return 0;
 }
 
-static int transfer_once(GrpcChannel *ch, Transfer *t, CURLcode *code, char **reterr) {
+static int transfer_once(GrpcChannel *ch, Transfer *t, CURLcode *code, Error **reterr) {
         int r;
 
         r = prepare(ch, t, reterr);
@@ -458,8 +458,8 @@ static bool is_unknown_certificate(CURLcode code) {
         return code == CURLE_PEER_FAILED_VERIFICATION || code == CURLE_SSL_CACERT_BADFILE;
 }
 
-int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
-        _cleanup_free_ char *why = NULL, *why_unknown = NULL;
+int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
+        _cleanup_free_ Error *why = NULL, *why_unknown = NULL;
         CURLcode code = CURLE_OK;
         uint64_t begun;
         int r;

@@ -33,7 +33,7 @@ typedef struct Transfer {
         unsigned chunks;   /* of the body, so far */
 } Transfer;
 
-int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) _must_check_;
+int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) _must_check_;
 void grpc_channel_disconnect(GrpcChannel *ch);
 
 uint64_t deadline_after(uint64_t usec); /* from now; does not overflow */

@@ -169,8 +169,8 @@ static const char *check_answer(const GrpcCall *call, Answer *a, char *buffer, s
  * when the reset overtakes it. In TLS 1.2 the verdict is part of the handshake. So a request that was reset without an
  * answer is retried in TLS 1.2; not where a request must not be sent twice, and not believed from a server that speaks
  * 1.3 only. */
-static int transfer_twice(GrpcChannel *ch, const GrpcCall *call, Transfer *t, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int transfer_twice(GrpcChannel *ch, const GrpcCall *call, Transfer *t, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int first, r;
 
         first = grpc_channel_transfer(ch, t, reterr);
@@ -187,7 +187,7 @@ static int transfer_twice(GrpcChannel *ch, const GrpcCall *call, Transfer *t, ch
         return r;
 }
 
-static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, char **reterr) {
+static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, Error **reterr) {
         _cleanup_(free_headersp) struct curl_slist *headers = NULL;
         Transfer transfer = {
                 .what = grpc_method_name(call->method),
@@ -235,7 +235,7 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, char **ret
         return 0;
 }
 
-int grpc_call(GrpcChannel *ch, const GrpcCall *call, GrpcStatus *ret, char **reterr) {
+int grpc_call(GrpcChannel *ch, const GrpcCall *call, GrpcStatus *ret, Error **reterr) {
         Answer a = { .call = call, .status = -1 };
         int r;
 
@@ -271,7 +271,7 @@ static int on_text(const void *data, size_t size, void *userdata) {
         return 0;
 }
 
-int grpc_get(GrpcChannel *ch, const char *path, uint64_t deadline, int cancel_fd, char **ret, char **reterr) {
+int grpc_get(GrpcChannel *ch, const char *path, uint64_t deadline, int cancel_fd, char **ret, Error **reterr) {
         Text text = {};
         Transfer transfer = {
                 .what = path,

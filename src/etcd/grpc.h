@@ -9,6 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "basic/error.h"
 #include "grpc-error.h"
 #include "grpc-frame.h"
 
@@ -18,7 +19,7 @@ typedef struct GrpcChannel GrpcChannel;
 
 /* Called when the certificate of a server is not accepted. It may add to the CA file; then the call is tried once more,
  * with the time that it had. On failure, *reterr says why nothing could be added. */
-typedef int (*GrpcOnUnknownCertificate)(const char *endpoint, void *userdata, char **reterr);
+typedef int (*GrpcOnUnknownCertificate)(const char *endpoint, void *userdata, Error **reterr);
 
 typedef struct GrpcTls {
         const char *ca_file;              /* NULL: the system's */
@@ -59,16 +60,16 @@ typedef struct GrpcStatus {
 
 /* Makes a call. Returns 0 if the server answered in gRPC, with its status in *ret: code 0 after exactly one message (or
  * a stream of any number). Otherwise returns an error of etcd-client.h or of the handler, and sets *reterr. */
-int grpc_call(GrpcChannel *ch, const GrpcCall *call, GrpcStatus *ret, char **reterr) _must_check_;
+int grpc_call(GrpcChannel *ch, const GrpcCall *call, GrpcStatus *ret, Error **reterr) _must_check_;
 
 /* One GET of at most GRPC_MESSAGE_SIZE_MAX bytes, NUL-terminated. 0 only for HTTP status 200; -ENODATA for 404. */
 int grpc_get(GrpcChannel *ch, const char *path, uint64_t deadline, int cancel_fd, char **ret,
-             char **reterr) _must_check_;
+             Error **reterr) _must_check_;
 
 const char *grpc_method_name(const char *method); /* after the slash */
 
 /* Discards the text of an error that turned out to be harmless. */
-static inline void grpc_clear_error(char **reterr) {
+static inline void grpc_clear_error(Error **reterr) {
         if (reterr) {
                 free(*reterr);
                 *reterr = NULL;

@@ -53,9 +53,10 @@ static char *copy_of_same_path(const Stage *s, const char *config_dir, const cha
 }
 
 static int place_file(const Call *c, const Stage *s, const SettingsAnswer *settings, json_t *values, const char *id,
-                      const char *path, char **reterr) {
+                      const char *path, Error **reterr) {
         const char *encoded = json_get_string(settings->files, id);
-        _cleanup_free_ char *config = NULL, *config_dir = NULL, *copy = NULL, *why = NULL;
+        _cleanup_free_ char *config = NULL, *config_dir = NULL, *copy = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(content_done) Content content = {};
         ServiceAccount etcd;
         int r;
@@ -102,7 +103,7 @@ static bool has_own(const ConfigYaml *config, const char *id) {
         return strncmp(id, "peer-", 5) == 0 ? config->peer.trusted_ca_file : config->client.trusted_ca_file;
 }
 
-int settings_adopt(const Call *c, const Stage *s, char **reterr) {
+int settings_adopt(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_(settings_answer_done) SettingsAnswer settings = {};
         _cleanup_free_ char *config_path = NULL, *text = NULL, *edited = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;

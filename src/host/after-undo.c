@@ -10,7 +10,7 @@
 #include "protocol/method-files.h"
 #include "txn/undo-preview.h"
 
-static int open_preview(const Call *c, UndoPreview **ret, char **reterr) {
+static int open_preview(const Call *c, UndoPreview **ret, Error **reterr) {
         _cleanup_free_ char *dir = NULL;
 
         if (!c->job)
@@ -23,7 +23,7 @@ static int open_preview(const Call *c, UndoPreview **ret, char **reterr) {
         return undo_preview_open(dir, ret, reterr);
 }
 
-static int preview_trust(const UndoPreview *preview, const char *path, Pool **pool, PortFacts *port, char **reterr) {
+static int preview_trust(const UndoPreview *preview, const char *path, Pool **pool, PortFacts *port, Error **reterr) {
         _cleanup_certificates_ Certificates trust = {};
         _cleanup_free_ char *text = NULL;
         int r;
@@ -41,7 +41,7 @@ static int preview_trust(const UndoPreview *preview, const char *path, Pool **po
 }
 
 /* An addition changes neither the certificates of a member that it finds, nor the paths in its config.yaml. */
-int after_undo_facts(const Call *c, HostFacts *facts, char **reterr) {
+int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
         _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         TlsFacts *tls;
@@ -81,7 +81,7 @@ static json_t *text_to_json(char *text) {
 }
 
 /* A folder that loses one of these files came with the job, and goes with it. */
-static int preview_folder(const UndoPreview *preview, const ClientFolder *f, json_t *future, char **reterr) {
+static int preview_folder(const UndoPreview *preview, const ClientFolder *f, json_t *future, Error **reterr) {
         const struct {
                 const char *name, *path;
         } edited[] = { { "endpoints", f->endpoints.path }, { "cacert", f->cacerts[0].path } };
@@ -108,7 +108,7 @@ static int preview_folder(const UndoPreview *preview, const ClientFolder *f, jso
         return 0;
 }
 
-int after_undo_clients(const Call *c, json_t **ret, char **reterr) {
+int after_undo_clients(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(undo_preview_freep) UndoPreview *preview = NULL;
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *future = json_object();

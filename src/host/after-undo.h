@@ -7,7 +7,7 @@
 #include "protocol/host-facts.h"
 
 /* Gives the fact `tls` the later content of the trusted-ca-files, and sets `after_undo`. */
-int after_undo_facts(const Call *c, HostFacts *facts, char **reterr) _must_check_;
+int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) _must_check_;
 
 /* Returns SurveyFolders.future. Caller frees. */
-int after_undo_clients(const Call *c, json_t **ret, char **reterr) _must_check_;
+int after_undo_clients(const Call *c, json_t **ret, Error **reterr) _must_check_;

@@ -38,7 +38,7 @@ static int list_binds(const Command *c, char ***ret) {
         return 0;
 }
 
-int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) {
+int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
         _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
         _cleanup_free_ char *unit = NULL;
         _cleanup_strv_ char **binds = NULL;

@@ -9,6 +9,7 @@
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct Command {
@@ -31,4 +32,4 @@ typedef struct Command {
 } Command;
 
 /* Runs a command and stores the first size - 1 bytes of its output as a string. */
-int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, char **reterr) _must_check_;
+int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) _must_check_;

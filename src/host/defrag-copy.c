@@ -20,7 +20,7 @@
 #define COPY DEFRAG_FOLDER "/" DATABASE
 #define PROGRAM_SECONDS 86400U /* systemd ends the unit sooner */
 
-static int run_program(const char *const *argv, char **ret_output, char **reterr) {
+static int run_program(const char *const *argv, char **ret_output, Error **reterr) {
         int r;
 
         r = program_read(argv, PROGRAM_SECONDS, ret_output);
@@ -33,7 +33,7 @@ static int run_program(const char *const *argv, char **ret_output, char **reterr
 }
 
 /* "snapshot status" checks the pages of a database, and hashes all of its keys and values. */
-static int summarize_copy(const char *program, json_t **ret, char **reterr) {
+static int summarize_copy(const char *program, json_t **ret, Error **reterr) {
         static const char copy[] = COPY;
         _cleanup_free_ char *output = NULL;
         _cleanup_json_ json_t *status = NULL;
@@ -53,7 +53,7 @@ static int summarize_copy(const char *program, json_t **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-static int defragment_copy(const char *program, char **reterr) {
+static int defragment_copy(const char *program, Error **reterr) {
         _cleanup_json_ json_t *before = NULL, *after = NULL;
         _cleanup_free_ char *output = NULL;
         int r;
@@ -75,7 +75,7 @@ static int defragment_copy(const char *program, char **reterr) {
         return 0;
 }
 
-static int replace_database(int original, const struct stat *old, char **reterr) {
+static int replace_database(int original, const struct stat *old, Error **reterr) {
         _cleanup_close_ int fd = open(COPY, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
         struct stat new;
         int r;
@@ -98,7 +98,7 @@ static int replace_database(int original, const struct stat *old, char **reterr)
         return 0;
 }
 
-static int make_folder(const struct stat *database, char **reterr) {
+static int make_folder(const struct stat *database, Error **reterr) {
         struct stat st;
         int r;
 
@@ -131,7 +131,7 @@ static int make_copy(int fd, const struct stat *database) {
         return 0;
 }
 
-static int defragment(bool check, const char *program, char **reterr) {
+static int defragment(bool check, const char *program, Error **reterr) {
         _cleanup_close_ int fd = open(DATABASE, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
         struct stat st;
         int r;
@@ -164,7 +164,7 @@ static int defragment(bool check, const char *program, char **reterr) {
 }
 
 int defrag_copy_main(const char *verb, const char *data_dir, const char *program) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (chdir(data_dir) < 0) {

@@ -11,4 +11,4 @@
 int defrag_copy_main(const char *verb, const char *data_dir, const char *program);
 
 /* For Undo: removes the copy that an interrupted call of this job has left. */
-int defrag_forget(const Call *c, char **reterr) _must_check_;
+int defrag_forget(const Call *c, Error **reterr) _must_check_;

@@ -21,7 +21,7 @@
 
 typedef struct Method {
         const char *name;
-        int (*run)(const Call *c, json_t **ret, char **reterr);
+        int (*run)(const Call *c, json_t **ret, Error **reterr);
 } Method;
 
 #define ENTRY(name, function, flags) { #name, function##_run },
@@ -46,7 +46,7 @@ static void call_done(Call *c) {
         free(c->dir);
 }
 
-static int open_call_bus(Call *c, char **reterr) {
+static int open_call_bus(Call *c, Error **reterr) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         int r = sd_event_new(&event);
 
@@ -60,7 +60,7 @@ static int open_call_bus(Call *c, char **reterr) {
         return 0;
 }
 
-static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
+static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
         const Method *method = find_process_method(c->method);
         int r;
 
@@ -91,7 +91,7 @@ static int run_method(Call *c, bool is_unit, json_t **ret, char **reterr) {
 }
 
 /* A unit finds its request in a file. */
-static int read_unit_request(Call *c, const char *job, const char *step, MethodFiles *files, char **reterr) {
+static int read_unit_request(Call *c, const char *job, const char *step, MethodFiles *files, Error **reterr) {
         int r;
 
         r = method_files(job, step, c->method, files);
@@ -120,7 +120,7 @@ int main(int argc, char *argv[]) {
         _cleanup_(method_files_done) MethodFiles files = {};
         _cleanup_json_ json_t *answer = NULL, *result = NULL;
         _cleanup_(call_done) Call c = {};
-        _cleanup_free_ char *why = NULL, *unwritten = NULL;
+        _cleanup_free_ Error *why = NULL, *unwritten = NULL;
         int r;
 
         if (argc >= 4 && streq(argv[1], "exec"))

@@ -26,7 +26,7 @@ static bool is_plain_value(const char *key, const char *value) {
 }
 
 /* Returns the number of edits, which borrow from `values`. */
-static int list_edits(const json_t *values, ConfigEdit ret[static EDITS_MAX], char **reterr) {
+static int list_edits(const json_t *values, ConfigEdit ret[static EDITS_MAX], Error **reterr) {
         const char *key;
         json_t *value;
         size_t n = 0;
@@ -39,7 +39,7 @@ static int list_edits(const json_t *values, ConfigEdit ret[static EDITS_MAX], ch
         return (int) n;
 }
 
-int edit_config(const Stage *s, const json_t *values, char **reterr) {
+int edit_config(const Stage *s, const json_t *values, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         ConfigEdit edits[EDITS_MAX];
         int n, r;
@@ -55,7 +55,7 @@ int edit_config(const Stage *s, const json_t *values, char **reterr) {
         return config_yaml_edit_file(path, edits, (size_t) n, reterr);
 }
 
-int edit_config_prove(const json_t *values, char **reterr) {
+int edit_config_prove(const json_t *values, Error **reterr) {
         _cleanup_free_ char *text = NULL, *edited = NULL;
         ConfigEdit edits[EDITS_MAX];
         size_t size, edited_size;

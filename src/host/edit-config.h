@@ -8,7 +8,7 @@
 char *call_package_path(const Call *c);
 
 /* Edits config.yaml as given by {KEY: value, or null to remove it}. */
-int edit_config(const Stage *s, const json_t *values, char **reterr) _must_check_;
+int edit_config(const Stage *s, const json_t *values, Error **reterr) _must_check_;
 
 /* Fails unless the host's own config.yaml has these values. */
-int edit_config_prove(const json_t *values, char **reterr) _must_check_;
+int edit_config_prove(const json_t *values, Error **reterr) _must_check_;

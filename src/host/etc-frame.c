@@ -59,7 +59,7 @@ static int add_entry(EtcFrame *frame, const char *name) {
         return strv_append(&frame->binds, real);
 }
 
-int etc_frame_make(EtcFrame *ret, char **reterr) {
+int etc_frame_make(EtcFrame *ret, Error **reterr) {
         _cleanup_strv_ char **names = NULL;
         _cleanup_close_ int etc = -EBADF;
         int r;

@@ -8,6 +8,7 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct EtcFrame {
@@ -19,4 +20,4 @@ typedef struct EtcFrame {
 void etc_frame_done(EtcFrame *frame);
 
 /* Leaves the frame empty on a host without SELinux. */
-int etc_frame_make(EtcFrame *ret, char **reterr) _must_check_;
+int etc_frame_make(EtcFrame *ret, Error **reterr) _must_check_;

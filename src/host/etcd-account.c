@@ -8,7 +8,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 
-int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, char **reterr) {
+int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, Error **reterr) {
         int r;
 
         if (!unit_user(unit)) {
@@ -24,7 +24,7 @@ int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, char **rete
         return 0;
 }
 
-int etcd_account_find(const Call *c, const char *config, ServiceAccount *ret, char **reterr) {
+int etcd_account_find(const Call *c, const char *config, ServiceAccount *ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         char owner[16];
         struct stat st;

@@ -9,7 +9,7 @@
 #include "systemd/unit-state.h"
 
 /* Without a unit, the guess is the user "etcd". */
-int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, char **reterr) _must_check_;
+int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, Error **reterr) _must_check_;
 
 /* Returns whether User= was changed while etcd runs. */
 static inline bool etcd_runs_as_other_account(const UnitState *unit, const ServiceAccount *etcd) {
@@ -18,4 +18,4 @@ static inline bool etcd_runs_as_other_account(const UnitState *unit, const Servi
 
 /* Reads the unit. Without one, a method that knows DH_ADMIN_USER first guesses the owner of `config`: the vendor's
  * script gives config.yaml to root, to DH_ADMIN_USER or to etcd. */
-int etcd_account_find(const Call *c, const char *config, ServiceAccount *ret, char **reterr) _must_check_;
+int etcd_account_find(const Call *c, const char *config, ServiceAccount *ret, Error **reterr) _must_check_;

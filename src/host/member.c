@@ -33,7 +33,7 @@ static const char *last_line_of_etcd(char *const *lines) {
         return NULL;
 }
 
-static int fail_with_lines(const char *verb, uint64_t begun, int error, const char *why, char **reterr) {
+static int fail_with_lines(const char *verb, uint64_t begun, int error, const char *why, Error **reterr) {
         const char *advice = advise("See", "journalctl -u dh-etcd");
         _cleanup_free_ char *complaints = NULL;
         _cleanup_strv_ char **lines = NULL;
@@ -49,7 +49,7 @@ static int fail_with_lines(const char *verb, uint64_t begun, int error, const ch
                     quote_lines(/* host= */ NULL, DH_ETCD_UNIT, lines, last_line_of_etcd(lines)), advice);
 }
 
-static int check_installed(const UnitState *unit, char **reterr) {
+static int check_installed(const UnitState *unit, Error **reterr) {
         if (streq(unit->load_state, "not-found"))
                 return fail(reterr, -ENOENT, "%s is not installed on this host; run %s there", DH_ETCD_UNIT,
                             DH_ENABLE_SYSTEMD);
@@ -64,7 +64,7 @@ static uint64_t time_left(uint64_t deadline) {
         return now + QUEUE_TIMEOUT < deadline ? deadline - now : QUEUE_TIMEOUT;
 }
 
-static int note_dependents(const Call *c, char **reterr) {
+static int note_dependents(const Call *c, Error **reterr) {
         _cleanup_strv_ char **units = NULL;
         int r;
 
@@ -76,7 +76,7 @@ static int note_dependents(const Call *c, char **reterr) {
 }
 
 static void start_dependent(const Call *c, const char *unit, uint64_t deadline) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = unit_run_verb(c->bus, "StartUnit", unit, time_left(deadline), &why);
@@ -92,7 +92,7 @@ static void start_dependent(const Call *c, const char *unit, uint64_t deadline) 
                            DH_ETCD_UNIT, error_text(why, r), unit);
 }
 
-static int start_dependents(const Call *c, char **reterr) {
+static int start_dependents(const Call *c, Error **reterr) {
         _cleanup_(stopped_units_done) StoppedUnits stopped = {};
         uint64_t deadline = now_boot() + DEPENDENTS_PATIENCE;
         int r;
@@ -111,7 +111,7 @@ static int start_dependents(const Call *c, char **reterr) {
 
 /* ---- stopping ---- */
 
-static int reload_if_stale(const Call *c, char **reterr) {
+static int reload_if_stale(const Call *c, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
@@ -124,7 +124,7 @@ static int reload_if_stale(const Call *c, char **reterr) {
         return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
 }
 
-int member_block(const Call *c, BlockScope scope, char **reterr) {
+int member_block(const Call *c, BlockScope scope, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
@@ -146,9 +146,9 @@ int member_block(const Call *c, BlockScope scope, char **reterr) {
         return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
 }
 
-int member_stop(const Call *c, BlockScope scope, char **reterr) {
+int member_stop(const Call *c, BlockScope scope, Error **reterr) {
         uint64_t begun = now_real(), deadline = now_boot() + call_timeout(c);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = stop_calls(c, reterr);
@@ -185,11 +185,11 @@ static bool is_starting(const Call *c) {
         return unit_read_state(c->bus, DH_ETCD_UNIT, &unit, NULL) >= 0 && unit_runs(&unit);
 }
 
-static int start_etcd(const Call *c, Start how, char **reterr) {
+static int start_etcd(const Call *c, Start how, Error **reterr) {
         uint64_t begun = now_real(), timeout = how == START_UNTIL_RUNNING ? UNDO_PATIENCE : call_timeout(c);
         const char *verb = how == START_AGAIN ? "restart" : "start";
         _cleanup_(unit_state_done) UnitState unit = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
@@ -219,8 +219,8 @@ static int start_etcd(const Call *c, Start how, char **reterr) {
 
 /* The reload comes after the start, so that it is no part of an outage. Its failure leaves only a notice in "systemctl
  * status", and must not be taken for a start that has failed. */
-static int release(const Call *c, Start how, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int release(const Call *c, Start how, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int lifted, r;
 
         lifted = start_block_lift(c->job, BLOCK_ACROSS_BOOTS, reterr);
@@ -243,12 +243,12 @@ static int release(const Call *c, Start how, char **reterr) {
         return 0;
 }
 
-int member_start(const Call *c, char **reterr) {
+int member_start(const Call *c, Error **reterr) {
         return release(c, START_UNTIL_READY, reterr);
 }
 
 /* No data changes during a restart, so it needs no block. systemd restarts the dependents only if etcd comes up. */
-int member_restart(const Call *c, char **reterr) {
+int member_restart(const Call *c, Error **reterr) {
         int r;
 
         r = note_dependents(c, reterr);
@@ -258,7 +258,7 @@ int member_restart(const Call *c, char **reterr) {
         return release(c, START_AGAIN, reterr);
 }
 
-int member_unblock(const Call *c, char **reterr) {
+int member_unblock(const Call *c, Error **reterr) {
         int r;
 
         r = start_block_adopt(c->job, reterr);
@@ -272,7 +272,7 @@ int member_unblock(const Call *c, char **reterr) {
         return reload_if_stale(c, reterr);
 }
 
-int member_undo(const Call *c, bool was_active, char **reterr) {
+int member_undo(const Call *c, bool was_active, Error **reterr) {
         int r;
 
         if (was_active) {
@@ -294,7 +294,7 @@ int member_undo(const Call *c, bool was_active, char **reterr) {
 /* ---- at boot ---- */
 
 /* systemd does not sync the links that it makes and removes; with the last one its folder goes. */
-static int sync_links(char **reterr) {
+static int sync_links(Error **reterr) {
         int r = fsync_path(UNIT_DIR "/multi-user.target.wants");
 
         if (r >= 0 || r == -ENOENT)
@@ -302,10 +302,10 @@ static int sync_links(char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", UNIT_DIR, strerror(-r)) : 0;
 }
 
-int member_enable(const Call *c, bool enable, char **reterr) {
+int member_enable(const Call *c, bool enable, Error **reterr) {
         const char *verb = enable ? "enable" : "disable";
         _cleanup_(unit_state_done) UnitState unit = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint64_t begun = now_real();
         int r;
 

@@ -40,7 +40,7 @@ static const RecordType *note_type(const NoteKind *kind) {
         return kind->type ? kind->type() : &empty;
 }
 
-int call_note(const Call *c, const NoteKind *kind, const void *note, char **reterr) {
+int call_note(const Call *c, const NoteKind *kind, const void *note, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir), *path = note_path(c, c->step, kind);
         int r;
 
@@ -60,7 +60,7 @@ int call_note(const Call *c, const NoteKind *kind, const void *note, char **rete
         return record_save(note_type(kind), path, note ?: "", reterr);
 }
 
-static int work_on_note(const Call *c, const char *step, const NoteKind *kind, NoteWork work, char **reterr) {
+static int work_on_note(const Call *c, const char *step, const NoteKind *kind, NoteWork work, Error **reterr) {
         _cleanup_free_ void *note = malloc(note_type(kind)->size);
         _cleanup_free_ char *path = note_path(c, step, kind);
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -81,7 +81,7 @@ static int work_on_note(const Call *c, const char *step, const NoteKind *kind, N
         return work(c, step, note, reterr);
 }
 
-int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, char **reterr) {
+int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir);
         _cleanup_strv_ char **names = NULL;
         _cleanup_close_ int fd = -EBADF;
@@ -116,14 +116,14 @@ int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, char **re
         return changed;
 }
 
-int call_forget_note(const Call *c, const char *step, const NoteKind *kind, char **reterr) {
+int call_forget_note(const Call *c, const char *step, const NoteKind *kind, Error **reterr) {
         _cleanup_free_ char *path = note_path(c, step, kind);
         int r = path ? unlink_durable(path) : -ENOMEM;
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
-int call_forget_notes(const Call *c, char **reterr) {
+int call_forget_notes(const Call *c, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir);
         int r = dir ? remove_tree(dir) : -ENOMEM;
 

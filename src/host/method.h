@@ -33,14 +33,14 @@ typedef struct Call {
 } Call;
 
 /* Each sets *ret to its answer, or leaves it NULL where it has nothing to say. */
-#define DECLARE(name, function, flags) int function##_run(const Call *c, json_t **ret, char **reterr) _must_check_;
+#define DECLARE(name, function, flags) int function##_run(const Call *c, json_t **ret, Error **reterr) _must_check_;
 HOST_PROCESS_METHODS(DECLARE)
 #undef DECLARE
 
 unsigned method_flags(const char *name); /* 0 also if there is no such method */
 
 /* Runs the call as a transient unit and returns its answer. */
-int call_run_unit(const Call *c, json_t **ret, char **reterr) _must_check_;
+int call_run_unit(const Call *c, json_t **ret, Error **reterr) _must_check_;
 
 uint64_t call_timeout(const Call *c); /* microseconds: what its scripts and units may take */
 
@@ -52,14 +52,14 @@ typedef struct NoteKind {
         const RecordType *(*type)(void); /* NULL: only the note's presence counts */
 } NoteKind;
 
-typedef int (*NoteWork)(const Call *c, const char *step, const void *note, char **reterr);
+typedef int (*NoteWork)(const Call *c, const char *step, const void *note, Error **reterr);
 
 /* Only the first note of a step counts. */
-int call_note(const Call *c, const NoteKind *kind, const void *note, char **reterr) _must_check_;
+int call_note(const Call *c, const NoteKind *kind, const void *note, Error **reterr) _must_check_;
 /* Calls `work` for the note of each step; 1 where any of them returned 1. */
-int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, char **reterr) _must_check_;
-int call_forget_note(const Call *c, const char *step, const NoteKind *kind, char **reterr) _must_check_;
-int call_forget_notes(const Call *c, char **reterr) _must_check_;
+int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **reterr) _must_check_;
+int call_forget_note(const Call *c, const char *step, const NoteKind *kind, Error **reterr) _must_check_;
+int call_forget_notes(const Call *c, Error **reterr) _must_check_;
 
 /* Writes an event with the call's fields. */
 void call_event(const Call *c, EventKind kind, int priority, const char *format, ...) _printf_(4, 5);

@@ -21,7 +21,7 @@
 #define STOP_TIMEOUT (2 * USEC_PER_SEC) /* from SIGTERM to SIGKILL */
 #define GRACE (5 * USEC_PER_SEC)        /* how much longer than the unit's own timeouts dhetcd waits */
 
-static int check_monit_files(const AdminUser *admin, char **reterr) {
+static int check_monit_files(const AdminUser *admin, Error **reterr) {
         int r;
 
         r = installer_check_path(DH_USERS_FILE, S_IFREG, admin->uid, admin->gid, reterr);
@@ -31,8 +31,8 @@ static int check_monit_files(const AdminUser *admin, char **reterr) {
         return installer_check_path(DH_MONIT, S_IFREG, admin->uid, admin->gid, reterr);
 }
 
-int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int monit_find_admin(const Call *c, AdminUser *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = admin_user_read(c->bus, /* known= */ NULL, ret, reterr);
@@ -57,9 +57,9 @@ static char *monit_unit_name(void) {
 }
 
 /* Returns the exit status of dh_monit. */
-static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, char **reterr) {
+static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         u.description = "Deephaven's dh_monit";
@@ -86,7 +86,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, cha
         return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.argv[1], error_text(why, -ENOMEM));
 }
 
-int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, char **reterr) {
+int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) {
         _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         _cleanup_free_ char *unit = monit_unit_name();
         size_t size;
@@ -117,7 +117,7 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
         return 0;
 }
 
-static int monit_answers(const Call *c, const AdminUser *admin, char **reterr) {
+static int monit_answers(const Call *c, const AdminUser *admin, Error **reterr) {
         _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
         _cleanup_free_ char *output = NULL;
         int r;
@@ -133,7 +133,7 @@ static int monit_answers(const Call *c, const AdminUser *admin, char **reterr) {
         return facts.answered;
 }
 
-int monit_start_unit(const Call *c, const AdminUser *admin, char **reterr) {
+int monit_start_unit(const Call *c, const AdminUser *admin, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         uint64_t deadline;
         int r;
@@ -156,7 +156,7 @@ int monit_start_unit(const Call *c, const AdminUser *admin, char **reterr) {
         return fail(reterr, -ETIMEDOUT, MONIT_UNIT " was started, but monit does not answer");
 }
 
-int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, char **reterr) {
+int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, Error **reterr) {
         _cleanup_free_ char *unit = monit_unit_name();
         int r;
 

@@ -9,13 +9,13 @@
 #define MONIT_OUTPUT_SIZE_MAX ((size_t) 256 * 1024)
 
 /* Reads DH_ADMIN_USER. Fails if another account than that one or root could change dh_monit. */
-int monit_find_admin(const Call *c, AdminUser *ret, char **reterr) _must_check_;
+int monit_find_admin(const Call *c, AdminUser *ret, Error **reterr) _must_check_;
 
 /* Runs "dh_monit VERB", and returns its output whatever its exit status is. Caller frees. */
-int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, char **reterr) _must_check_;
+int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) _must_check_;
 
 /* Starts the unit "monit" if it was stopped since the boot, and waits until monit answers. */
-int monit_start_unit(const Call *c, const AdminUser *admin, char **reterr) _must_check_;
+int monit_start_unit(const Call *c, const AdminUser *admin, Error **reterr) _must_check_;
 
 /* Runs "dh_monit VERB [NAME]", whose output goes to the journal. The processes that it starts outlive it. */
-int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, char **reterr) _must_check_;
+int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const char *name, Error **reterr) _must_check_;

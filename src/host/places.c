@@ -74,20 +74,20 @@ DEFINE_RECORD(DataNote, data_note,
 
 static const NoteKind note_kind = { "data", data_note_type };
 
-int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) {
+int places_keep_data(const Call *c, const char *path, DataDirectoryState was, Error **reterr) {
         return call_note(c, &note_kind, &(DataNote){ .path = path, .state = (int) was }, reterr);
 }
 
-static int is_one(const Call *c, const char *step, const void *note, char **reterr) {
+static int is_one(const Call *c, const char *step, const void *note, Error **reterr) {
         return 1;
 }
 
-int places_any_prepared(const Call *c, char **reterr) {
+int places_any_prepared(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, is_one, reterr);
 }
 
 /* What was moved aside comes back, and what etcd has written since is moved aside in its turn. */
-static int restore_data(const Call *c, const char *step, const void *record, char **reterr) {
+static int restore_data(const Call *c, const char *step, const void *record, Error **reterr) {
         const DataNote *note = record;
         DataDirectoryState was = (DataDirectoryState) note->state;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step), *movable = NULL;
@@ -113,7 +113,7 @@ static int restore_data(const Call *c, const char *step, const void *record, cha
 
 /* ---- back ---- */
 
-int places_restore(const Call *c, const Places *places, char **reterr) {
+int places_restore(const Call *c, const Places *places, Error **reterr) {
         int changed = call_each_note(c, &note_kind, restore_data, reterr), r = changed;
 
         /* What lies in another comes first. */

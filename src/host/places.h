@@ -18,14 +18,14 @@ DECLARE_RECORD_PART(Places, places);
 int places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) _must_check_;
 
 /* To be called before the data directory at `path`, without links, is made empty in this step. */
-int places_keep_data(const Call *c, const char *path, DataDirectoryState was, char **reterr) _must_check_;
+int places_keep_data(const Call *c, const char *path, DataDirectoryState was, Error **reterr) _must_check_;
 
 /* Returns 1 if this job has prepared a data directory, 0 if not. */
-int places_any_prepared(const Call *c, char **reterr) _must_check_;
+int places_any_prepared(const Call *c, Error **reterr) _must_check_;
 
 /* Restores the places: presence, owner, mode, and what was in a data directory that the job has prepared. etcd
  * must not run then. 1 when anything was changed. */
-int places_restore(const Call *c, const Places *places, char **reterr) _must_check_;
+int places_restore(const Call *c, const Places *places, Error **reterr) _must_check_;
 
 /* Appends a sentence for each that is different now. */
 int places_compare(const Places *places, char ***list) _must_check_;

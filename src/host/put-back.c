@@ -11,7 +11,7 @@
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
-static int put_back(const char *job, const char *step, char ***kept, char **reterr) {
+static int put_back(const char *job, const char *step, char ***kept, Error **reterr) {
         _cleanup_free_ char *snapshot = format("%s/%s/" SNAPSHOTS_FOLDER "/%s", DHETCD_HOST_DIR, job, step);
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, snapshot ?: "");
         _cleanup_(host_lock_done) HostLock lock = {};
@@ -37,7 +37,7 @@ static int put_back(const char *job, const char *step, char ***kept, char **rete
 
 int put_back_main(const char *job, const char *step) {
         _cleanup_strv_ char **kept = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = put_back(job, step, &kept, &why);

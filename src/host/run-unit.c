@@ -27,7 +27,7 @@ static void pause_shortly(void) {
 
 /* ---- the end ---- */
 
-static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, char **reterr) {
+static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *result = NULL;
         int r = json_file_read(files->result, &result, reterr);
 
@@ -41,8 +41,8 @@ static int read_result(const MethodFiles *files, const char *unit, const char *h
 
 /* Returns 1, or 0 if the unit of the earlier call has ended without executing the request. */
 static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
-                                 char **reterr) {
-        _cleanup_free_ char *why = NULL;
+                                 Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = unit_run_attach(c->bus, job, unit, call_timeout(c) + GRACE, &why);
@@ -71,7 +71,7 @@ static bool is_same_request(const Call *c, const MethodFiles *files) {
 }
 
 /* PID 1 may not yet have unloaded an ended unit of the same name. */
-static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+static int run_method_unit(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, c->method);
         uint64_t deadline = now_boot() + EXISTS_TIMEOUT;
@@ -94,7 +94,8 @@ static int run_method_unit(const Call *c, const MethodFiles *files, const char *
                 .writable = writable,
         };
         for (;;) {
-                _cleanup_free_ char *result = NULL, *why = NULL;
+                _cleanup_free_ char *result = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 r = transient_unit_run(c->bus, &u, call_timeout(c) + GRACE, &result, &why);
                 if (r == -EEXIST && now_boot() < deadline) {
@@ -119,7 +120,7 @@ static bool is_replayed(const Call *c) {
 }
 
 /* Looks up the result of an earlier, identical call. Returns 1, or 0 if the call has to be executed. */
-static int find_earlier(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, char **reterr) {
+static int find_earlier(const Call *c, const MethodFiles *files, const char *unit, json_t **ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         _cleanup_json_ json_t *result = NULL;
         int r;
@@ -137,14 +138,14 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
         return r >= 0 && method_answer(result, ret, NULL) >= 0;
 }
 
-static int make_folder(const Call *c, char **reterr) {
+static int make_folder(const Call *c, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" CALLS_FOLDER, c->dir);
         int r = folder ? mkdir_durable(folder, 0700) : -ENOMEM;
 
         return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a folder", strerror(-r)) : 0;
 }
 
-int call_run_unit(const Call *c, json_t **ret, char **reterr) {
+int call_run_unit(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(method_files_done) MethodFiles files = {};
         int r = unit ? method_files(c->job, c->step, c->method, &files) : -ENOMEM;

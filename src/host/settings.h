@@ -18,9 +18,9 @@ void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *con
 /* Reads a file that config.yaml names. Unless only root can change config.yaml, a file that etcd may not read is
  * refused: root would otherwise fetch any secret for that account. `etcd` is NULL if the account does not exist. */
 int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret, size_t *ret_size,
-                       char **reterr) _must_check_;
+                       Error **reterr) _must_check_;
 
 /* ---- adopt-settings.c ---- */
 
 /* Gives the copy of config.yaml the request's "settings", if it has any, and puts their files beside it. */
-int settings_adopt(const Call *c, const Stage *s, char **reterr) _must_check_;
+int settings_adopt(const Call *c, const Stage *s, Error **reterr) _must_check_;

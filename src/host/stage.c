@@ -25,7 +25,7 @@ void stage_done(Stage *s) {
         strv_free(s->roots);
 }
 
-static int stage_new(const Call *c, Stage *ret, char **reterr) {
+static int stage_new(const Call *c, Stage *ret, Error **reterr) {
         ret->snapshot = call_snapshot(c, c->step);
         ret->copies = format("%s/" COPIES_FOLDER, c->dir);
         return ret->snapshot && ret->copies ? host_roots(&ret->roots, reterr) : -ENOMEM;
@@ -93,7 +93,7 @@ static int resolve_staged_path(const Stage *s, const char *path, LinkOwner *owne
         return 0;
 }
 
-static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **ret, char **reterr) {
+static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **ret, Error **reterr) {
         _cleanup_free_ char *real = NULL, *copy = NULL;
         int r = path[0] == '/' ? resolve_staged_path(s, path, owner, &real) : -EINVAL;
 
@@ -112,11 +112,11 @@ static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **
         return 0;
 }
 
-int stage_path(const Stage *s, const char *path, char **ret, char **reterr) {
+int stage_path(const Stage *s, const char *path, char **ret, Error **reterr) {
         return find_copy(s, path, &(LinkOwner){}, ret, reterr);
 }
 
-int stage_path_of_account(const Stage *s, const char *path, char **ret, char **reterr) {
+int stage_path_of_account(const Stage *s, const char *path, char **ret, Error **reterr) {
         _cleanup_free_ char *copy = NULL;
         LinkOwner owner = {};
         struct stat st;
@@ -135,7 +135,7 @@ int stage_path_of_account(const Stage *s, const char *path, char **ret, char **r
         return 0;
 }
 
-int stage_path_below(const Stage *s, const char *dir, const char *path, char **ret, char **reterr) {
+int stage_path_below(const Stage *s, const char *dir, const char *path, char **ret, Error **reterr) {
         _cleanup_free_ char *top = NULL, *copy = NULL;
         int r = stage_path(s, dir, &top, reterr);
 
@@ -149,7 +149,7 @@ int stage_path_below(const Stage *s, const char *dir, const char *path, char **r
         return 0;
 }
 
-int stage_reset(const Stage *s, const char *path, char **reterr) {
+int stage_reset(const Stage *s, const char *path, Error **reterr) {
         _cleanup_free_ char *copy = NULL, *parent = NULL;
         struct stat st;
         int r;
@@ -181,7 +181,7 @@ int stage_reset(const Stage *s, const char *path, char **reterr) {
 /* ---- copy, check, replace ---- */
 
 /* The state before the step as it is now: somebody has changed a file since it was taken. */
-static int take_anew(const Stage *s, char **reterr) {
+static int take_anew(const Stage *s, Error **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, s->snapshot), *note = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
@@ -202,7 +202,7 @@ static void forget_copies(const Stage *s, char *text) {
                 memmove(text, text + n, strlen(text + n) + 1);
 }
 
-static int remove_copies(const Stage *s, char **reterr) {
+static int remove_copies(const Stage *s, Error **reterr) {
         int r = remove_tree(s->copies);
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", s->copies, strerror(-r)) : 0;
@@ -214,7 +214,7 @@ typedef struct Task {
         StageWork work;
 } Task;
 
-static int work_on_copies(void *userdata, char **reterr) {
+static int work_on_copies(void *userdata, Error **reterr) {
         const Task *t = userdata;
         int r = t->work(t->call, t->stage, reterr);
 
@@ -225,7 +225,7 @@ static int work_on_copies(void *userdata, char **reterr) {
         return r;
 }
 
-static int make(const Call *c, const Stage *s, StageWork work, char **reterr) {
+static int make(const Call *c, const Stage *s, StageWork work, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r = remove_copies(s, reterr);
 
@@ -254,7 +254,7 @@ void stage_log_kept(const Call *c, char *const *kept) {
 
 /* An account that writes to its own files all the time cannot keep a job from its end: what the cluster needs of them
  * is checked afterwards. */
-static int replace_host_files(const Call *c, const char *snapshot, bool keep_others, char **reterr) {
+static int replace_host_files(const Call *c, const char *snapshot, bool keep_others, Error **reterr) {
         _cleanup_strv_ char **kept = NULL;
         int r = snapshot_change(snapshot, keep_others ? &kept : NULL, reterr);
 
@@ -262,12 +262,12 @@ static int replace_host_files(const Call *c, const char *snapshot, bool keep_oth
         return r;
 }
 
-int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
+int stage_run(const Call *c, StageWork work, StageEnd end, Error **reterr) {
         _cleanup_(stage_done) Stage s = {};
         int r = stage_new(c, &s, reterr);
 
         for (unsigned tries = 1; r >= 0; tries++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (!is_made(&s)) {
                         r = make(c, &s, work, reterr);
@@ -291,7 +291,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
         return r;
 }
 
-int stage_rehearse(const Call *c, StageWork work, char **reterr) {
+int stage_rehearse(const Call *c, StageWork work, Error **reterr) {
         _cleanup_(stage_done) Stage s = {};
         int r = stage_new(c, &s, reterr);
 
@@ -304,7 +304,7 @@ int stage_rehearse(const Call *c, StageWork work, char **reterr) {
         return r;
 }
 
-int stage_replace(const Call *c, const char *step, char **reterr) {
+int stage_replace(const Call *c, const char *step, Error **reterr) {
         _cleanup_(stage_done) Stage s = { .snapshot = call_snapshot(c, step) };
 
         if (!s.snapshot)

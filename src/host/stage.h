@@ -15,7 +15,7 @@ typedef struct Stage {
 void stage_done(Stage *s);
 
 /* Works on the copies. Called again where somebody has changed a file of the host meanwhile: on new copies. */
-typedef int (*StageWork)(const Call *c, const Stage *s, char **reterr);
+typedef int (*StageWork)(const Call *c, const Stage *s, Error **reterr);
 
 typedef enum StageEnd {
         STAGE_REPLACE, /* the host's files become what was made */
@@ -24,27 +24,27 @@ typedef enum StageEnd {
 
 /* Does the work on copies and applies the result to the host. Returns the number of files changed. Resumes if repeated
  * after a crash. */
-int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) _must_check_;
+int stage_run(const Call *c, StageWork work, StageEnd end, Error **reterr) _must_check_;
 
 /* Does the work on copies, checks that the result could be applied to the host, and discards it. */
-int stage_rehearse(const Call *c, StageWork work, char **reterr) _must_check_;
+int stage_rehearse(const Call *c, StageWork work, Error **reterr) _must_check_;
 
 /* Applies the files that an earlier step of the job prepared. Returns 0 if there are none. */
-int stage_replace(const Call *c, const char *step, char **reterr) _must_check_;
+int stage_replace(const Call *c, const char *step, Error **reterr) _must_check_;
 
 /* Makes the copy of a path what it was before the step, which may be nothing. Links are followed in the copies. */
-int stage_reset(const Stage *s, const char *path, char **reterr) _must_check_;
+int stage_reset(const Stage *s, const char *path, Error **reterr) _must_check_;
 
 /* Logs the files that were left alone because somebody else has changed them. */
 void stage_log_kept(const Call *c, char *const *kept);
 
 /* Where the copy of a path of the host is, its links followed as the host would follow them. -ENOENT where it has none,
  * -EXDEV where it lies outside of what is copied. Caller frees. */
-int stage_path(const Stage *s, const char *path, char **ret, char **reterr) _must_check_;
+int stage_path(const Stage *s, const char *path, char **ret, Error **reterr) _must_check_;
 
 /* The same in a directory of another account: -EXDEV where a link in it leads out of it. */
-int stage_path_below(const Stage *s, const char *dir, const char *path, char **ret, char **reterr) _must_check_;
+int stage_path_below(const Stage *s, const char *dir, const char *path, char **ret, Error **reterr) _must_check_;
 
 /* The same where another account may have made the links: such a link may only lead to that account's own file, else
  * -EPERM. */
-int stage_path_of_account(const Stage *s, const char *path, char **ret, char **reterr) _must_check_;
+int stage_path_of_account(const Stage *s, const char *path, char **ret, Error **reterr) _must_check_;

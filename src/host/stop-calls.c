@@ -10,7 +10,7 @@
 #define STOP_TIMEOUT (60 * USEC_PER_SEC)
 #define ROUNDS_MAX 10U
 
-static int list_units(const Call *c, char ***ret, char **reterr) {
+static int list_units(const Call *c, char ***ret, Error **reterr) {
         _cleanup_free_ char *scripts = format("dhetcd-exec-%s-*", c->job), *calls = format("dhetcd-host-%s-*", c->job),
                             *own = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
@@ -32,7 +32,7 @@ static int list_units(const Call *c, char ***ret, char **reterr) {
 }
 
 /* One that ends may have begun another just then. */
-int stop_calls(const Call *c, char **reterr) {
+int stop_calls(const Call *c, Error **reterr) {
         for (unsigned i = 0; i < ROUNDS_MAX; i++) {
                 _cleanup_strv_ char **units = NULL;
                 int r = list_units(c, &units, reterr);
@@ -40,7 +40,7 @@ int stop_calls(const Call *c, char **reterr) {
                 if (r < 0 || !units)
                         return r;
                 STRV_FOREACH (unit, units) {
-                        _cleanup_free_ char *why = NULL;
+                        _cleanup_free_ Error *why = NULL;
 
                         r = unit_run_verb(c->bus, "StopUnit", *unit, STOP_TIMEOUT, &why);
                         if (r < 0 && r != -ENOENT)

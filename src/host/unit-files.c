@@ -11,7 +11,7 @@
 
 static const NoteKind note_kind = { "unit-files" };
 
-int unit_files_begin(const Call *c, char **reterr) {
+int unit_files_begin(const Call *c, Error **reterr) {
         _cleanup_free_ char *made = format("%s/" SNAPSHOTS_FOLDER "/%s" SNAPSHOT_MADE, c->dir, c->step);
         int r;
 
@@ -26,7 +26,7 @@ int unit_files_begin(const Call *c, char **reterr) {
 }
 
 /* Once: what is changed from then on is somebody else's. */
-static int take_made(const Call *c, const char *step, const void *note, char **reterr) {
+static int take_made(const Call *c, const char *step, const void *note, Error **reterr) {
         _cleanup_free_ char *path = call_snapshot(c, step);
         _cleanup_strv_ char **own = NULL;
         int r;
@@ -45,10 +45,10 @@ static int take_made(const Call *c, const char *step, const void *note, char **r
         return call_forget_note(c, step, &note_kind, reterr);
 }
 
-int unit_files_end(const Call *c, char **reterr) {
+int unit_files_end(const Call *c, Error **reterr) {
         return take_made(c, c->step, NULL, reterr);
 }
 
-int unit_files_end_all(const Call *c, char **reterr) {
+int unit_files_end_all(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, take_made, reterr);
 }

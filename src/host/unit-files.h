@@ -6,8 +6,8 @@
 
 #include "method.h"
 
-int unit_files_begin(const Call *c, char **reterr) _must_check_;
-int unit_files_end(const Call *c, char **reterr) _must_check_;
+int unit_files_begin(const Call *c, Error **reterr) _must_check_;
+int unit_files_end(const Call *c, Error **reterr) _must_check_;
 
 /* Does the same, before an undo, for all steps that were killed. */
-int unit_files_end_all(const Call *c, char **reterr) _must_check_;
+int unit_files_end_all(const Call *c, Error **reterr) _must_check_;

@@ -35,7 +35,7 @@ static int add_data(char ***list, const Config *config) {
 }
 
 /* The directories of the configuration. */
-static int add_configuration(char ***list, char **reterr) {
+static int add_configuration(char ***list, Error **reterr) {
         _cleanup_strv_ char **roots = NULL;
         int r = host_roots(&roots, reterr);
 
@@ -58,7 +58,7 @@ static int add_write_paths(char ***list, const char *paths) {
 }
 
 /* What they were in each snapshot of the job. */
-static int add_snapshots(char ***list, const Call *c, char **reterr) {
+static int add_snapshots(char ***list, const Call *c, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **all = NULL;
         int r = folder ? snapshot_list(folder, /* made= */ false, &all, reterr) : -ENOMEM;
@@ -98,7 +98,7 @@ static int add_places(char ***list, const Call *c) {
 
 /* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its
  * beginning. */
-static int add_for_method(char ***list, const Call *c, char **reterr) {
+static int add_for_method(char ***list, const Call *c, Error **reterr) {
         int r;
 
         if (c->flags & METHOD_DATA_ONLY)
@@ -117,7 +117,7 @@ static int add_for_method(char ***list, const Call *c, char **reterr) {
         return add_places(list, c);
 }
 
-int call_find_writable(const Call *c, char ***ret, char **reterr) {
+int call_find_writable(const Call *c, char ***ret, Error **reterr) {
         bool undoes = c->flags & METHOD_UNDOES;
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_strv_ char **writable = NULL;

@@ -6,4 +6,4 @@
 #include "method.h"
 
 /* Returns the paths for ReadWritePaths=; one that may be missing begins with "-". Caller frees. */
-int call_find_writable(const Call *c, char ***ret, char **reterr) _must_check_;
+int call_find_writable(const Call *c, char ***ret, Error **reterr) _must_check_;

@@ -177,7 +177,7 @@ static void note_list_error(ViewCluster *c, int error, const char *why) {
 static int try_list(const Inspector *in, const char *endpoint, ListSource source, uint64_t cluster_id, uint64_t timeout,
                     ViewCluster *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = etcd_member_list(in->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
@@ -208,7 +208,7 @@ static int try_list(const Inspector *in, const char *endpoint, ListSource source
 static int find_list_of_quorum(const Inspector *in, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
                                char ***ret_alive) {
         STRV_FOREACH (url, endpoints) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 MemberSign sign = SIGN_UNKNOWN;
                 int r;
 
@@ -263,7 +263,7 @@ static int find_list(const Inspector *in, const HostFacts *own, bool need_quorum
         return 0;
 }
 
-int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quorum, View *v, char **reterr) {
+int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quorum, View *v, Error **reterr) {
         ViewCluster *c = &v->cluster;
         int r;
 

@@ -23,7 +23,7 @@ typedef struct Round {
         size_t n;
 } Round;
 
-static int find_newest_revision(const Inspector *in, Round *round, char **reterr) {
+static int find_newest_revision(const Inspector *in, Round *round, Error **reterr) {
         for (size_t i = 0; i < round->n; i++) {
                 _cleanup_(etcd_status_done) EtcdStatus status = {};
                 int r;
@@ -42,7 +42,7 @@ static int find_newest_revision(const Inspector *in, Round *round, char **reterr
 
 /* Waits until the voter has the revision. etcd counts an entry as applied a moment before its revision shows, so only a
  * lack that lasts is one. */
-static int wait_for_revision(const Inspector *in, const Round *round, Hashed *voter, char **reterr) {
+static int wait_for_revision(const Inspector *in, const Round *round, Hashed *voter, Error **reterr) {
         uint64_t deadline = now_boot() + 2 * USEC_PER_SEC;
 
         for (;;) {
@@ -72,7 +72,7 @@ uint64_t hash_timeout(uint64_t db_size) {
         return ETCD_TIMEOUT + db_size / HASH_BYTES_PER_SEC * USEC_PER_SEC;
 }
 
-static int hash_voters(const Inspector *in, const View *v, Round *round, char **reterr) {
+static int hash_voters(const Inspector *in, const View *v, Round *round, Error **reterr) {
         uint64_t timeout = hash_timeout(view_db_size(v));
         const EtcdHash *first = NULL;
 
@@ -128,7 +128,7 @@ static void judge_voters(const Round *round) {
 
 /* etcd refuses to hash at the revision to which it has compacted, which on an idle cluster is the newest. So every
  * other round names no revision. */
-static int run_round(const Inspector *in, View *v, unsigned number, Round *round, char **reterr) {
+static int run_round(const Inspector *in, View *v, unsigned number, Round *round, Error **reterr) {
         int r;
 
         round->revision = 0;
@@ -161,7 +161,7 @@ int inspect_data(const Inspector *in, View *v) {
                 return 0;
 
         for (unsigned number = 0; number < ROUNDS; number++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 free(TAKE_PTR(v->cluster.data_error));

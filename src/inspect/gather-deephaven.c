@@ -15,7 +15,7 @@ typedef struct DeephavenQuery {
 } DeephavenQuery;
 
 int inspect_deephaven_of(HostClient *client, const char *address, DeephavenFacts *facts) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         deephaven_facts_done(facts);

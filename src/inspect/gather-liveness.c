@@ -17,8 +17,8 @@ bool inspect_peer_answers(const Inspector *in, const char *peer_url) {
         return r >= 0 || !etcd_error_is_transient(r) || r == -ECONNRESET;
 }
 
-int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         *ret = SIGN_UNKNOWN;

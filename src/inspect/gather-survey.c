@@ -184,7 +184,7 @@ static const char *folder_to_time(const View *v, const ViewHost *h, Pool **pool)
         return h->facts.config.wal_dir ?: h->facts.data_directory.path;
 }
 
-static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, char **reterr) {
+static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, Error **reterr) {
         const SurveyListener listener = { host->address, count_connections(s, host) };
         bool waits = (s->flags & SURVEY_NEW_NODES) && has_not_started(s->view, host);
         SurveyFolders clients;

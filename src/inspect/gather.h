@@ -40,7 +40,7 @@ typedef struct InspectedHosts {
  * of the root client. A list of another cluster than that member's is not accepted. `own` are this host's facts. Starts
  * the view's cluster anew. With `need_quorum` it fails unless a quorum gives the list. */
 int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quorum, View *v,
-                        char **reterr) _must_check_;
+                        Error **reterr) _must_check_;
 
 /* Asks every listed member for its status, the cluster for its alarms, and the root client's other endpoints who
  * answers there. */
@@ -59,7 +59,7 @@ bool inspect_peer_answers(const Inspector *in, const char *peer_url);
 
 /* Reads from an endpoint's metrics whether its member knows a leader. Returns an error of etcd-client.h only if nothing
  * answers there. */
-int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, char **reterr) _must_check_;
+int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, Error **reterr) _must_check_;
 
 /* Sets a member's `sign`, `silent` and `error`. Returns 1 if its client port answers, 0 if not, or -ECANCELED. */
 int inspect_liveness(const Inspector *in, ViewMember *m, bool try_peer_port) _must_check_;

@@ -23,7 +23,7 @@
 #define BUSY_TRIES 6U
 #define BUSY_SECONDS 10U
 
-static int send_notification(sd_bus *bus, const Notification *n, char **reterr) {
+static int send_notification(sd_bus *bus, const Notification *n, Error **reterr) {
         int r;
 
         r = outbox_put(n, reterr);
@@ -38,7 +38,7 @@ static int send_notification(sd_bus *bus, const Notification *n, char **reterr) 
 
 /* ---- the doctor ---- */
 
-static int report_findings(sd_bus *bus, const DoctorAnswer *answer, char **reterr) {
+static int report_findings(sd_bus *bus, const DoctorAnswer *answer, Error **reterr) {
         _cleanup_(reported_done) Reported before = {}, after = {};
         _cleanup_(notification_done) Notification news = {};
         int r;
@@ -62,7 +62,7 @@ static int report_findings(sd_bus *bus, const DoctorAnswer *answer, char **reter
         return unlink_durable(REPORTED_SPARE_FILE);
 }
 
-static int ask_doctor(sd_bus *bus, DoctorAnswer *ret, char **reterr) {
+static int ask_doctor(sd_bus *bus, DoctorAnswer *ret, Error **reterr) {
         for (unsigned tries = 1;; tries++) {
                 int r = manager_call(bus, "Examine", EXAMINE_TIMEOUT, doctor_answer_type(), ret, reterr);
 
@@ -72,9 +72,10 @@ static int ask_doctor(sd_bus *bus, DoctorAnswer *ret, char **reterr) {
         }
 }
 
-static int monitor_doctor(sd_bus *bus, const Config *config, char **reterr) {
+static int monitor_doctor(sd_bus *bus, const Config *config, Error **reterr) {
         _cleanup_(doctor_answer_done) DoctorAnswer answer = {};
-        _cleanup_free_ char *why = NULL, *metrics = NULL;
+        _cleanup_free_ char *metrics = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = ask_doctor(bus, &answer, &why);
@@ -103,7 +104,7 @@ static bool is_end_of_job(const char *status) {
         return length > 0;
 }
 
-static int report_failure(sd_bus *bus, const char *unit, const char *cause, char **reterr) {
+static int report_failure(sd_bus *bus, const char *unit, const char *cause, Error **reterr) {
         _cleanup_free_ char *text = NULL;
 
         if (overdue_failure_is_known(unit))
@@ -116,7 +117,7 @@ static int report_failure(sd_bus *bus, const char *unit, const char *cause, char
         return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);
 }
 
-static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, char **reterr) {
+static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         const char *status;
 
@@ -131,7 +132,7 @@ static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, 
         return report_failure(bus, unit, status, reterr);
 }
 
-static int run_monitor(int argc, char *argv[], char **reterr) {
+static int run_monitor(int argc, char *argv[], Error **reterr) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(config_freep) Config *config = NULL;
         int r;
@@ -157,7 +158,7 @@ static int run_monitor(int argc, char *argv[], char **reterr) {
 }
 
 int main(int argc, char *argv[]) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = run_monitor(argc, argv, &why);

@@ -39,7 +39,7 @@ static int find_services(char ***ret) {
         return 0;
 }
 
-int overdue_start(sd_bus *bus, OverdueFailure *on_failure, char **reterr) {
+int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) {
         _cleanup_strv_ char **before = NULL, **units = NULL;
         int r;
 

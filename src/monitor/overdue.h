@@ -7,11 +7,12 @@
 #include <stdbool.h>
 #include <systemd/sd-bus.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Calls `on_failure` for each service that systemd does not start. */
-typedef int OverdueFailure(sd_bus *bus, const char *unit, const char *cause, char **reterr);
-int overdue_start(sd_bus *bus, OverdueFailure *on_failure, char **reterr) _must_check_;
+typedef int OverdueFailure(sd_bus *bus, const char *unit, const char *cause, Error **reterr);
+int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) _must_check_;
 
 /* A service that fails without making a job is started again every 5 minutes. Returns whether this failure of the unit
  * for the same date was reported since the boot, and remembers it otherwise. */

@@ -214,7 +214,7 @@ json_t *host_request_identity(const json_t *request) {
 }
 
 /* In a request no number is negative, and every JSON value is an object. */
-static int read_arguments(const RecordType *type, const json_t *json, Pool **pool, void *ret, char **reterr) {
+static int read_arguments(const RecordType *type, const json_t *json, Pool **pool, void *ret, Error **reterr) {
         int r;
 
         r = record_read(type, json, pool, ret, reterr);
@@ -232,7 +232,7 @@ static int read_arguments(const RecordType *type, const json_t *json, Pool **poo
         return 0;
 }
 
-static int read_request(const char *method, const json_t *json, HostRequest *ret, char **reterr) {
+static int read_request(const char *method, const json_t *json, HostRequest *ret, Error **reterr) {
         int r;
 
         r = record_read(host_call_type(), json, &ret->pool, &ret->call, reterr);
@@ -247,7 +247,7 @@ static int read_request(const char *method, const json_t *json, HostRequest *ret
         return 0;
 }
 
-int host_request_read(const char *method, const json_t *json, HostRequest *ret, char **reterr) {
+int host_request_read(const char *method, const json_t *json, HostRequest *ret, Error **reterr) {
         int r;
 
         assert(method);

@@ -356,7 +356,7 @@ typedef struct HostRequest {
 
 /* Refuses an invalid argument with -EINVAL, and ignores an unknown one. The request borrows from `json`. The caller
  * calls host_request_done() also after a failure. */
-int host_request_read(const char *method, const json_t *json, HostRequest *ret, char **reterr) _must_check_;
+int host_request_read(const char *method, const json_t *json, HostRequest *ret, Error **reterr) _must_check_;
 void host_request_done(HostRequest *request);
 
 /* Returns a shallow copy of a request without the members that may differ when the call is repeated; NULL on OOM. */

@@ -33,7 +33,7 @@ DEFINE_RECORD(MethodResult, method_result,
         FIELD_RECORD(problem, problem));
 /* clang-format on */
 
-int method_answer(const json_t *result, json_t **ret, char **reterr) {
+int method_answer(const json_t *result, json_t **ret, Error **reterr) {
         _cleanup_(method_result_done) MethodResult read = {};
         int r;
 
@@ -49,14 +49,14 @@ int method_answer(const json_t *result, json_t **ret, char **reterr) {
         return 0;
 }
 
-int method_write_fd(int fd, const json_t *v, char **reterr) {
+int method_write_fd(int fd, const json_t *v, Error **reterr) {
         _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;
         int r = text ? write_all(fd, text, strlen(text)) : -ENOMEM;
 
         return r < 0 ? fail(reterr, r, "a message between processes cannot be written: %s", strerror(-r)) : 0;
 }
 
-int method_read_fd(int fd, json_t **ret, char **reterr) {
+int method_read_fd(int fd, json_t **ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         struct stat st;
 

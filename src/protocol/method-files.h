@@ -36,9 +36,9 @@ typedef struct MethodResult {
 DECLARE_RECORD(MethodResult, method_result);
 
 /* Extracts the answer or the error from a result. */
-int method_answer(const json_t *result, json_t **ret, char **reterr) _must_check_;
+int method_answer(const json_t *result, json_t **ret, Error **reterr) _must_check_;
 
 /* Write to and read from a file descriptor. Reading starts at the beginning, and returns -ENODATA if nothing was
  * written. */
-int method_write_fd(int fd, const json_t *v, char **reterr) _must_check_;
-int method_read_fd(int fd, json_t **ret, char **reterr) _must_check_;
+int method_write_fd(int fd, const json_t *v, Error **reterr) _must_check_;
+int method_read_fd(int fd, json_t **ret, Error **reterr) _must_check_;

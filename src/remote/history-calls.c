@@ -9,7 +9,7 @@
 
 #define PAGES_MAX 64U
 
-static int read_page(HostClient *h, unsigned from, HistoryStatus *ret, char **reterr) {
+static int read_page(HostClient *h, unsigned from, HistoryStatus *ret, Error **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         int r;
 
@@ -24,7 +24,7 @@ static int read_page(HostClient *h, unsigned from, HistoryStatus *ret, char **re
         return 0;
 }
 
-static int read_entries(HostClient *h, const char *last, History *ret, char **reterr) {
+static int read_entries(HostClient *h, const char *last, History *ret, Error **reterr) {
         for (unsigned i = 0; i < PAGES_MAX; i++) {
                 _cleanup_(history_status_done) HistoryStatus page = {};
                 int r;
@@ -43,7 +43,7 @@ static int read_entries(HostClient *h, const char *last, History *ret, char **re
         return host_client_bad_answer(h, "ReadHistory", reterr);
 }
 
-int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_status, History *ret, char **reterr) {
+int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_status, History *ret, Error **reterr) {
         int r;
 
         r = read_page(h, 0, ret_status, reterr);
@@ -56,7 +56,7 @@ int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_st
 }
 
 int host_write_history(HostClient *h, const char *job, const History *present, const History *next,
-                       OrderVerdict verdict, bool quiet, char **reterr) {
+                       OrderVerdict verdict, bool quiet, Error **reterr) {
         unsigned keep = history_common(present, next);
         _cleanup_json_ json_t *request = NULL;
 
@@ -77,7 +77,7 @@ int host_write_history(HostClient *h, const char *job, const History *present, c
         return host_client_call(h, HOST_METHOD(WriteHistory), TAKE_PTR(request), CALL_TIMEOUT, NULL, reterr);
 }
 
-int host_note_history(HostClient *h, const NoteHistoryRequest *request, char **reterr) {
+int host_note_history(HostClient *h, const NoteHistoryRequest *request, Error **reterr) {
         return host_client_call(h, HOST_METHOD(NoteHistory), note_history_request_write(request), CALL_TIMEOUT, NULL,
                                 reterr);
 }

@@ -9,11 +9,11 @@
 /* Asks for the host's status and, unless `ret` is NULL, for its history. `known` is a history that may have all of its
  * entries, which then are not transferred. */
 int host_read_history(HostClient *h, const History *known, HistoryStatus *ret_status, History *ret,
-                      char **reterr) _must_check_;
+                      Error **reterr) _must_check_;
 
 /* Gives `next` to a host whose history is `present`. `job` is the one that has locked the host, or NULL. With `quiet`
  * the host does not begin to look after its new entries. */
 int host_write_history(HostClient *h, const char *job, const History *present, const History *next,
-                       OrderVerdict verdict, bool quiet, char **reterr) _must_check_;
+                       OrderVerdict verdict, bool quiet, Error **reterr) _must_check_;
 
-int host_note_history(HostClient *h, const NoteHistoryRequest *request, char **reterr) _must_check_;
+int host_note_history(HostClient *h, const NoteHistoryRequest *request, Error **reterr) _must_check_;

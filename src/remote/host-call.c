@@ -176,7 +176,7 @@ static const char *see_daemon(const HostClient *h) {
 }
 
 /* The host's systemd still answers, and knows the status; its journal is not on the bus. */
-static int daemon_did_not_start(const HostClient *h, int error, char **reterr) {
+static int daemon_did_not_start(const HostClient *h, int error, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         char status[UNIT_STATUS_SIZE];
 
@@ -188,7 +188,7 @@ static int daemon_did_not_start(const HostClient *h, int error, char **reterr) {
 }
 
 /* Another host's error text is untrusted, so it is shortened, and control characters are removed. */
-static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, char **reterr) {
+static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, Error **reterr) {
         _cleanup_free_ char *text = text_limit(e->message ?: "no text", REMOTE_TEXT_MAX, true);
         _cleanup_free_ char *user = h->command ? ssh_command_user(h->command) : NULL;
         static const struct {
@@ -341,7 +341,7 @@ static char *advise_on_hint(const HostClient *h, const Hint *hint, const char *s
         return strdup(hint->hint);
 }
 
-static int explain_not_reached(HostClient *h, char **reterr) {
+static int explain_not_reached(HostClient *h, Error **reterr) {
         const char *words = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
         _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command), *advice = NULL;
         const char *ssh = command ?: "ssh";
@@ -373,14 +373,14 @@ static int explain_not_reached(HostClient *h, char **reterr) {
         return fail(reterr, error, "%s: ssh: %s (%s)", h->address, words, advice);
 }
 
-static int not_reached(HostClient *h, char **reterr) {
+static int not_reached(HostClient *h, Error **reterr) {
         int r = explain_not_reached(h, reterr);
 
         host_client_disconnect(h);
         return r;
 }
 
-static int not_answered(HostClient *h, const Call *call, int error, char **reterr) {
+static int not_answered(HostClient *h, const Call *call, int error, Error **reterr) {
         bool ready = h->connection->was_ready;
         const char *greeting = ready ? NULL : h->connection->greeting;
         int r;
@@ -398,7 +398,7 @@ static int not_answered(HostClient *h, const Call *call, int error, char **reter
         return r;
 }
 
-int host_client_bad_answer(const HostClient *h, const char *method, char **reterr) {
+int host_client_bad_answer(const HostClient *h, const char *method, Error **reterr) {
         return fail(reterr, -EREMOTEIO,
                     "%s: the answer to %s is invalid; install the same version of dhetcd on all hosts", h->address,
                     method);
@@ -461,7 +461,7 @@ static bool try_again(HostClient *h, int r, const sd_bus_message *answer, Tries 
         return true;
 }
 
-static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, char **reterr) {
+static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *answer = NULL;
         uint64_t deadline = now_boot() + call->timeout;
         const sd_bus_error *e;
@@ -518,7 +518,7 @@ static int read_answer_bytes(sd_bus_message *m, HostBytes *bytes) {
 }
 
 int host_client_call_bytes(HostClient *h, const char *method, json_t *request, HostBytes *bytes, uint64_t timeout,
-                           json_t **ret, char **reterr) {
+                           json_t **ret, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
         _cleanup_json_ _unused_ json_t *owned = request;
         _cleanup_json_ json_t *answer = NULL;
@@ -543,6 +543,6 @@ int host_client_call_bytes(HostClient *h, const char *method, json_t *request, H
 }
 
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
-                     char **reterr) {
+                     Error **reterr) {
         return host_client_call_bytes(h, method, request, NULL, timeout, ret, reterr);
 }

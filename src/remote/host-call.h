@@ -9,7 +9,7 @@
 /* Calls a method of the host. Takes ownership of the object `request`, and adds "by" to it if a coordinator is set.
  * *ret (may be NULL) is the answer, an object. Errors are as in host-client.h. */
 int host_client_call(HostClient *h, const char *method, json_t *request, uint64_t timeout, json_t **ret,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;
 
 typedef struct HostBytes {
         void *buffer; /* of FILE_PART_SIZE bytes: first what is sent, then what was received */
@@ -18,7 +18,7 @@ typedef struct HostBytes {
 
 /* The same for one of HOST_FILE_METHODS. */
 int host_client_call_bytes(HostClient *h, const char *method, json_t *request, HostBytes *bytes, uint64_t timeout,
-                           json_t **ret, char **reterr) _must_check_;
+                           json_t **ret, Error **reterr) _must_check_;
 
 /* Returns the error for a malformed answer. */
-int host_client_bad_answer(const HostClient *h, const char *method, char **reterr);
+int host_client_bad_answer(const HostClient *h, const char *method, Error **reterr);

@@ -35,7 +35,7 @@ static json_t *for_job(const char *job, const char *step, json_t *arguments) {
 
 /* Calls a method, and reads its answer into the record `ret`, unless `type` is NULL. */
 static int ask(HostClient *h, const char *method, json_t *request, uint64_t timeout, const RecordType *type, void *ret,
-               char **reterr) {
+               Error **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         int r;
 
@@ -51,7 +51,7 @@ static int ask(HostClient *h, const char *method, json_t *request, uint64_t time
 
 /* Copies a list of an answer. *ret is NULL if the list is empty. */
 static int copy_list(const HostClient *h, const char *method, char *const *list, size_t max, char ***ret,
-                     char **reterr) {
+                     Error **reterr) {
         size_t n = strv_length(list);
 
         if (n > max)
@@ -63,21 +63,21 @@ static int copy_list(const HostClient *h, const char *method, char *const *list,
 
 /* ---- inspecting ---- */
 
-int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
+int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, Error **reterr) {
         return ask(h, HOST_METHOD(Describe), json_object(), timeout, host_facts_type(), ret, reterr);
 }
 
-int host_describe_after_undo(HostClient *h, const char *job, uint64_t timeout, HostFacts *ret, char **reterr) {
+int host_describe_after_undo(HostClient *h, const char *job, uint64_t timeout, HostFacts *ret, Error **reterr) {
         json_t *request = for_job(job, NULL, describe_request_write(&(DescribeRequest){ .after_undo = true }));
 
         return ask(h, HOST_METHOD(Describe), request, timeout, host_facts_type(), ret, reterr);
 }
 
-int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) {
+int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, Error **reterr) {
         return ask(h, HOST_METHOD(Examine), json_object(), timeout, host_facts_type(), ret, reterr);
 }
 
-int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) {
+int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, Error **reterr) {
         _cleanup_(admin_user_answer_done) AdminUserAnswer answer = {};
         int r;
 
@@ -92,7 +92,7 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **rete
         return ret->name ? 0 : -ENOMEM;
 }
 
-int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, char **reterr) {
+int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, Error **reterr) {
         bool valid;
         int r;
 
@@ -113,14 +113,14 @@ int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, char **reterr) {
         return 0;
 }
 
-int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request, char **reterr) {
+int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request, Error **reterr) {
         const HostCall call = { .job = job, .timeout = PROCESSES_TIMEOUT };
 
         return host_client_call(h, HOST_METHOD(StartProcesses), for_call(&call, start_processes_request_write(request)),
                                 PROCESSES_TIMEOUT + PROCESS_GRACE, NULL, reterr);
 }
 
-int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret, char **reterr) {
+int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret, Error **reterr) {
         int r;
 
         r = ask(h, HOST_METHOD(Survey), for_job(job, NULL, survey_request_write(request)), SURVEY_USEC + PROCESS_GRACE,
@@ -132,7 +132,7 @@ int host_survey(HostClient *h, const char *job, const SurveyRequest *request, Su
         return 0;
 }
 
-int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, char **reterr) {
+int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret, Error **reterr) {
         _cleanup_(compare_answer_done) CompareAnswer answer = {};
         int r;
 
@@ -144,7 +144,7 @@ int host_compare(HostClient *h, const char *job, const char *step, uint64_t time
         return copy_list(h, "Compare", answer.differences, DIFFERENCES_MAX, ret, reterr);
 }
 
-int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, char **reterr) {
+int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret, Error **reterr) {
         _cleanup_(changes_answer_done) ChangesAnswer answer = {};
         int r;
 
@@ -157,7 +157,7 @@ int host_changes(HostClient *h, const char *job, const char *step, uint64_t time
         return 0;
 }
 
-int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) {
+int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, Error **reterr) {
         _cleanup_(settings_answer_done) SettingsAnswer answer = {};
         int r;
 
@@ -174,7 +174,7 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
 }
 
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
-                       char ***ret, char **reterr) {
+                       char ***ret, Error **reterr) {
         const ScriptOutputRequest request = { .script = script };
         _cleanup_(script_output_answer_done) ScriptOutputAnswer answer = {};
         int r;
@@ -189,38 +189,38 @@ int host_script_output(HostClient *h, const char *job, const char *step, const c
 
 /* ---- what a host keeps of a job ---- */
 
-int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, char **reterr) {
+int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, Error **reterr) {
         return host_client_call(h, HOST_METHOD(Lock), for_job(job, NULL, lock_request_write(request)), timeout, NULL,
                                 reterr);
 }
 
-int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) {
+int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, Error **reterr) {
         const UnlockRequest request = { .outcome = outcome };
 
         return host_client_call(h, HOST_METHOD(Unlock), for_job(job, NULL, unlock_request_write(&request)), timeout,
                                 NULL, reterr);
 }
 
-int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, char **reterr) {
+int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, Error **reterr) {
         return ask(h, HOST_METHOD(Recall), for_job(job, NULL, json_object()), timeout, recall_answer_type(), ret,
                    reterr);
 }
 
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
-                   TakeLockAnswer *ret, char **reterr) {
+                   TakeLockAnswer *ret, Error **reterr) {
         const TakeLockRequest request = { .from = from, .coordinator = coordinator };
 
         return ask(h, HOST_METHOD(TakeLock), for_job(job, NULL, take_lock_request_write(&request)), timeout,
                    take_lock_answer_type(), ret, reterr);
 }
 
-static int deliver(HostClient *h, const char *job, const DeliverRequest *request, uint64_t timeout, char **reterr) {
+static int deliver(HostClient *h, const char *job, const DeliverRequest *request, uint64_t timeout, Error **reterr) {
         return host_client_call(h, HOST_METHOD(Deliver), for_job(job, NULL, deliver_request_write(request)), timeout,
                                 NULL, reterr);
 }
 
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
-                 char **reterr) {
+                 Error **reterr) {
         _cleanup_free_ char *text = base64_encode(data, size);
 
         if (!text)
@@ -228,14 +228,14 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
         return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
 }
 
-int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) {
+int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, Error **reterr) {
         return ask(h, HOST_METHOD(CheckRestore), json_object(), timeout, check_restore_answer_type(), ret, reterr);
 }
 
 /* ---- changing ---- */
 
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,
-                  char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+                  char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_(snapshot_answer_done) SnapshotAnswer answer = {};
         int r;
 
@@ -253,7 +253,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
 }
 
 static int change(HostClient *h, const char *method, const char *job, const char *step, json_t *arguments,
-                  uint64_t timeout, const RecordType *type, void *ret, char **reterr) {
+                  uint64_t timeout, const RecordType *type, void *ret, Error **reterr) {
         const HostCall call = { .job = job, .step = step, .timeout = timeout };
 
         return ask(h, method, for_call(&call, arguments), timeout + PROCESS_GRACE, type, ret, reterr);
@@ -261,34 +261,34 @@ static int change(HostClient *h, const char *method, const char *job, const char
 
 #define DEFINE(method, function)                                                                                       \
         int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
-                            uint64_t timeout, char **reterr) {                                                         \
+                            uint64_t timeout, Error **reterr) {                                                        \
                 return change(h, HOST_METHOD(method), job, step, function##_request_write(request), timeout, NULL,     \
                               NULL, reterr);                                                                           \
         }
 HOST_CHANGE_REQUESTS(DEFINE)
 
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
-                      RenewAnswer *ret, char **reterr) {
+                      RenewAnswer *ret, Error **reterr) {
         return change(h, HOST_METHOD(Renew), job, step, renew_request_write(request), timeout, renew_answer_type(), ret,
                       reterr);
 }
 
 int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
-                    TrialAnswer *ret, char **reterr) {
+                    TrialAnswer *ret, Error **reterr) {
         return change(h, HOST_METHOD(TryMember), job, step, try_member_request_write(request), timeout,
                       trial_answer_type(), ret, reterr);
 }
 
-int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, char **reterr) {
+int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, Error **reterr) {
         return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
 }
 
 int host_unit_verb(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
-                   char **reterr) {
+                   Error **reterr) {
         return host_manage_unit(h, job, step, &(ManageUnitRequest){ .verb = verb }, timeout, reterr);
 }
 
-int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, char **reterr) {
+int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, Error **reterr) {
         _cleanup_(changed_answer_done) ChangedAnswer answer = {};
         int r;
 

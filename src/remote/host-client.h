@@ -65,44 +65,45 @@ void host_client_set_entry(HostClient *h, const char *id);
 /* Each call is the method of that name. host-requests.h has the arguments, and host-answers.h the answers. */
 
 /* Describe(), Examine() → the host's facts. The second also has what only a doctor asks for. */
-int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
-int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, char **reterr) _must_check_;
+int host_describe(HostClient *h, uint64_t timeout, HostFacts *ret, Error **reterr) _must_check_;
+int host_examine(HostClient *h, uint64_t timeout, HostFacts *ret, Error **reterr) _must_check_;
 int host_describe_after_undo(HostClient *h, const char *job, uint64_t timeout, HostFacts *ret,
-                             char **reterr) _must_check_;
+                             Error **reterr) _must_check_;
 
 /* AdminUser() → DH_ADMIN_USER as dh_users sets it, sourced in a transient unit. */
 typedef struct HostAdmin {
         char *name; /* owned */
         uint32_t uid, gid;
 } HostAdmin;
-int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, char **reterr) _must_check_;
+int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, Error **reterr) _must_check_;
 
 /* DescribeDeephaven() → its version and processes. StartProcesses(job, names or all) does not wait for them. */
-int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, char **reterr) _must_check_;
+int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, Error **reterr) _must_check_;
 int host_start_processes(HostClient *h, const char *job, const StartProcessesRequest *request,
-                         char **reterr) _must_check_;
+                         Error **reterr) _must_check_;
 
 /* Lock(job, …): durably locks the host for one job, which may lock it again.
  * -EBUSY: the text names job and coordinator.
  * Unlock(job, outcome): the job has ended here, "succeeded" or "rolled-back", and nobody but `coordinator` can change
  * anything for it any more. */
-int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout, char **reterr) _must_check_;
-int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, char **reterr) _must_check_;
+int host_lock(HostClient *h, const char *job, const LockRequest *request, uint64_t timeout,
+              Error **reterr) _must_check_;
+int host_unlock(HostClient *h, const char *job, const char *outcome, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Recall(job): what this host knows of a job. */
-int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, char **reterr) _must_check_;
+int host_recall(HostClient *h, const char *job, uint64_t timeout, RecallAnswer *ret, Error **reterr) _must_check_;
 
 /* TakeLock(job, from, coordinator): what any of the lost hosts `from` has locked, or nobody, is from now on locked by
  * `coordinator`, and no other host's calls are heeded. */
 int host_take_lock(HostClient *h, const char *job, char *const *from, const char *coordinator, uint64_t timeout,
-                   TakeLockAnswer *ret, char **reterr) _must_check_;
+                   TakeLockAnswer *ret, Error **reterr) _must_check_;
 
 /* Snapshot(job, step) → digest: of /etc/etcd/dh, /etc/sysconfig/deephaven/etcd, the dh-etcd unit's files under
  * /etc/systemd/system (dh-etcd.service, dh-etcd.service.d, its wants/ link), with a note of the unit's state (active,
  * enabled) and of the data directory and its parent (presence, owner, mode). Named JOB.STEP in the store. The first for
  * (job, step) counts; later calls return its digest. */
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,
-                  char ret_digest[static DIGEST_HEX_SIZE], char **reterr) _must_check_;
+                  char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) _must_check_;
 
 /* Undo(job, step, timeout) → changed: what the job has changed of this host since its first snapshot is as it was:
  * files, whether dh-etcd runs and is enabled, and the directories of etcd's data: presence, owner, mode, and what was
@@ -110,61 +111,61 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * changed meanwhile stays as it is, and is logged to the journal. Calls of the job that still run are stopped first,
  * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. The files that stay are added to
  * *kept. */
-int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, char **reterr) _must_check_;
+int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, Error **reterr) _must_check_;
 
 /* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL.
  * TryConnect(urls) → results is for callers with dhetcd 1.0: for each https://ADDRESS:PORT "connected", "refused", or
  * why it cannot be reached. */
 int host_survey(HostClient *h, const char *job, const SurveyRequest *request, SurveyAnswer *ret,
-                char **reterr) _must_check_;
+                Error **reterr) _must_check_;
 
 /* Compare(job, step) → differences: what differs now: files, unit active and enabled state, presence ("absent",
  * "empty", "in-use"), owner and mode of the data directory and of its parent. *ret NULL when all is as it was. */
 int host_compare(HostClient *h, const char *job, const char *step, uint64_t timeout, char ***ret,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 
 /* Changes(job, step) → changes: what the job has changed of this host's files until the snapshot before that step, as
  * snapshot_diff() has it; secrets are left out. */
 int host_changes(HostClient *h, const char *job, const char *step, uint64_t timeout, json_t **ret,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 
 /* Settings(job) → values, files: the settings of config.yaml that are not this member's own, and the files that they
  * name, which may be secrets. The answer is for Unpack's "settings", and goes into no message or log. */
-int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, char **reterr) _must_check_;
+int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret, Error **reterr) _must_check_;
 
 /* Deliver(job, package (Base64), digest): kept as host/JOB/package/dh_etcd_config.tgz, 0600; verified against the
  * digest. */
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 
 /* CheckRestore(): which program would restore a backup on this host. */
-int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, char **reterr) _must_check_;
+int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, Error **reterr) _must_check_;
 
 /* host_generate(), host_unpack(), host_configure(), …: the calls that change a host. The vendor's scripts run in
  * sandboxed units, dhetcd-exec-JOB-STEP-SCRIPT.service, each for no longer than `timeout`. */
 #define DECLARE(method, function)                                                                                      \
         int host_##function(HostClient *h, const char *job, const char *step, const method##Request *request,          \
-                            uint64_t timeout, char **reterr) _must_check_;
+                            uint64_t timeout, Error **reterr) _must_check_;
 HOST_CHANGE_REQUESTS(DECLARE)
 #undef DECLARE
 
 /* host_renew() with its answer, which the caller frees. */
 int host_renew_answer(HostClient *h, const char *job, const char *step, const RenewRequest *request, uint64_t timeout,
-                      RenewAnswer *ret, char **reterr) _must_check_;
+                      RenewAnswer *ret, Error **reterr) _must_check_;
 
 int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
-                    TrialAnswer *ret, char **reterr) _must_check_;
+                    TrialAnswer *ret, Error **reterr) _must_check_;
 
 /* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all their files to etcd. */
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,
-                            char **reterr) _must_check_;
+                            Error **reterr) _must_check_;
 
 /* ScriptOutput(job, step, script) → lines: what that script (generate, unpackage-server, unpackage-client, enable) has
  * printed. None where it was never begun. */
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
-                       char ***ret, char **reterr) _must_check_;
+                       char ***ret, Error **reterr) _must_check_;
 
 /* host_manage_unit() with only a verb. systemd's job for dh-etcd.service is waited for. A repeated call does nothing,
  * except for start and stop. -EREMOTEIO has the unit's last journal lines in its text. */
 int host_unit_verb(HostClient *h, const char *job, const char *step, const char *verb, uint64_t timeout,
-                   char **reterr) _must_check_;
+                   Error **reterr) _must_check_;

@@ -27,7 +27,7 @@ static void advance(const FileTransfer *t, Position *p, size_t size) {
 }
 
 static int exchange_part(HostClient *h, const FileTransfer *t, const Position *p, HostBytes *bytes, json_t **ret,
-                         char **reterr) {
+                         Error **reterr) {
         _cleanup_json_ json_t *request = t->request ? json_deep_copy(t->request) : json_object();
         int r;
 
@@ -38,7 +38,7 @@ static int exchange_part(HostClient *h, const FileTransfer *t, const Position *p
         return host_client_call_bytes(h, t->method, TAKE_PTR(request), bytes, t->timeout, ret, reterr);
 }
 
-int host_send_file(HostClient *h, const FileTransfer *t, char **reterr) {
+int host_send_file(HostClient *h, const FileTransfer *t, Error **reterr) {
         Position p = { .total = t->size, .begun = now_boot(), .reported = now_boot() };
         _cleanup_free_ void *buffer = malloc(FILE_PART_SIZE);
 
@@ -66,7 +66,7 @@ int host_send_file(HostClient *h, const FileTransfer *t, char **reterr) {
         return 0;
 }
 
-int host_fetch_file(HostClient *h, const FileTransfer *t, char **reterr) {
+int host_fetch_file(HostClient *h, const FileTransfer *t, Error **reterr) {
         Position p = { .begun = now_boot(), .reported = now_boot() };
         _cleanup_free_ void *buffer = malloc(FILE_PART_SIZE);
 

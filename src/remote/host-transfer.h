@@ -18,5 +18,5 @@ typedef struct FileTransfer {
         void *userdata;
 } FileTransfer;
 
-int host_send_file(HostClient *h, const FileTransfer *t, char **reterr) _must_check_;
-int host_fetch_file(HostClient *h, const FileTransfer *t, char **reterr) _must_check_;
+int host_send_file(HostClient *h, const FileTransfer *t, Error **reterr) _must_check_;
+int host_fetch_file(HostClient *h, const FileTransfer *t, Error **reterr) _must_check_;

@@ -7,7 +7,7 @@
 #include "basic/names.h"
 
 static int send_call(sd_bus *bus, sd_bus_message *call, uint64_t timeout, const RecordType *type, void *ret,
-                     char **reterr) {
+                     Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_(probe_failure_done) ProbeFailure failure = {};
@@ -30,7 +30,7 @@ static int send_call(sd_bus *bus, sd_bus_message *call, uint64_t timeout, const 
         return record_read_owned(type, json, ret, reterr);
 }
 
-int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret, char **reterr) {
+int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r;
 
@@ -41,7 +41,7 @@ int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const Record
         return send_call(bus, call, timeout, type, ret, reterr);
 }
 
-int manager_resolve(sd_bus *bus, const char *name, uint64_t timeout, ResolveAnswer *ret, char **reterr) {
+int manager_resolve(sd_bus *bus, const char *name, uint64_t timeout, ResolveAnswer *ret, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r;
 

@@ -8,7 +8,7 @@
 /* Calls a method of org.dhetcd1.Manager that takes no arguments, and reads its answer into a record with a pool. A
  * ProbeFailure is an error. Nobody is asked for a password. Returns -EBUSY if too many checks are running. */
 int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret,
-                 char **reterr) _must_check_;
+                 Error **reterr) _must_check_;
 
 /* Calls Resolve in the same way, for the name of a node. */
-int manager_resolve(sd_bus *bus, const char *name, uint64_t timeout, ResolveAnswer *ret, char **reterr) _must_check_;
+int manager_resolve(sd_bus *bus, const char *name, uint64_t timeout, ResolveAnswer *ret, Error **reterr) _must_check_;

@@ -95,7 +95,7 @@ static int append_destination(char ***argv, const char *user, const char *addres
         return r < 0 ? r : strv_append(argv, BRIDGE);
 }
 
-int ssh_command(const char *address, const SshOptions *options, char ***ret, char **reterr) {
+int ssh_command(const char *address, const SshOptions *options, char ***ret, Error **reterr) {
         const char *known_hosts = options->known_hosts ?: "/dev/null", *identity = options->identity_file;
         const char *program = getenv("SYSTEMD_SSH"); /* as systemd's own tools take it */
         _cleanup_strv_ char **argv = NULL;

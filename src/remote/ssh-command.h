@@ -9,7 +9,7 @@
 /* The argument vector, NULL-terminated; free with strv_free(). -EINVAL for an address that is none (address_check()), a
  * user name that ssh could take for something else, or a path with characters that ssh's own quoting and expansion
  * would change. */
-int ssh_command(const char *address, const SshOptions *options, char ***ret, char **reterr) _must_check_;
+int ssh_command(const char *address, const SshOptions *options, char ***ret, Error **reterr) _must_check_;
 
 /* The same login as somebody would type it, to which a command can be added. Caller frees; NULL on OOM. */
 char *ssh_command_to_type(char *const *argv);

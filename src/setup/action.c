@@ -50,7 +50,7 @@ int action_note(Action *a, const char *fmt, ...) {
         return r;
 }
 
-int read_or_empty(const char *path, char **ret, char **reterr) {
+int read_or_empty(const char *path, char **ret, Error **reterr) {
         size_t size;
         int r;
 
@@ -80,7 +80,7 @@ static int create_file(const char *path, const char *text, mode_t mode) {
         return write_file_durable(path, text, strlen(text), mode, (uid_t) -1, (gid_t) -1);
 }
 
-int store_text(const char *path, const char *text, mode_t mode, char **reterr) {
+int store_text(const char *path, const char *text, mode_t mode, Error **reterr) {
         _cleanup_free_ char *real = realpath(path, NULL);
         int r;
 
@@ -93,7 +93,7 @@ int store_text(const char *path, const char *text, mode_t mode, char **reterr) {
         return 0;
 }
 
-int run_program(const char *const *argv, char **reterr) {
+int run_program(const char *const *argv, Error **reterr) {
         _cleanup_free_ char *output = NULL, *command = strv_join((char *const *) argv, " ");
         int r;
 

@@ -24,13 +24,13 @@ int action_change(Action *a, const char *fmt, ...) _printf_(2, 3) _must_check_;
 int action_note(Action *a, const char *fmt, ...) _printf_(2, 3) _must_check_;
 
 /* Reads a file of root. A missing one is empty. */
-int read_or_empty(const char *path, char **ret, char **reterr) _must_check_;
+int read_or_empty(const char *path, char **ret, Error **reterr) _must_check_;
 
 /* Replaces a file of root, through a link too, or creates it with that mode. */
-int store_text(const char *path, const char *text, mode_t mode, char **reterr) _must_check_;
+int store_text(const char *path, const char *text, mode_t mode, Error **reterr) _must_check_;
 
 /* Runs a program, and fails unless it exits with 0. */
-int run_program(const char *const *argv, char **reterr) _must_check_;
+int run_program(const char *const *argv, Error **reterr) _must_check_;
 
 /* Returns systemctl's answer to a question such as "is-enabled". */
 bool unit_is(const char *question, const char *unit);
@@ -38,11 +38,11 @@ bool unit_is(const char *question, const char *unit);
 /* Returns the name under which known_hosts has a host. Caller frees; NULL on OOM. */
 char *pinned_name(const Config *c, const char *address);
 
-int action_survey(Action *a, char **reterr) _must_check_;
-int action_identify(Action *a, char **reterr) _must_check_;
-int action_authorize(Action *a, char **reterr) _must_check_;
-int action_revoke(Action *a, char **reterr) _must_check_;
-int action_revoke_all(Action *a, char **reterr) _must_check_;
-int action_try(Action *a, char **reterr) _must_check_;
-int action_explain(Action *a, char **reterr) _must_check_;
-int action_configure(Action *a, char **reterr) _must_check_;
+int action_survey(Action *a, Error **reterr) _must_check_;
+int action_identify(Action *a, Error **reterr) _must_check_;
+int action_authorize(Action *a, Error **reterr) _must_check_;
+int action_revoke(Action *a, Error **reterr) _must_check_;
+int action_revoke_all(Action *a, Error **reterr) _must_check_;
+int action_try(Action *a, Error **reterr) _must_check_;
+int action_explain(Action *a, Error **reterr) _must_check_;
+int action_configure(Action *a, Error **reterr) _must_check_;

@@ -36,7 +36,7 @@ static bool is_in_login_group(const struct passwd *user) {
 }
 
 /* The bus reads the groups of an account when it loads its configuration. */
-static int join_group(Action *a, char **reterr) {
+static int join_group(Action *a, Error **reterr) {
         const char *account = a->request.account;
         const struct passwd *user = getpwnam(account);
         int r;
@@ -60,7 +60,7 @@ static int join_group(Action *a, char **reterr) {
 }
 
 /* polkit 0.105 reads no rules in JavaScript. */
-static int adapt_old_polkit(Action *a, char **reterr) {
+static int adapt_old_polkit(Action *a, Error **reterr) {
         _cleanup_free_ char *version = NULL, *text = NULL;
         int r;
 
@@ -90,7 +90,7 @@ static bool is_authorized(const LoginKey *present, const SetupPeer *peer, const 
         return peer->new_after < 0 || login_key_waits(present, history);
 }
 
-static int authorize_peer(LoginFile *file, const SetupPeer *peer, char **reterr) {
+static int authorize_peer(LoginFile *file, const SetupPeer *peer, Error **reterr) {
         const LoginKey key = { peer->address, peer->key, peer->from, peer->new_after };
         int r;
 
@@ -120,7 +120,7 @@ static int note_accepted(Action *a, char *const *addresses) {
         return action_change(a, "accept the key of %s for the account %s", words, a->request.account);
 }
 
-static int authorize_peers(Action *a, char **reterr) {
+static int authorize_peers(Action *a, Error **reterr) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys present = {};
         _cleanup_(history_done) History history = {};
@@ -150,7 +150,7 @@ static int authorize_peers(Action *a, char **reterr) {
 }
 
 /* Adds the peer to *first_pins if it has no pin yet. A pin that is replaced is a change of its own. */
-static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, char **reterr) {
+static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, Error **reterr) {
         const Config *config = a->future;
         _cleanup_free_ char *name = NULL, *text = NULL, *edited = NULL;
         bool replaced;
@@ -193,7 +193,7 @@ static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, char *
         return 0;
 }
 
-static int pin_peers(Action *a, char **reterr) {
+static int pin_peers(Action *a, Error **reterr) {
         _cleanup_strv_ char **first_pins = NULL;
         _cleanup_free_ char *words = NULL;
 
@@ -211,7 +211,7 @@ static int pin_peers(Action *a, char **reterr) {
         return words ? action_change(a, "pin the host key of %s", words) : -ENOMEM;
 }
 
-int action_authorize(Action *a, char **reterr) {
+int action_authorize(Action *a, Error **reterr) {
         int r;
 
         r = join_group(a, reterr);

@@ -50,7 +50,7 @@ static int uses_new_key(Action *a, const char *dropin) {
         return 1;
 }
 
-static int store_settings(Action *a, char **reterr) {
+static int store_settings(Action *a, Error **reterr) {
         _cleanup_free_ char *present = NULL, *text = NULL;
         bool login;
         int r;
@@ -94,7 +94,7 @@ static bool has_sendmail(void) {
                access("/usr/local/sbin/sendmail", X_OK) >= 0 || access("/usr/local/bin/sendmail", X_OK) >= 0;
 }
 
-static int store_recipients(Action *a, char **reterr) {
+static int store_recipients(Action *a, Error **reterr) {
         _cleanup_free_ char *present = NULL, *text = NULL;
         const char *mail = a->request.mail, *base;
         int r;
@@ -129,7 +129,7 @@ static int store_recipients(Action *a, char **reterr) {
         return store_text(NOTIFY_CONF, text, 0600, reterr);
 }
 
-static int enable_timer(Action *a, const char *timer, char **reterr) {
+static int enable_timer(Action *a, const char *timer, Error **reterr) {
         int r;
 
         if (!a->request.nights || (unit_is("is-enabled", timer) && unit_is("is-active", timer)))
@@ -142,7 +142,7 @@ static int enable_timer(Action *a, const char *timer, char **reterr) {
         return run_program((const char *const[]){ "systemctl", "enable", "--now", timer, NULL }, reterr);
 }
 
-int action_configure(Action *a, char **reterr) {
+int action_configure(Action *a, Error **reterr) {
         int r;
 
         r = store_settings(a, reterr);

@@ -16,14 +16,14 @@
 
 static const struct {
         const char *name;
-        int (*run)(Action *a, char **reterr);
+        int (*run)(Action *a, Error **reterr);
 } actions[] = {
         { SETUP_IDENTIFY, action_identify },     { SETUP_AUTHORIZE, action_authorize }, { SETUP_TRY, action_try },
         { SETUP_EXPLAIN, action_explain },       { SETUP_CONFIGURE, action_configure }, { SETUP_REVOKE, action_revoke },
         { SETUP_REVOKE_ALL, action_revoke_all },
 };
 
-static int read_request(SetupRequest *ret, char **reterr) {
+static int read_request(SetupRequest *ret, Error **reterr) {
         _cleanup_json_ json_t *json = json_loadf(stdin, JSON_REJECT_DUPLICATES, NULL);
         int r;
 
@@ -54,7 +54,7 @@ static int find_override(void *userdata, const char *section, const char *name, 
                     source ?: "a drop-in", name);
 }
 
-static int load_settings(Action *a, char **reterr) {
+static int load_settings(Action *a, Error **reterr) {
         _cleanup_free_ char *dropin = NULL;
         int r;
 
@@ -76,7 +76,7 @@ static int load_settings(Action *a, char **reterr) {
 }
 
 /* The lock is that of "dhetcd trust", which edits known_hosts too. */
-static int run_action(Action *a, char **reterr) {
+static int run_action(Action *a, Error **reterr) {
         _cleanup_close_ int lock = open(CONFIG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         int r;
 
@@ -106,7 +106,8 @@ static int run_action(Action *a, char **reterr) {
 }
 
 static int answer_request(void) {
-        _cleanup_free_ char *why = NULL, *text = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(action_done) Action a = {};
         _cleanup_json_ json_t *json = NULL;
         int r;

@@ -46,7 +46,7 @@ static int place_file(const char *from, const char *to) {
 
 /* The public file is removed first and placed last, so that it never stands beside another private key. ECDSA is the
  * one type that hosts in FIPS mode and all others accept. */
-static int make_key(const char *comment, char **reterr) {
+static int make_key(const char *comment, Error **reterr) {
         static const char *const stale[] = { NEW_FILE, NEW_FILE ".pub", PUBLIC_FILE };
         int r;
 
@@ -77,7 +77,7 @@ static int make_key(const char *comment, char **reterr) {
 }
 
 /* A machine that was cloned from another host has that host's key, which the comment shows. */
-static int find_key(Action *a, char **reterr) {
+static int find_key(Action *a, Error **reterr) {
         const char *comment = pool_format(&a->answer.pool, LOGIN_COMMENT "%s", a->request.address);
         int r;
 
@@ -182,7 +182,7 @@ static int add_usual_host_keys(char ***list) {
         return r;
 }
 
-static int find_host_keys(Action *a, char **reterr) {
+static int find_host_keys(Action *a, Error **reterr) {
         _cleanup_strv_ char **keys = NULL;
         int r;
 
@@ -203,7 +203,7 @@ static int find_host_keys(Action *a, char **reterr) {
         return a->answer.host_keys ? 0 : -ENOMEM;
 }
 
-int action_identify(Action *a, char **reterr) {
+int action_identify(Action *a, Error **reterr) {
         int r;
 
         r = find_host_keys(a, reterr);

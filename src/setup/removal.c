@@ -58,7 +58,7 @@ static bool has_open_job(void) {
         return error != GLOB_NOMATCH || path_exists(HOST_LOCK_PATH) != 0;
 }
 
-static int check_no_schedule(char **reterr) {
+static int check_no_schedule(Error **reterr) {
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
         int r;
 
@@ -75,7 +75,7 @@ static int check_no_schedule(char **reterr) {
         return 0;
 }
 
-int removal_check_idle(char **reterr) {
+int removal_check_idle(Error **reterr) {
         _cleanup_strv_ char **awaited = NULL;
         int r;
 

@@ -3,10 +3,11 @@
 
 /* What stands in the way of removing dhetcd or its keys, and what a removal leaves. */
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Fails while this host has a job, a schedule or an order for which the hosts need their keys. */
-int removal_check_idle(char **reterr) _must_check_;
+int removal_check_idle(Error **reterr) _must_check_;
 
 /* The lists are for prepare-removal. Each is printed with one item a line, and the result is an exit code. */
 

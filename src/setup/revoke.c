@@ -26,7 +26,7 @@ static void revoked_done(Revoked *v) {
         strv_free(v->files);
 }
 
-static int remove_line(Action *a, Revoked *v, LoginFile *file, char **reterr) {
+static int remove_line(Action *a, Revoked *v, LoginFile *file, Error **reterr) {
         _cleanup_(login_keys_done) LoginKeys present = {};
         const LoginKey *key;
         int r;
@@ -63,7 +63,7 @@ static int remove_line(Action *a, Revoked *v, LoginFile *file, char **reterr) {
         return 0;
 }
 
-static int remove_own_line(Action *a, Revoked *v, char **reterr) {
+static int remove_own_line(Action *a, Revoked *v, Error **reterr) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         int r;
 
@@ -92,7 +92,7 @@ static int remove_copied_lines(Action *a, Revoked *v, const Sshd *sshd) {
         return 0;
 }
 
-static int end_connections(Action *a, const Revoked *v, char **reterr) {
+static int end_connections(Action *a, const Revoked *v, Error **reterr) {
         int r;
 
         r = connections_count(v->account, v->from ?: v->address);
@@ -114,10 +114,10 @@ static int end_connections(Action *a, const Revoked *v, char **reterr) {
         return 0;
 }
 
-static int revoke_host(Action *a, const char *account, const char *address, char **reterr) {
+static int revoke_host(Action *a, const char *account, const char *address, Error **reterr) {
         _cleanup_(revoked_done) Revoked v = { .account = account, .address = address };
         _cleanup_(sshd_done) Sshd sshd = {};
-        _cleanup_free_ char *silent = NULL;
+        _cleanup_free_ Error *silent = NULL;
         int asked, r;
 
         r = remove_own_line(a, &v, reterr);
@@ -144,14 +144,14 @@ static int revoke_host(Action *a, const char *account, const char *address, char
 }
 
 /* An earlier setup may have used the default account. One host's failure does not keep the others' keys. */
-static int revoke_hosts(Action *a, char *const *addresses, char **reterr) {
+static int revoke_hosts(Action *a, char *const *addresses, Error **reterr) {
         const char *const accounts[] = { LOGIN_ACCOUNT, a->request.account };
         size_t n = streq(a->request.account, LOGIN_ACCOUNT) ? 1 : 2;
         int first = 0;
 
         STRV_FOREACH (address, addresses)
                 for (size_t i = 0; i < n; i++) {
-                        _cleanup_free_ char *why = NULL;
+                        _cleanup_free_ Error *why = NULL;
                         int r;
 
                         r = revoke_host(a, accounts[i], *address, &why);
@@ -172,7 +172,7 @@ static int list_peers(const Action *a, char ***ret) {
         return 0;
 }
 
-int action_revoke(Action *a, char **reterr) {
+int action_revoke(Action *a, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
@@ -200,7 +200,7 @@ static int add_accepted(const char *account, char ***addresses) {
         return 0;
 }
 
-static int forget_login(Action *a, char **reterr) {
+static int forget_login(Action *a, Error **reterr) {
         _cleanup_free_ char *present = NULL, *text = NULL;
         int r;
 
@@ -222,7 +222,7 @@ static int forget_login(Action *a, char **reterr) {
 }
 
 /* Without the private key, a line that some unreachable host still has lets nobody in. */
-static int delete_own_key(Action *a, char **reterr) {
+static int delete_own_key(Action *a, Error **reterr) {
         static const char *const files[] = { LOGIN_IDENTITY_FILE ".pub", LOGIN_IDENTITY_FILE };
         int r;
 
@@ -243,7 +243,7 @@ static int delete_own_key(Action *a, char **reterr) {
         return 0;
 }
 
-int action_revoke_all(Action *a, char **reterr) {
+int action_revoke_all(Action *a, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 

@@ -34,7 +34,7 @@ static int add_setting(void *userdata, const char *section, const char *name, co
         return s->value ? 0 : -ENOMEM;
 }
 
-static int find_settings(Action *a, char **reterr) {
+static int find_settings(Action *a, Error **reterr) {
         SetupSurvey *s = a->answer.survey;
         const Config *config;
         int r;
@@ -63,7 +63,7 @@ static int find_settings(Action *a, char **reterr) {
         return config_each(config, add_setting, &a->answer);
 }
 
-static int find_recipients(SetupAnswer *answer, char **reterr) {
+static int find_recipients(SetupAnswer *answer, Error **reterr) {
         _cleanup_json_ json_t *as_text = NULL;
         char *notify;
         int r;
@@ -87,7 +87,7 @@ static int find_recipients(SetupAnswer *answer, char **reterr) {
 
 /* ---- the hosts ---- */
 
-static int find_members(Action *a, sd_bus *bus, char **reterr) {
+static int find_members(Action *a, sd_bus *bus, Error **reterr) {
         _cleanup_(cluster_answer_done) ClusterAnswer answer = {};
         SetupSurvey *s = a->answer.survey;
         int r;
@@ -139,7 +139,7 @@ static int find_waiting_nodes(SetupAnswer *answer) {
         return 0;
 }
 
-static int resolve_names(Action *a, sd_bus *bus, char **reterr) {
+static int resolve_names(Action *a, sd_bus *bus, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
 
         STRV_FOREACH (name, a->request.names) {
@@ -159,7 +159,7 @@ static int resolve_names(Action *a, sd_bus *bus, char **reterr) {
         return a->answer.survey->resolved ? 0 : -ENOMEM;
 }
 
-static int survey(Action *a, char **reterr) {
+static int survey(Action *a, Error **reterr) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int r;
 
@@ -186,7 +186,7 @@ static int survey(Action *a, char **reterr) {
         return find_waiting_nodes(&a->answer);
 }
 
-int action_survey(Action *a, char **reterr) {
+int action_survey(Action *a, Error **reterr) {
         char address[256];
         int r;
 

@@ -28,7 +28,7 @@ static void try_peer(void *item) {
         t->error = host_describe(client, CALL_TIMEOUT, &facts, &t->why);
 }
 
-int action_try(Action *a, char **reterr) {
+int action_try(Action *a, Error **reterr) {
         const Config *c = a->future;
         const SshOptions ssh = {
                 .user = c->ssh_user,
@@ -64,7 +64,7 @@ int action_try(Action *a, char **reterr) {
 }
 
 /* sshd tells a client only that it is denied. Its own log has the reason, such as AllowGroups or another address. */
-int action_explain(Action *a, char **reterr) {
+int action_explain(Action *a, Error **reterr) {
         static const char *const argv[] = { "journalctl", "--quiet", "--output=cat", "--since=-2min", "--lines=300",
                                             "-t",         "sshd",    "-t",           "sshd-session",  NULL };
         static const char *const signs[] = { "not allowed", "not from a permitted host", "refused", "denied" };

@@ -71,7 +71,7 @@ static int read_roots_file(const char *path, char **ret) {
 }
 
 /* *ret stays NULL if the folder has no such file. */
-static int read_present(const char *dir, const char *name, char **ret, char **reterr) {
+static int read_present(const char *dir, const char *name, char **ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/%s", dir, name);
         int r;
 
@@ -92,7 +92,7 @@ static int read_present(const char *dir, const char *name, char **ret, char **re
 }
 
 /* A file keeps its owner and mode when it gets its future content, so it must be readable now. */
-static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, char **reterr) {
+static int read_optional(const char *dir, const char *name, const json_t *future, char **ret, Error **reterr) {
         const char *content = json_get_string(future, name);
         _cleanup_free_ char *present = NULL;
         int r;
@@ -108,7 +108,7 @@ static int read_optional(const char *dir, const char *name, const json_t *future
         return *ret ? 0 : -ENOMEM;
 }
 
-static int read_line(const char *dir, const char *name, char **ret, char **reterr) {
+static int read_line(const char *dir, const char *name, char **ret, Error **reterr) {
         int r;
 
         r = read_present(dir, name, ret, reterr);
@@ -121,7 +121,7 @@ static int read_line(const char *dir, const char *name, char **ret, char **reter
 }
 
 /* The vendor documents NAME; installations also have NAME.pem. */
-static int read_pem(const char *dir, const char *name, const json_t *future, PemFile *ret, char **reterr) {
+static int read_pem(const char *dir, const char *name, const json_t *future, PemFile *ret, Error **reterr) {
         _cleanup_free_ char *other = format("%s.pem", name);
         int r;
 
@@ -148,7 +148,7 @@ static int read_pem(const char *dir, const char *name, const json_t *future, Pem
         return write_all(ret->fd, ret->text, strlen(ret->text));
 }
 
-static int read_endpoints(const char *dir, const json_t *future, ClientFolder *folder, char **reterr) {
+static int read_endpoints(const char *dir, const json_t *future, ClientFolder *folder, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         int r;
 
@@ -167,7 +167,7 @@ static int read_endpoints(const char *dir, const json_t *future, ClientFolder *f
 }
 
 /* HOST or HOST:PORT, as gRPC has it. */
-static int read_authority(const char *dir, ClientFolder *folder, char **reterr) {
+static int read_authority(const char *dir, ClientFolder *folder, Error **reterr) {
         _cleanup_free_ char *text = NULL, *with_port = NULL, *without_port = NULL;
         char host[HOST_MAX], *word;
         uint16_t port;
@@ -198,7 +198,7 @@ static int read_authority(const char *dir, ClientFolder *folder, char **reterr) 
         return folder->authority ? 0 : -ENOMEM;
 }
 
-static int read_tls(const char *dir, const json_t *future, ClientFolder *folder, char **reterr) {
+static int read_tls(const char *dir, const json_t *future, ClientFolder *folder, Error **reterr) {
         int r;
 
         r = read_authority(dir, folder, reterr);
@@ -227,7 +227,7 @@ static void forget_login(ClientFolder *folder) {
         free_secret(TAKE_PTR(folder->password));
 }
 
-static int read_login(const char *dir, ClientFolder *folder, char **reterr) {
+static int read_login(const char *dir, ClientFolder *folder, Error **reterr) {
         int r;
 
         r = read_line(dir, "user", &folder->user, reterr);
@@ -247,7 +247,7 @@ static int read_login(const char *dir, ClientFolder *folder, char **reterr) {
         return 0;
 }
 
-int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, char **reterr) {
+int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, Error **reterr) {
         _cleanup_(client_folder_freep) ClientFolder *folder = malloc(sizeof(ClientFolder));
         int r;
 
@@ -290,7 +290,7 @@ static const char *path_of(const PemFile *file) {
         return file->text ? file->path : NULL;
 }
 
-int client_folder_open(const ClientFolder *folder, bool login, EtcdClient **ret, char **reterr) {
+int client_folder_open(const ClientFolder *folder, bool login, EtcdClient **ret, Error **reterr) {
         const EtcdOptions options = {
                 .user = login ? folder->user : NULL,
                 .password = login ? folder->password : NULL,

@@ -26,10 +26,10 @@ DEFINE_CLEANUP(ClientFolder *, client_folder_free)
 
 /* Reads a folder. The strings "endpoints" and "cacert" of `future` (may be NULL) replace those files. No error has
  * anything of a file's content. */
-int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, char **reterr) _must_check_;
+int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, Error **reterr) _must_check_;
 
 /* Returns whether two folders have the same endpoints and TLS settings. */
 bool client_folder_connects_alike(const ClientFolder *a, const ClientFolder *b);
 
 /* Makes an etcd client with the folder's TLS settings, and with its user if `login` is set. */
-int client_folder_open(const ClientFolder *folder, bool login, EtcdClient **ret, char **reterr) _must_check_;
+int client_folder_open(const ClientFolder *folder, bool login, EtcdClient **ret, Error **reterr) _must_check_;

@@ -76,7 +76,7 @@ static int add_folder(Owners *owners, Account account, const char *name) {
 }
 
 /* Sorts the client folders by owner. */
-static int list_folders(const SurveyFolders *clients, Owners *owners, char **reterr) {
+static int list_folders(const SurveyFolders *clients, Owners *owners, Error **reterr) {
         _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
         size_t n = 0;
@@ -109,7 +109,7 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, char **ret
 
 static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *answer) {
         _cleanup_(owners_done) Owners owners = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = list_folders(request->clients, &owners, &why);
@@ -219,7 +219,7 @@ static int survey(const SurveyRequest *request, json_t *answer) {
 /* Returns -EBADMSG for a request that is invalid. */
 static int answer_request(FILE *in, FILE *out) {
         _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *answer = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(survey_request_done) SurveyRequest request = {};
         int r;
 
@@ -269,9 +269,9 @@ static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
         return survey(&request, found);
 }
 
-static int run_trial(const TrialInput *input, TrialAnswer *answer, char **reterr) {
+static int run_trial(const TrialInput *input, TrialAnswer *answer, Error **reterr) {
         _cleanup_(trial_etcd_done) TrialEtcd etcd = { .log = -EBADF };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = private_network_set_up(input->request.addresses, reterr);
@@ -296,7 +296,7 @@ static int run_trial(const TrialInput *input, TrialAnswer *answer, char **reterr
         return trial_etcd_explain(&etcd, answer);
 }
 
-static int answer_trial(FILE *in, FILE *out, char **reterr) {
+static int answer_trial(FILE *in, FILE *out, Error **reterr) {
         _cleanup_json_ json_t *json = json_loadf(in, JSON_REJECT_DUPLICATES, NULL), *result = NULL;
         _cleanup_(trial_answer_done) TrialAnswer answer = {};
         _cleanup_(trial_input_done) TrialInput input = {};
@@ -317,7 +317,7 @@ static int answer_trial(FILE *in, FILE *out, char **reterr) {
 }
 
 static int trial_main(void) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = answer_trial(stdin, stdout, &why);

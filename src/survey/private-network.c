@@ -12,7 +12,7 @@
 #include "trial.h"
 
 /* systemd goes on without PrivateNetwork= where the kernel has no network namespaces. */
-static int check_private(char **reterr) {
+static int check_private(Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
@@ -58,7 +58,7 @@ static int add_address(int fd, const char *address) {
         return reply.body.error;
 }
 
-int private_network_set_up(char *const *addresses, char **reterr) {
+int private_network_set_up(char *const *addresses, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         int r;
 

@@ -147,7 +147,7 @@ static int find_scratch_url(const SurveyFolders *input, Try *try) {
         return try->scratch_url ? 0 : -ENOMEM;
 }
 
-static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *input, char **reterr) {
+static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *input, Error **reterr) {
         for (const Folder *other = folders->items; other < folder; other++)
                 if (other->files && client_folder_connects_alike(other->files, folder->files)) {
                         folder->tries = other->tries;
@@ -208,7 +208,7 @@ static void try_login(void *item) {
         }
 }
 
-static int plan_login(const Folders *folders, Folder *folder, char **reterr) {
+static int plan_login(const Folders *folders, Folder *folder, Error **reterr) {
         if (!folder->files || !folder->files->user || folder->logged_in)
                 return 0;
 
@@ -223,7 +223,7 @@ static int plan_login(const Folders *folders, Folder *folder, char **reterr) {
         return client_folder_open(folder->files, /* login= */ true, &folder->client, reterr);
 }
 
-static int try_logins(Folders *folders, char **reterr) {
+static int try_logins(Folders *folders, Error **reterr) {
         for (size_t i = 0; i < folders->n; i++) {
                 int r = plan_login(folders, folders->items + i, reterr);
 
@@ -288,7 +288,7 @@ static int describe_folder(const Folder *folder, const SurveyFolders *input, Sur
         return verify_certificate(folder, input, &answer->pool, ret);
 }
 
-static int read_folders(Folders *folders, const SurveyFolders *input, char **reterr) {
+static int read_folders(Folders *folders, const SurveyFolders *input, Error **reterr) {
         while (input->names[folders->n] && folders->n < ELEMENTSOF(folders->items)) {
                 const char *name = input->names[folders->n];
                 _cleanup_free_ char *dir = format("%s/%s", DH_CLIENT_DIR, name);
@@ -314,7 +314,7 @@ static int read_folders(Folders *folders, const SurveyFolders *input, char **ret
         return 0;
 }
 
-int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         _cleanup_(folders_freep) Folders *folders = calloc(1, sizeof(Folders));
         const SurveyFolders *input = request->clients;
         int r;

@@ -16,7 +16,7 @@
 
 #define VERSION_SECONDS 20U
 
-static int read_etcd_version(const char *program, SurveyAnswer *answer, char **reterr) {
+static int read_etcd_version(const char *program, SurveyAnswer *answer, Error **reterr) {
         const char *const argv[] = { program, "--version", NULL };
         _cleanup_free_ char *output = NULL;
         char version[32];
@@ -35,8 +35,8 @@ static int read_etcd_version(const char *program, SurveyAnswer *answer, char **r
         return answer->etcd.version ? 0 : -ENOMEM;
 }
 
-int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r = read_etcd_version(request->etcd, answer, &why);
 
         answer->etcd.error = error_line(answer, r, why);
@@ -57,7 +57,7 @@ static int add_endpoints(char ***list, const char *text) {
         return 0;
 }
 
-static int read_package(char ***endpoints, char **reterr) {
+static int read_package(char ***endpoints, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         _cleanup_free_ char *data = NULL;
         size_t size;
@@ -83,9 +83,9 @@ static int read_package(char ***endpoints, char **reterr) {
         return 0;
 }
 
-int survey_package(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+int survey_package(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         _cleanup_strv_ char **endpoints = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = read_package(&endpoints, &why);
 
         answer->package.error = error_line(answer, r, why);
@@ -96,7 +96,7 @@ int survey_package(const SurveyRequest *request, SurveyAnswer *answer, char **re
         return answer->package.endpoints ? 0 : -ENOMEM;
 }
 
-static int read_cnf(SurveyAnswer *answer, char **reterr) {
+static int read_cnf(SurveyAnswer *answer, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         int r;
@@ -125,8 +125,8 @@ static int read_cnf(SurveyAnswer *answer, char **reterr) {
         return 0;
 }
 
-int survey_cnf(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int survey_cnf(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r = read_cnf(answer, &why);
 
         answer->cnf_error = error_line(answer, r, why);

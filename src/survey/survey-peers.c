@@ -89,7 +89,7 @@ static void ping(void *item) {
 }
 
 /* Makes a file with what the member trusts now, and with what it would learn to trust. */
-static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[static FD_PATH_SIZE], char **reterr) {
+static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[static FD_PATH_SIZE], Error **reterr) {
         _cleanup_free_ char *present = NULL, *both = NULL;
         int r;
 
@@ -109,7 +109,7 @@ static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[stat
         return write_all(peer->ca_fd, both, strlen(both));
 }
 
-int survey_peers_by_tls(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+int survey_peers_by_tls(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(peers_done) Peers peers = {};
         int r;
@@ -207,7 +207,7 @@ static int connect_to(const char *url, uint64_t deadline) {
 
 /* The padding is the beginning of a longer TLS record, so that etcd reads on instead of resetting the connection. The
  * other host's kernel acknowledges it. */
-static int send_padding(int fd, uint64_t deadline, char **reterr) {
+static int send_padding(int fd, uint64_t deadline, Error **reterr) {
         static const uint8_t padding[PADDING_SIZE] = { 0x16, 0x03, 0x01, 0x40, 0x00 };
         size_t sent = 0;
 
@@ -291,7 +291,7 @@ static void send_packets(void *item) {
         peer->error = try_tcp(peer);
 }
 
-int survey_peers_by_tcp(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+int survey_peers_by_tcp(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         _cleanup_(peers_done) Peers peers = {};
 
         select_peers(request, /* tls= */ false, &peers);
@@ -322,7 +322,7 @@ static bool drain(int fd) {
 }
 
 /* Connections that are still open at the end are closed with the process. */
-int survey_listen(const SurveyRequest *request, SurveyAnswer *answer, char **reterr) {
+int survey_listen(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
         const char *address = request->listen->address;
         _cleanup_close_ int peer = listen_on(address, DH_ETCD_PEER_PORT),
                             client = listen_on(address, DH_ETCD_CLIENT_PORT);

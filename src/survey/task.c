@@ -79,7 +79,7 @@ static int become(Account account) {
 }
 
 static int run_as(Account account, TaskFunction run, const SurveyRequest *request, SurveyAnswer *answer,
-                  char **reterr) {
+                  Error **reterr) {
         int r;
 
         r = become(account);
@@ -94,7 +94,8 @@ static int run_child(const Tasks *tasks, const Task *task, Account account, Task
                      const SurveyRequest *request) {
         _cleanup_(survey_answer_done) SurveyAnswer answer = {};
         _cleanup_json_ json_t *result = NULL;
-        _cleanup_free_ char *why = NULL, *text = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (dup2(task->output, STDOUT_FILENO) < 0)
@@ -137,7 +138,7 @@ int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction ru
 }
 
 /* A task that is late is left to systemd, which ends it with the unit. */
-static int wait_for_task(const Task *task, uint64_t deadline, char **reterr) {
+static int wait_for_task(const Task *task, uint64_t deadline, Error **reterr) {
         for (;;) {
                 int status;
                 pid_t ended = waitpid(task->pid, &status, WNOHANG);
@@ -178,7 +179,7 @@ int answer_add_failure(json_t *answer, const char *what, int error, const char *
         return merge(answer, part);
 }
 
-static int collect_task(const Task *task, uint64_t deadline, json_t *answer, char **reterr) {
+static int collect_task(const Task *task, uint64_t deadline, json_t *answer, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer valid = {};
         _cleanup_json_ json_t *result = NULL;
         _cleanup_free_ char *text = NULL;
@@ -208,7 +209,7 @@ static int collect_task(const Task *task, uint64_t deadline, json_t *answer, cha
 
 int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) {
         for (size_t i = 0; i < tasks->n; i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = collect_task(tasks->items + i, deadline, answer, &why);

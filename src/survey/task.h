@@ -16,7 +16,7 @@ typedef struct Account {
 } Account;
 
 /* Fills in its part of `answer`. It runs in the task's process. */
-typedef int (*TaskFunction)(const SurveyRequest *request, SurveyAnswer *answer, char **reterr);
+typedef int (*TaskFunction)(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr);
 
 typedef struct Task {
         const char *what; /* for messages; static */

@@ -32,7 +32,7 @@ void trial_etcd_done(TrialEtcd *etcd) {
         closep(&etcd->log);
 }
 
-static int become_etcd(const TrialInput *input, char **reterr) {
+static int become_etcd(const TrialInput *input, Error **reterr) {
         ServiceAccount etcd;
         int r;
 
@@ -51,7 +51,7 @@ static const char *installed_etcd(void) {
 }
 
 /* Returns only after a failure. The standard input has root's password, so etcd does not inherit it. */
-static int exec_etcd(const TrialInput *input, int log, char **reterr) {
+static int exec_etcd(const TrialInput *input, int log, Error **reterr) {
         _cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
         const char *program = input->program ?: installed_etcd();
         int r;
@@ -92,7 +92,7 @@ static int open_notify_socket(void) {
 }
 
 /* etcd sends no other message than READY=1. */
-static int wait_until_ready(TrialEtcd *etcd, int notify, uint64_t timeout, char **reterr) {
+static int wait_until_ready(TrialEtcd *etcd, int notify, uint64_t timeout, Error **reterr) {
         uint64_t deadline = now_boot() + timeout;
 
         while (poll(&(struct pollfd){ .fd = notify, .events = POLLIN }, 1, PAUSE_MSEC) <= 0) {
@@ -114,9 +114,9 @@ static int wait_until_ready(TrialEtcd *etcd, int notify, uint64_t timeout, char 
         return 0;
 }
 
-int trial_etcd_start(const TrialInput *input, TrialEtcd *etcd, TrialAnswer *answer, char **reterr) {
+int trial_etcd_start(const TrialInput *input, TrialEtcd *etcd, TrialAnswer *answer, Error **reterr) {
         _cleanup_close_ int notify = open_notify_socket();
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (notify < 0)
                 return fail(reterr, notify, "the socket for etcd's start cannot be opened: %s", strerror(-notify));

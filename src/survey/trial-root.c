@@ -14,7 +14,7 @@
 
 #define PROBE_KEY "dhetcd/probe/trial"
 
-static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, char **reterr) {
+static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *alarms = NULL;
         EtcdHash hash;
@@ -35,7 +35,7 @@ static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *an
         return etcd_hash_kv(c, input->client_url, 0, input->timeout, &hash, reterr);
 }
 
-int trial_root_client(const TrialInput *input, TrialAnswer *answer, char **reterr) {
+int trial_root_client(const TrialInput *input, TrialAnswer *answer, Error **reterr) {
         _cleanup_close_ int trust = memfd_create("trust", MFD_CLOEXEC);
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
         char trust_path[FD_PATH_SIZE];

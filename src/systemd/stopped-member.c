@@ -32,7 +32,7 @@ DEFINE_RECORD(StoppedUnits, stopped_units,
 /* clang-format on */
 
 /* Returns 1, or 0 if the job has no note. */
-static int find_note(const char *job, BlockNote *ret, char **reterr) {
+static int find_note(const char *job, BlockNote *ret, Error **reterr) {
         _cleanup_free_ char *path = format(NOTES "/job.block", job);
         int r;
 
@@ -47,7 +47,7 @@ static int find_note(const char *job, BlockNote *ret, char **reterr) {
         return 1;
 }
 
-static int make_note(const char *job, char **reterr) {
+static int make_note(const char *job, Error **reterr) {
         _cleanup_free_ char *folder = format(NOTES, job), *path = format(NOTES "/job.block", job), *text = NULL;
         int r;
 
@@ -68,7 +68,7 @@ static int make_note(const char *job, char **reterr) {
                                reterr);
 }
 
-static int write_drop_in(const char *folder, const char *path, const char *text, char **reterr) {
+static int write_drop_in(const char *folder, const char *path, const char *text, Error **reterr) {
         int r;
 
         r = mkdir_durable(folder, 0755);
@@ -81,7 +81,7 @@ static int write_drop_in(const char *folder, const char *path, const char *text,
         return 0;
 }
 
-static int remove_file(const char *path, char **reterr) {
+static int remove_file(const char *path, Error **reterr) {
         int r;
 
         r = unlink_durable(path);
@@ -94,7 +94,7 @@ const char *start_block_path(BlockScope scope) {
         return scope == BLOCK_UNTIL_BOOT ? RUNTIME_PATH : START_BLOCK_PATH;
 }
 
-int start_block_set(const char *job, BlockScope scope, char **reterr) {
+int start_block_set(const char *job, BlockScope scope, Error **reterr) {
         const char *path = start_block_path(scope);
         _cleanup_free_ char *text = NULL;
         int r;
@@ -114,14 +114,14 @@ int start_block_set(const char *job, BlockScope scope, char **reterr) {
         return write_drop_in(START_BLOCK_FOLDER, path, text, reterr);
 }
 
-int start_block_adopt(const char *job, char **reterr) {
+int start_block_adopt(const char *job, Error **reterr) {
         if (path_exists(START_BLOCK_PATH) == 0)
                 return 0;
 
         return make_note(job, reterr);
 }
 
-static int lift_until_boot(char **reterr) {
+static int lift_until_boot(Error **reterr) {
         int r;
 
         if (path_exists(RUNTIME_PATH) == 0)
@@ -135,7 +135,7 @@ static int lift_until_boot(char **reterr) {
         return 1;
 }
 
-int start_block_lift(const char *job, BlockScope scope, char **reterr) {
+int start_block_lift(const char *job, BlockScope scope, Error **reterr) {
         _cleanup_(block_note_done) BlockNote note = {};
         int lifted, r;
 
@@ -158,7 +158,7 @@ int start_block_lift(const char *job, BlockScope scope, char **reterr) {
         return 1;
 }
 
-int start_block_undo(const char *job, char **reterr) {
+int start_block_undo(const char *job, Error **reterr) {
         _cleanup_(block_note_done) BlockNote note = {};
         int r;
 
@@ -178,7 +178,7 @@ int start_block_undo(const char *job, char **reterr) {
         return 1;
 }
 
-int stopped_units_find(StoppedUnits *ret, char **reterr) {
+int stopped_units_find(StoppedUnits *ret, Error **reterr) {
         int r;
 
         r = stopped_units_load(UNITS_PATH, ret, reterr);
@@ -189,7 +189,7 @@ int stopped_units_find(StoppedUnits *ret, char **reterr) {
         return 1;
 }
 
-int stopped_units_add(char *const *units, char **reterr) {
+int stopped_units_add(char *const *units, Error **reterr) {
         _cleanup_(stopped_units_done) StoppedUnits earlier = {};
         _cleanup_strv_ char **all = NULL;
         int r;
@@ -211,6 +211,6 @@ int stopped_units_add(char *const *units, char **reterr) {
         return stopped_units_save(UNITS_PATH, &(StoppedUnits){ .units = all }, reterr);
 }
 
-int stopped_units_forget(char **reterr) {
+int stopped_units_forget(Error **reterr) {
         return remove_file(UNITS_PATH, reterr);
 }

@@ -21,16 +21,16 @@ typedef enum BlockScope {
 const char *start_block_path(BlockScope scope);
 
 /* A block across boots takes the place of an earlier job's. */
-int start_block_set(const char *job, BlockScope scope, char **reterr) _must_check_;
+int start_block_set(const char *job, BlockScope scope, Error **reterr) _must_check_;
 
 /* Makes a block that an earlier job has left this job's own, if there is one. */
-int start_block_adopt(const char *job, char **reterr) _must_check_;
+int start_block_adopt(const char *job, Error **reterr) _must_check_;
 
 /* Lifts the job's blocks. With BLOCK_UNTIL_BOOT one across boots stays. Returns 1 if the job had any. */
-int start_block_lift(const char *job, BlockScope scope, char **reterr) _must_check_;
+int start_block_lift(const char *job, BlockScope scope, Error **reterr) _must_check_;
 
 /* Lifts the job's blocks, and puts back the one that it has found. Returns 1 if the job had any. */
-int start_block_undo(const char *job, char **reterr) _must_check_;
+int start_block_undo(const char *job, Error **reterr) _must_check_;
 
 /* The list belongs to the host, because the job that starts the member may have ended the one that stopped it. */
 typedef struct StoppedUnits {
@@ -39,6 +39,6 @@ typedef struct StoppedUnits {
 } StoppedUnits;
 DECLARE_RECORD(StoppedUnits, stopped_units);
 
-int stopped_units_add(char *const *units, char **reterr) _must_check_;
-int stopped_units_find(StoppedUnits *ret, char **reterr) _must_check_; /* 1, or 0 if there is no list */
-int stopped_units_forget(char **reterr) _must_check_;
+int stopped_units_add(char *const *units, Error **reterr) _must_check_;
+int stopped_units_find(StoppedUnits *ret, Error **reterr) _must_check_; /* 1, or 0 if there is no list */
+int stopped_units_forget(Error **reterr) _must_check_;

@@ -223,7 +223,7 @@ int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message *
         return 0;
 }
 
-int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **reterr) {
+int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r;
 
@@ -234,7 +234,7 @@ int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, 
         return unit_call(bus, m, u->name, timeout, NULL, reterr);
 }
 
-int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result, char **reterr) {
+int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r;
 
@@ -246,7 +246,7 @@ int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, ch
 }
 
 int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,
-                        uint64_t timeout, char **reterr) {
+                        uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         Properties p = {};
         int r;

@@ -48,15 +48,15 @@ typedef struct TransientUnit {
 } TransientUnit;
 
 /* Waits only until systemd has accepted the unit. Returns -EEXIST if its name is taken. */
-int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **reterr) _must_check_;
+int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Waits for the unit's start job as unit_run() does, which for a "oneshot" is its whole life. */
 int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result,
-                       char **reterr) _must_check_;
+                       Error **reterr) _must_check_;
 
 /* Returns the call of StartTransientUnit, for an event loop that sends it asynchronously. */
 int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message **ret) _must_check_;
 
 /* Moves running processes into a new scope outside dhetcd's slice, and waits until it is active. */
 int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,
-                        uint64_t timeout, char **reterr) _must_check_;
+                        uint64_t timeout, Error **reterr) _must_check_;

@@ -18,7 +18,7 @@ static bool is_meant_to_run(const UnitState *s) {
         return unit_runs(s) || (s->job != 0 && !unit_has_processes(s));
 }
 
-int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, char **reterr) {
+int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, Error **reterr) {
         _cleanup_strv_ char **seen = NULL, **running = NULL;
         int r;
 

@@ -18,12 +18,12 @@ void unit_io_done(UnitIo *io) {
         *io = UNIT_IO_NONE;
 }
 
-static int fail_to_make(const UnitIo *io, int error, char **reterr) {
+static int fail_to_make(const UnitIo *io, int error, Error **reterr) {
         return fail(reterr, error, "%s cannot be created: %s", io->path, strerror(-error));
 }
 
 /* On failure, the caller's unit_io_done() removes what was made. */
-static int open_unit_io(const char *unit, const char *suffix, mode_t type, UnitIo *io, char **reterr) {
+static int open_unit_io(const char *unit, const char *suffix, mode_t type, UnitIo *io, Error **reterr) {
         assert(unit);
         assert(io && !io->path);
 
@@ -42,7 +42,7 @@ static int open_unit_io(const char *unit, const char *suffix, mode_t type, UnitI
         return 0;
 }
 
-int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, char **reterr) {
+int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, Error **reterr) {
         int r;
 
         r = open_unit_io(unit, "in", S_IFREG, ret, reterr);
@@ -56,11 +56,11 @@ int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, char **r
         return 0;
 }
 
-int unit_io_open_output(const char *unit, UnitIo *ret, char **reterr) {
+int unit_io_open_output(const char *unit, UnitIo *ret, Error **reterr) {
         return open_unit_io(unit, "out", S_IFREG, ret, reterr);
 }
 
-int unit_io_open_fifo(const char *unit, uid_t writer, UnitIo *ret, char **reterr) {
+int unit_io_open_fifo(const char *unit, uid_t writer, UnitIo *ret, Error **reterr) {
         int r;
 
         r = open_unit_io(unit, "out", S_IFIFO, ret, reterr);

@@ -6,6 +6,7 @@
 
 #include <sys/types.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define UNIT_IO_DIR "/run/dhetcd" /* the RuntimeDirectory= of dhetcdd.service */
@@ -21,9 +22,9 @@ typedef struct UnitIo {
 void unit_io_done(UnitIo *io);
 
 /* These make regular files that only root can open, for the input and output of a TransientUnit. */
-int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, char **reterr) _must_check_;
-int unit_io_open_output(const char *unit, UnitIo *ret, char **reterr) _must_check_;
+int unit_io_open_input(const char *unit, const char *text, UnitIo *ret, Error **reterr) _must_check_;
+int unit_io_open_output(const char *unit, UnitIo *ret, Error **reterr) _must_check_;
 
 /* Makes a FIFO that only `writer` can open; reading it never blocks. The unit's own process has to open it, which
  * RHEL's SELinux policy denies systemd. */
-int unit_io_open_fifo(const char *unit, uid_t writer, UnitIo *ret, char **reterr) _must_check_;
+int unit_io_open_fifo(const char *unit, uid_t writer, UnitIo *ret, Error **reterr) _must_check_;

@@ -19,7 +19,7 @@ typedef struct Pids {
         size_t n;
 } Pids;
 
-static int list_processes(sd_bus *bus, const char *unit, Pids *ret, char **reterr) {
+static int list_processes(sd_bus *bus, const char *unit, Pids *ret, Error **reterr) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         int r;
@@ -41,7 +41,7 @@ static int list_processes(sd_bus *bus, const char *unit, Pids *ret, char **reter
         return 0;
 }
 
-static int start_scope(sd_bus *bus, const char *unit, const Pids *pids, char **reterr) {
+static int start_scope(sd_bus *bus, const char *unit, const Pids *pids, Error **reterr) {
         _cleanup_free_ char *scope = format("deephaven-%" PRIu64 ".scope", now_boot()),
                             *description = format("Processes that %s has started", unit);
 
@@ -51,8 +51,8 @@ static int start_scope(sd_bus *bus, const char *unit, const Pids *pids, char **r
         return transient_scope_run(bus, scope, description, pids->items, pids->n, SCOPE_TIMEOUT, reterr);
 }
 
-int unit_release_leftovers(sd_bus *bus, const char *unit, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int unit_release_leftovers(sd_bus *bus, const char *unit, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
 
         assert(bus);
         assert(unit);

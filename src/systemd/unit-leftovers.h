@@ -5,8 +5,9 @@
 
 #include <systemd/sd-bus.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Moves the processes of a unit with TransientUnit.remains into scopes outside dhetcd.slice, deephaven-*.scope. The
  * unit can then be stopped. The bus must be attached to an event loop, as for unit_run(). */
-int unit_release_leftovers(sd_bus *bus, const char *unit, char **reterr) _must_check_;
+int unit_release_leftovers(sd_bus *bus, const char *unit, Error **reterr) _must_check_;

@@ -69,7 +69,7 @@ static int error_of_call(const sd_bus_error *e, int r) {
 /* ---- asking ---- */
 
 int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, sd_bus_message **ret,
-              char **reterr) {
+              Error **reterr) {
         _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;
         int r = sd_bus_call(bus, call, timeout > 0 ? timeout : 1, &e, ret); /* 0 would be sd-bus' own */
 
@@ -110,7 +110,7 @@ static int wait_for(sd_bus *bus, const Wait *w, uint64_t end) {
         return r;
 }
 
-static int explain_job_result(sd_bus *bus, const char *unit, const char *result, uint64_t begun, char **reterr) {
+static int explain_job_result(sd_bus *bus, const char *unit, const char *result, uint64_t begun, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         _cleanup_free_ char *text = NULL;
         const char *meaning;
@@ -132,7 +132,7 @@ static int explain_job_result(sd_bus *bus, const char *unit, const char *result,
 
 /* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the
  * bus. systemd sends signals only where somebody has subscribed; to subscribe again is an error that says just that. */
-int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, char **reterr) {
+int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, Error **reterr) {
         uint64_t begun = now_boot(), begun_real = now_real();
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
@@ -182,7 +182,7 @@ static int new_call(sd_bus *bus, const char *method, sd_bus_message **ret, const
         return r;
 }
 
-int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) {
+int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = new_call(bus, method, &call, "ss", unit, "replace");
 
@@ -194,14 +194,14 @@ void unit_reset_failed(sd_bus *bus, const char *unit) {
                                   "s", unit);
 }
 
-int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) {
+int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = new_call(bus, "GetJob", &call, "u", id);
 
         return r < 0 ? r : unit_run(bus, call, unit, timeout, NULL, reterr);
 }
 
-int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout, char **reterr) {
+int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = enable ? new_call(bus, "EnableUnitFiles", &call, "asbb", 1, unit, /* runtime= */ 0, /* force= */ 0)
                        : new_call(bus, "DisableUnitFiles", &call, "asb", 1, unit, /* runtime= */ 0);
@@ -211,7 +211,7 @@ int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout
         return r < 0 ? r : unit_run_reload(bus, timeout, reterr);
 }
 
-int unit_run_reload(sd_bus *bus, uint64_t timeout, char **reterr) {
+int unit_run_reload(sd_bus *bus, uint64_t timeout, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = new_call(bus, "Reload", &call, "");
 

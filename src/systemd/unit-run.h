@@ -8,36 +8,37 @@
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Calls systemd without waiting for the resulting job. Returns -EEXIST where a transient unit's name is taken. *ret may
  * be NULL. */
 int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, sd_bus_message **ret,
-              char **reterr) _must_check_;
+              Error **reterr) _must_check_;
 
 /* Sends `call`, which must answer with a job's path, and waits for that job. 0 for "done"; *ret_result (may be NULL) is
  * systemd's word ("done", "failed", "timeout", …; "timeout" too where the time given here ran out), NULL where no job
  * came about or none is known any more. Where the unit has failed, *reterr is its unit_failure_text(). */
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result,
-             char **reterr) _must_check_;
+             Error **reterr) _must_check_;
 
 /* Lets systemd unload a unit that was started with AddRef. Closing the connection does the same. */
 void unit_release(sd_bus *bus, const char *unit);
 
 /* StartUnit, StopUnit or RestartUnit, mode "replace". */
-int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, char **reterr) _must_check_;
+int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Clears a unit's failure and its start limit. */
 void unit_reset_failed(sd_bus *bus, const char *unit);
 
 /* Waits for an existing systemd job. Returns -ENXIO if it no longer exists. */
-int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, char **reterr) _must_check_;
+int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, Error **reterr) _must_check_;
 
 /* EnableUnitFiles or DisableUnitFiles, then Reload. */
-int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout, char **reterr) _must_check_;
+int unit_run_enable(sd_bus *bus, bool enable, const char *unit, uint64_t timeout, Error **reterr) _must_check_;
 
 /* systemd reads its unit files again. */
-int unit_run_reload(sd_bus *bus, uint64_t timeout, char **reterr) _must_check_;
+int unit_run_reload(sd_bus *bus, uint64_t timeout, Error **reterr) _must_check_;
 
 /* systemd's word for a job's end as errno: 0 for "done" alone; -EPROTO for one that is not known here. *ret_meaning
  * (may be NULL) is a static half sentence. */

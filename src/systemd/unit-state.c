@@ -244,7 +244,7 @@ static int query_systemd(sd_bus *bus, const char *path, const char *interface, c
 
 /* Reads all properties (systemd loads the unit from disk if needed), and queries the unit file's state separately,
  * since the property of that name may be stale. An error from that query means that there is no unit file. */
-int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) {
+int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *properties = NULL, *file = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;
         _cleanup_(unit_state_done) UnitState s = {};

@@ -7,6 +7,7 @@
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define INVOCATION_ID_SIZE 33U /* 32 hexadecimal digits and the NUL */
@@ -48,7 +49,7 @@ bool unit_has_processes(const UnitState *s);
 const char *unit_user(const UnitState *s);
 
 /* Reads the unit's state from systemd. Blocks for at most 20 s. */
-int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, char **reterr) _must_check_;
+int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reterr) _must_check_;
 
 /* Reads what a unit's signal PropertiesChanged carries; the other members stay NULL or 0. The caller calls
  * unit_state_done() also after a failure. */

@@ -189,7 +189,7 @@ static bool is_foreign(const Change *c, const char *path) {
 }
 
 /* Returns 1 if the entries below the path must be removed first. */
-static int change_path(Change *c, const Difference *d, char **reterr) {
+static int change_path(Change *c, const Difference *d, Error **reterr) {
         const char *path = (d->to ?: d->from)->path, *name = strrchr(path, '/') + 1;
         TreeEntry now;
         int r;
@@ -268,7 +268,7 @@ static int restore_times(const Change *c) {
 
 /* First what is to be there, a directory before what is in it; then what is to go, the other way round; then what had
  * to wait for that. The first failure is returned, and the others are done all the same. */
-static int change_all(Change *c, char **reterr) {
+static int change_all(Change *c, Error **reterr) {
         bool waits = false;
         int result = 0, r;
 
@@ -296,7 +296,7 @@ static int change_all(Change *c, char **reterr) {
 }
 
 /* Before anything is changed. */
-static int check_all(Change *c, char **reterr) {
+static int check_all(Change *c, Error **reterr) {
         for (size_t i = 0; i < c->n; i++) {
                 const Difference *d = c->items + i;
                 const char *path = (d->to ?: d->from)->path, *name = strrchr(path, '/') + 1;
@@ -327,7 +327,7 @@ static int check_all(Change *c, char **reterr) {
         return leave_directory(c); /* leftovers are checked for on entering it for a change */
 }
 
-static int load_change(Change *c, const char *path, char **reterr) {
+static int load_change(Change *c, const char *path, Error **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         _cleanup_strv_ char **roots = NULL;
         uint64_t number;
@@ -345,7 +345,7 @@ static int load_change(Change *c, const char *path, char **reterr) {
         return r < 0 ? r : find_differences(c, roots);
 }
 
-int snapshot_change(const char *path, char ***kept, char **reterr) {
+int snapshot_change(const char *path, char ***kept, Error **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         int r = made ? load_change(&c, path, reterr) : -ENOMEM;
@@ -361,7 +361,7 @@ int snapshot_change(const char *path, char ***kept, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be synced: %s", made, strerror(-r)) : change_all(&c, reterr);
 }
 
-int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata, char **reterr) {
+int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata, Error **reterr) {
         _cleanup_strv_ char **kept = NULL;
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = &kept };
         int r = snapshot_copy_now(roots, at, reterr);
@@ -377,7 +377,7 @@ int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, voi
         return r < 0 ? r : check_all(&c, reterr);
 }
 
-int snapshot_undo(const char *path, char ***kept, char **reterr) {
+int snapshot_undo(const char *path, char ***kept, Error **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .undo = true, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path), *note = NULL;
         int r = made ? load_change(&c, path, reterr) : -ENOMEM, changed;

@@ -118,7 +118,7 @@ static int compare(Diff *d, const TreeEntry *a, const TreeEntry *b) {
         return add_diff_entry(d, (a ?: b)->path, what, diff_contents(d, a, b));
 }
 
-int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret, char **reterr) {
+int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret, Error **reterr) {
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
         _cleanup_json_ json_t *list = json_array();
         Diff d = { .before = before, .after = after, .shown = shown, .list = list };
@@ -145,7 +145,7 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
 
 /* ---- now ---- */
 
-int snapshot_compare(const char *path, char ***ret_differences, char **reterr) {
+int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) {
         _cleanup_strv_ char **differences = calloc(1, sizeof(char *)), **roots = NULL;
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
         int r = differences ? snapshot_load(path, &then, &roots, reterr) : -ENOMEM, count = 0;
@@ -175,7 +175,7 @@ int snapshot_compare(const char *path, char ***ret_differences, char **reterr) {
         return count;
 }
 
-int snapshot_add_changed(const char *path, char ***paths, char **reterr) {
+int snapshot_add_changed(const char *path, char ***paths, Error **reterr) {
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
         _cleanup_strv_ char **roots = NULL;
         size_t at[2] = { 0, 0 };

@@ -10,4 +10,4 @@
 
 /* Loads the entries of a snapshot. *ret_roots (may be NULL) is a string vector. A content that is damaged is noticed
  * where it is copied: it has not the digest that the entry says. */
-int snapshot_load(const char *path, Tree **ret, char ***ret_roots, char **reterr) _must_check_;
+int snapshot_load(const char *path, Tree **ret, char ***ret_roots, Error **reterr) _must_check_;

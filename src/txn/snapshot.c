@@ -38,7 +38,7 @@ DEFINE_RECORD(SnapshotInfo, snapshot_info,
 /* clang-format on */
 
 /* The caller calls snapshot_info_done() also after a failure. */
-static int read_info(const char *path, SnapshotInfo *ret, char **reterr) {
+static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {
         _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL;
         _cleanup_json_ json_t *json = NULL;
         int r;
@@ -66,7 +66,7 @@ static int read_info(const char *path, SnapshotInfo *ret, char **reterr) {
 }
 
 static int write_info(const char *path, const Tree *t, char *const *roots, const char *note, uint64_t sequence,
-                      char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+                      char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_json_ json_t *json = NULL, *stored = NULL, *list = json_from_strv(roots), *contents = json_array();
         _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL;
         int r;
@@ -116,7 +116,7 @@ static int copy_roots(const SnapshotInfo *info, char ***ret) {
 
 /* With `copy` also a copy, which has to be as good as new. Without it no content is read: one that cannot be is no
  * obstacle to the others. */
-static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_roots, char **reterr) {
+static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret, char ***ret_roots, Error **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path);
         _cleanup_(tree_freep) Tree *t = NULL;
         _cleanup_(snapshot_info_done) SnapshotInfo info = {};
@@ -155,12 +155,12 @@ static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret
         return 0;
 }
 
-int snapshot_load(const char *path, Tree **ret, char ***ret_roots, char **reterr) {
+int snapshot_load(const char *path, Tree **ret, char ***ret_roots, Error **reterr) {
         return load_snapshot_tree(path, NULL, ret, ret_roots, reterr);
 }
 
 /* All of a directory, the newest first, and the number of that. */
-static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, char **reterr) {
+static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, Error **reterr) {
         _cleanup_close_ int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL, **list = NULL;
         int r;
@@ -195,7 +195,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, char **r
         return 0;
 }
 
-int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) {
+int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) {
         _cleanup_strv_ char **all = NULL, **list = NULL;
         uint64_t newest;
         int r = list_all(dir, &all, &newest, reterr);
@@ -215,7 +215,7 @@ int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) {
 }
 
 static int store_snapshot(const char *path, const char *at, char *const *roots, const char *note,
-                          char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+                          char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path), *like_at = NULL,
                             *dir = strndup(path, (size_t) (strrchr(path, '/') - path));
         _cleanup_(tree_freep) Tree *t = NULL, *like = NULL;
@@ -249,11 +249,11 @@ static int store_snapshot(const char *path, const char *at, char *const *roots, 
 }
 
 int snapshot_take(const char *path, char *const *roots, const char *note, char ret_digest[static DIGEST_HEX_SIZE],
-                  char **reterr) {
+                  Error **reterr) {
         return store_snapshot(path, "", roots, note, ret_digest, reterr);
 }
 
-static int store_made(const char *path, const char *at, char *const *roots, const char *note, char **reterr) {
+static int store_made(const char *path, const char *at, char *const *roots, const char *note, Error **reterr) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         char digest[DIGEST_HEX_SIZE];
@@ -269,11 +269,11 @@ static int store_made(const char *path, const char *at, char *const *roots, cons
         return store_snapshot(made, at, roots ?: info.roots, note, digest, reterr);
 }
 
-int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) {
+int snapshot_take_copy(const char *path, const char *at, char *const *roots, Error **reterr) {
         return store_made(path, at, roots, /* note= */ NULL, reterr);
 }
 
-int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, char **reterr) {
+int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, Error **reterr) {
         _cleanup_free_ char *lines = NULL, *note = NULL;
         _cleanup_strv_ char **storable = NULL;
 
@@ -292,13 +292,13 @@ int snapshot_take_in_place(const char *path, char *const *roots, char *const *ow
         return store_made(path, "", roots, note, reterr);
 }
 
-int snapshot_copy(const char *path, const char *to, char **reterr) {
+int snapshot_copy(const char *path, const char *to, Error **reterr) {
         _cleanup_(tree_freep) Tree *t = NULL;
 
         return load_snapshot_tree(path, &(TreeCopy){ .to = to }, &t, NULL, reterr);
 }
 
-int snapshot_copy_part(const char *path, const char *part, const char *to, char **reterr) {
+int snapshot_copy_part(const char *path, const char *part, const char *to, Error **reterr) {
         _cleanup_free_ char *real = realpath(path, NULL), *files = NULL, *folder = NULL;
         _cleanup_(tree_freep) Tree *t = NULL;
         _cleanup_close_ int fd = -EBADF;
@@ -318,7 +318,7 @@ int snapshot_copy_part(const char *path, const char *part, const char *to, char 
         return tree_read(files, (char *const[]){ (char *) part, NULL }, &(TreeCopy){ .to = to }, &t, reterr);
 }
 
-int snapshot_copy_now(char *const *roots, const char *to, char **reterr) {
+int snapshot_copy_now(char *const *roots, const char *to, Error **reterr) {
         _cleanup_(tree_freep) Tree *t = NULL;
 
         return tree_read("", roots, &(TreeCopy){ .to = to }, &t, reterr);
@@ -326,14 +326,14 @@ int snapshot_copy_now(char *const *roots, const char *to, char **reterr) {
 
 /* ---- what is known of one ---- */
 
-int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_(tree_freep) Tree *t = NULL;
         int r = tree_read("", roots, NULL, &t, reterr);
 
         return r < 0 ? r : tree_digest(t, ret_digest);
 }
 
-int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note, char **reterr) {
+int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note, Error **reterr) {
         _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         int r = read_info(path, &info, reterr);
 
@@ -347,7 +347,7 @@ int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE],
         return 0;
 }
 
-int snapshot_directories(const char *path, char ***ret, char **reterr) {
+int snapshot_directories(const char *path, char ***ret, Error **reterr) {
         _cleanup_strv_ char **roots = NULL, **list = NULL;
         _cleanup_(tree_freep) Tree *t = NULL;
         int r = snapshot_load(path, &t, &roots, reterr);
@@ -367,7 +367,7 @@ int snapshot_directories(const char *path, char ***ret, char **reterr) {
 
 /* ---- removing ---- */
 
-int snapshot_remove(const char *path, char **reterr) {
+int snapshot_remove(const char *path, Error **reterr) {
         _cleanup_free_ char *info = format("%s/" INFO, path);
         int r = info ? unlink_durable(info) : -ENOMEM;
 
@@ -376,7 +376,7 @@ int snapshot_remove(const char *path, char **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
-int snapshot_remove_unfinished(const char *dir, char **reterr) {
+int snapshot_remove_unfinished(const char *dir, Error **reterr) {
         _cleanup_close_ int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
         int r = fd < 0 ? -errno : list_directory(fd, SIZE_MAX, &names);

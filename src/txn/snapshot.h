@@ -19,6 +19,7 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
 #include "basic/digest.h"
 #include "basic/json-util.h"
 
@@ -26,69 +27,69 @@
  * JSON) is kept with it. Idempotent: where it exists it is left alone and its digest is returned. Equal digests are
  * equal trees, byte for byte, owner, mode, mtime, links. 1 when taken now, 0 when it was there. */
 int snapshot_take(const char *path, char *const *roots, const char *note, char ret_digest[static DIGEST_HEX_SIZE],
-                  char **reterr) _must_check_;
+                  Error **reterr) _must_check_;
 
 /* The digest of the roots as they are now, without storing anything. */
-int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SIZE], char **reterr) _must_check_;
+int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) _must_check_;
 
 /* The digest and the note (caller frees; may be NULL for "not wanted") of a snapshot. -ENOENT where there is none. */
 int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note,
-                      char **reterr) _must_check_;
+                      Error **reterr) _must_check_;
 
 /* The directories in which a change of the roots, and its undo, is made: each root that was one, and those that the
  * others are in. Caller frees. -ENOENT where there is no such snapshot. */
-int snapshot_directories(const char *path, char ***ret, char **reterr) _must_check_;
+int snapshot_directories(const char *path, char ***ret, Error **reterr) _must_check_;
 
 #define SNAPSHOT_MADE ".made"
 
 /* Copies every root of a snapshot to TO + its path. Nothing may be there but folders on the way. */
-int snapshot_copy(const char *path, const char *to, char **reterr) _must_check_;
+int snapshot_copy(const char *path, const char *to, Error **reterr) _must_check_;
 /* The same for one path below a root. Nothing is copied if the snapshot has nothing there, or a link on the way. */
-int snapshot_copy_part(const char *path, const char *part, const char *to, char **reterr) _must_check_;
-int snapshot_copy_now(char *const *roots, const char *to, char **reterr) _must_check_; /* without taking one */
+int snapshot_copy_part(const char *path, const char *part, const char *to, Error **reterr) _must_check_;
+int snapshot_copy_now(char *const *roots, const char *to, Error **reterr) _must_check_; /* without taking one */
 
 /* Takes SNAPSHOT.made of the copies below `at`, under the paths of `roots`, or of all roots of the snapshot where that
  * is NULL. Of the roots themselves where `at` is "", that is after something has changed them in place. Idempotent as
  * snapshot_take(). */
-int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) _must_check_;
+int snapshot_take_copy(const char *path, const char *at, char *const *roots, Error **reterr) _must_check_;
 
 /* The same of roots to which others may have written too. The undo reverts only the paths in `own`, and keeps the
  * rest. */
-int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, char **reterr) _must_check_;
+int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, Error **reterr) _must_check_;
 
 /* Makes every path that differs between the snapshot and SNAPSHOT.made what it is in the second. First of all each of
  * them is checked: -EAGAIN where one is as in neither, since somebody else has changed it, and -EPERM or -EBUSY where
  * one cannot be replaced (immutable, a mount point); then nothing is changed. With `kept` somebody else's changes stay
  * as they are instead, and their paths are appended to it. Returns the number of paths changed. */
-int snapshot_change(const char *path, char ***kept, char **reterr) _must_check_;
+int snapshot_change(const char *path, char ***kept, Error **reterr) _must_check_;
 
 /* Copies the roots to `at`, lets `work` change the copies, and checks the result as snapshot_change() with `kept` does.
  * Takes no snapshot and changes no root. The caller removes the copies. */
-typedef int (*SnapshotWork)(void *userdata, char **reterr);
+typedef int (*SnapshotWork)(void *userdata, Error **reterr);
 int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, void *userdata,
-                      char **reterr) _must_check_;
+                      Error **reterr) _must_check_;
 
 /* Reverts snapshot_change() for paths that are still as SNAPSHOT.made says; then that is removed. Paths that somebody
  * else has changed stay as they are, and are appended to *kept. Returns the number of paths changed; 0 where there is
  * no SNAPSHOT.made. */
-int snapshot_undo(const char *path, char ***kept, char **reterr) _must_check_;
+int snapshot_undo(const char *path, char ***kept, Error **reterr) _must_check_;
 
 /* The snapshots in a directory, or with `made` those that have a SNAPSHOT.made, the newest first. Caller frees; NULL
  * where there is none. */
-int snapshot_list(const char *dir, bool made, char ***ret, char **reterr) _must_check_;
+int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) _must_check_;
 
 /* Lists what now differs from the snapshot, one sentence per path (caller frees with strv_free(); at most 100).
  * Returns the number of differences. */
-int snapshot_compare(const char *path, char ***ret_differences, char **reterr) _must_check_;
+int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) _must_check_;
 
 /* Appends the files and links that now differ from the snapshot in more than their time, unless *paths has them. */
-int snapshot_add_changed(const char *path, char ***paths, char **reterr) _must_check_;
+int snapshot_add_changed(const char *path, char ***paths, Error **reterr) _must_check_;
 
 /* What differs between two snapshots, folders and times left out: [ { "what": "new", "removed", or what of them differs
  * ("content", "owner", …), "paths": [ s ], "diff": s | null } ]. Files that differ alike are one entry. Contents are
  * read, and compared line by line, of files with one of the names `shown` alone. */
 int snapshot_diff(const char *before, const char *after, const char *const *shown, json_t **ret,
-                  char **reterr) _must_check_;
+                  Error **reterr) _must_check_;
 
-int snapshot_remove(const char *path, char **reterr) _must_check_;
-int snapshot_remove_unfinished(const char *dir, char **reterr) _must_check_; /* what a crash left of taking one */
+int snapshot_remove(const char *path, Error **reterr) _must_check_;
+int snapshot_remove_unfinished(const char *dir, Error **reterr) _must_check_; /* what a crash left of taking one */

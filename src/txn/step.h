@@ -7,6 +7,8 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
+
 /* What a step will come to, as far as can be known before it is run. */
 typedef struct StepForecast {
         bool skipped;            /* there will be nothing to do */
@@ -43,15 +45,15 @@ typedef struct Step {
                                   * last one */
 
         /* May it begin? 1: yes. 0: there is nothing to do, *reterr says why, the step is skipped. NULL: yes. */
-        int (*check)(void *world, char **reterr);
-        int (*apply)(void *world, char **reterr); /* NULL: nothing to change */
-        int (*prove)(void *world, char **reterr); /* NULL: apply proves itself. Never changes anything */
+        int (*check)(void *world, Error **reterr);
+        int (*apply)(void *world, Error **reterr); /* NULL: nothing to change */
+        int (*prove)(void *world, Error **reterr); /* NULL: apply proves itself. Never changes anything */
 
         /* Only of a point of no return: did it happen? 1 yes, 0 no. Asked when an intent has no "done". */
-        int (*happened)(void *world, char **reterr);
+        int (*happened)(void *world, Error **reterr);
 
         /* Only of what can neither be undone nor tried again, as the vendor's installer: ends what may still run of it
          * when its worker has died. Where such a step fails, the transaction ends as failed; what was done before the
          * point of no return is undone, what was done after it stays. */
-        int (*abandon)(void *world, char **reterr);
+        int (*abandon)(void *world, Error **reterr);
 } Step;

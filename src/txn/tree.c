@@ -172,7 +172,7 @@ static int inspect_entry(int dir_fd, const char *name, size_t max, bool contents
         return 1;
 }
 
-int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) {
+int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, Error **reterr) {
         int r = -EAGAIN;
 
         for (unsigned tries = 0; tries < TRIES_MAX && r == -EAGAIN; tries++) {
@@ -281,7 +281,7 @@ typedef struct Walk {
         const TreeCopy *copy; /* NULL: read without copying */
         bool contents;
         size_t bytes;
-        char **reterr;
+        Error **reterr;
 } Walk;
 
 /* A file that another copy has as well: 1. Not where that is damaged by now: each copy after it would be, too. */
@@ -421,7 +421,7 @@ static int order_strings(const void *a, const void *b) {
 }
 
 static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, bool contents, Tree **ret,
-                     char **reterr) {
+                     Error **reterr) {
         _cleanup_(tree_freep) Tree *t = calloc(1, sizeof(Tree));
         _cleanup_strv_ char **sorted = strv_copy(roots);
         _cleanup_free_ char *why = NULL;
@@ -446,10 +446,10 @@ static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, b
         return 0;
 }
 
-int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **ret, char **reterr) {
+int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **ret, Error **reterr) {
         return read_tree(at, roots, copy, /* contents= */ true, ret, reterr);
 }
 
-int tree_list(const char *at, char *const *roots, Tree **ret, char **reterr) {
+int tree_list(const char *at, char *const *roots, Tree **ret, Error **reterr) {
         return read_tree(at, roots, /* copy= */ NULL, /* contents= */ false, ret, reterr);
 }

@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <sys/stat.h>
 
+#include "basic/error.h"
 #include "basic/digest.h"
 
 typedef struct TreeEntry {
@@ -38,14 +39,14 @@ typedef struct TreeCopy {
 
 /* Reads the roots: absolute, without "." and "..", none twice, none inside another (-EINVAL). `at`: "", or where a copy
  * of them is that is read instead. `copy` may be NULL. */
-int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **ret, char **reterr) _must_check_;
+int tree_read(const char *at, char *const *roots, const TreeCopy *copy, Tree **ret, Error **reterr) _must_check_;
 
 /* The same without the contents, of which nothing is read: they stay "". */
-int tree_list(const char *at, char *const *roots, Tree **ret, char **reterr) _must_check_;
+int tree_list(const char *at, char *const *roots, Tree **ret, Error **reterr) _must_check_;
 
 /* Reads one entry of an open directory, not recursively; `path`, for messages, is borrowed. What is too
  * large, or changes all the time, has a content that no other entry has. */
-int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, char **reterr) _must_check_;
+int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret, Error **reterr) _must_check_;
 
 /* Makes `name` in the open directory what the copy of the entry below `at` is: -EBADMSG where that has another content
  * by now. tree_set_metadata(): its owner, mode, extended attributes and times alone, of something that is open. */

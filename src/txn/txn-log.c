@@ -159,7 +159,7 @@ static int is_torn(const char *line, size_t size, const char *previous, json_int
         return r == -ENOMEM ? r : r < 0;
 }
 
-static int fail_damaged_log(const char *path, json_int_t seq, char **reterr) {
+static int fail_damaged_log(const char *path, json_int_t seq, Error **reterr) {
         return fail(reterr, -EBADMSG,
                     "%s: record %" JSON_INTEGER_FORMAT
                     " is damaged in a way that a crash cannot explain, so this log is not used. Keep the file, read it "
@@ -169,7 +169,7 @@ static int fail_damaged_log(const char *path, json_int_t seq, char **reterr) {
 
 /* Reads the whole text. *ret_good is the number of bytes that hold good records; fewer than `size` means a torn end. */
 static int parse_log(const char *path, const char *text, size_t size, TxnRecords **ret, size_t *ret_good,
-                     char ret_sum[static SUM_DIGITS + 1], char **reterr) {
+                     char ret_sum[static SUM_DIGITS + 1], Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = calloc(1, sizeof(TxnRecords));
         char sum[SUM_DIGITS + 1] = "";
         size_t good = 0;
@@ -211,7 +211,7 @@ static int parse_log(const char *path, const char *text, size_t size, TxnRecords
         return 0;
 }
 
-int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, char **reterr) {
+int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, Error **reterr) {
         _cleanup_free_ char *path = log_path(dir), *text = NULL;
         char sum[SUM_DIGITS + 1];
         size_t size = 0, good = 0;
@@ -249,7 +249,7 @@ static int reserve(TxnLog *l) {
         return 0;
 }
 
-int txn_log_open(const char *dir, bool create, TxnLog **ret, char **reterr) {
+int txn_log_open(const char *dir, bool create, TxnLog **ret, Error **reterr) {
         _cleanup_(txn_log_freep) TxnLog *l = calloc(1, sizeof(TxnLog));
         _cleanup_free_ char *text = NULL;
         size_t size;
@@ -407,7 +407,7 @@ static int format_body(const TxnLog *l, const char *type, const TxnRecord *field
         return 0;
 }
 
-int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) {
+int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) {
         _cleanup_json_ json_t *record = NULL;
         _cleanup_free_ char *body = NULL, *line = NULL;
         char sum[SUM_DIGITS + 1];
@@ -448,13 +448,13 @@ bool txn_log_is_full(const TxnLog *l) {
         return l->size > TXN_LOG_FULL;
 }
 
-int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) {
+int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) {
         if (txn_log_is_full(l) && txn_is_recorded(l->records, type, fields->step, NULL))
                 return 0;
         return txn_log_append(l, type, fields, reterr);
 }
 
-int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, char **reterr) {
+int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, Error **reterr) {
         bool stuck = streq(fields->state, txn_state_to_string(TXN_STUCK));
 
         if (stuck && (again || txn_log_is_full(l)) && txn_is_at_end(l->records))

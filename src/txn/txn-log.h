@@ -51,27 +51,27 @@ typedef struct TxnLog TxnLog;
 /* Opens DIR/log.jsonl, made when `create` (the directory must be there), with room on the disk for the records of one
  * transaction and its undo. One writer at a time: -EBUSY when another
  * process has it open (an flock on it). */
-int txn_log_open(const char *dir, bool create, TxnLog **ret, char **reterr) _must_check_;
+int txn_log_open(const char *dir, bool create, TxnLog **ret, Error **reterr) _must_check_;
 TxnLog *txn_log_free(TxnLog *l);
 DEFINE_CLEANUP(TxnLog *, txn_log_free)
 
 /* Appends {seq, time, type, ...fields} durably; `fields` may be NULL and is borrowed. After a failed write the record
  * is not there: what was written of it is cut off, and as long as that fails too, no further record is taken
  * (-EIO). */
-int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) _must_check_;
+int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) _must_check_;
 
 /* Like txn_log_append(), for failures that may recur for days with varying text. Appends nothing if the log is full and
  * has a record of this type and step, or if it ends with a stuck end that suffices. `again`: it was stuck with the same
  * text before. */
-int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, char **reterr) _must_check_;
-int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, char **reterr) _must_check_;
+int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) _must_check_;
+int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, Error **reterr) _must_check_;
 bool txn_log_is_full(const TxnLog *l);
 
 /* All records so far; borrowed. An append moves the items, but not what they point to. */
 const TxnRecords *txn_log_records(const TxnLog *l);
 
 /* Reads without locking or changing anything; a torn last record is left out and *ret_torn (may be NULL) says so. */
-int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, char **reterr) _must_check_;
+int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, Error **reterr) _must_check_;
 
 /* The state derived from a log: what dhetcdd shows and what a recovery starts from. */
 typedef enum TxnState {

@@ -73,7 +73,7 @@ int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
 }
 
 int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
-            void *world, Txn **ret, char **reterr) {
+            void *world, Txn **ret, Error **reterr) {
         _cleanup_(txn_freep) Txn *t = calloc(1, sizeof(Txn));
         int r;
 
@@ -102,7 +102,7 @@ Txn *txn_free(Txn *t) {
         return NULL;
 }
 
-int txn_remember(Txn *t, const char *key, json_t *value, char **reterr) {
+int txn_remember(Txn *t, const char *key, json_t *value, Error **reterr) {
         _cleanup_json_ json_t *owned = value;
 
         if (!key || !owned)

@@ -44,7 +44,7 @@ static const Step *enter_step(Txn *t, size_t i) {
 }
 
 /* Appends a record about step i; `why` may be NULL. */
-static int record(Txn *t, const char *type, size_t i, int error, const char *why, char **reterr) {
+static int record(Txn *t, const char *type, size_t i, int error, const char *why, Error **reterr) {
         const TxnRecord fields = { .step = t->steps[i]->name, .why = why, .error = -error };
 
         if (error < 0)
@@ -61,7 +61,7 @@ static char *last_words(const Txn *t) {
 
 /* Writes the end, unless the like of it is there already; returns the state. `cause` (may be NULL) is why it did not
  * go on at first. */
-static int write_end(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
+static int write_end(Txn *t, TxnState state, const char *why, const char *cause, Error **reterr) {
         TxnRecord fields = { .state = txn_state_to_string(state), .why = why, .cause = cause };
         _cleanup_free_ char *advice = NULL, *text = NULL;
         const TxnRecords *records = txn_log_records(t->log);
@@ -85,11 +85,11 @@ static int write_end(Txn *t, TxnState state, const char *why, const char *cause,
         return state;
 }
 
-static int conclude(Txn *t, TxnState state, char **reterr) {
+static int conclude(Txn *t, TxnState state, Error **reterr) {
         return t->ops->conclude ? t->ops->conclude(t->world, state, reterr) : 0;
 }
 
-static int end_for(Txn *t, TxnState state, const char *why, const char *cause, char **reterr) {
+static int end_for(Txn *t, TxnState state, const char *why, const char *cause, Error **reterr) {
         int r;
 
         r = conclude(t, state, reterr);
@@ -99,12 +99,12 @@ static int end_for(Txn *t, TxnState state, const char *why, const char *cause, c
         return write_end(t, state, why, cause, reterr);
 }
 
-int txn_end(Txn *t, TxnState state, const char *why, char **reterr) {
+int txn_end(Txn *t, TxnState state, const char *why, Error **reterr) {
         return end_for(t, state, why, NULL, reterr);
 }
 
 /* All is done, or undone; `why` (may be NULL) is why it went back. */
-static int end_complete(Txn *t, TxnState state, const char *why, char **reterr) {
+static int end_complete(Txn *t, TxnState state, const char *why, Error **reterr) {
         _cleanup_free_ char *missing = NULL, *text = NULL;
         int r;
 
@@ -118,7 +118,7 @@ static int end_complete(Txn *t, TxnState state, const char *why, char **reterr) 
 }
 
 /* Before something is tried again. -ESHUTDOWN: not by this worker, as its host shuts down and must not wait for it. */
-static int wait_for_retry(Txn *t, char **reterr) {
+static int wait_for_retry(Txn *t, Error **reterr) {
         if (t->ops->going_down && t->ops->going_down(t->world))
                 return fail(reterr, -ESHUTDOWN, SHUTTING_DOWN);
         t->ops->pause(t->world, t->limits.pause_usec);
@@ -135,7 +135,7 @@ static TxnWayOut find_way_out(const Txn *t, const char *why) {
 
 /* ---- forward ---- */
 
-static int take_snapshot(Txn *t, size_t i, char **reterr) {
+static int take_snapshot(Txn *t, size_t i, Error **reterr) {
         _cleanup_json_ json_t *digests = json_object();
         int r;
 
@@ -148,7 +148,7 @@ static int take_snapshot(Txn *t, size_t i, char **reterr) {
                               reterr);
 }
 
-static int apply_step(Txn *t, size_t i, char **reterr) {
+static int apply_step(Txn *t, size_t i, Error **reterr) {
         const Step *s = t->steps[i];
         int r;
 
@@ -174,7 +174,7 @@ static int apply_step(Txn *t, size_t i, char **reterr) {
 
 /* One record says both that the point of no return was passed and that the transaction succeeds: no crash comes
  * between. */
-static int finish_step(Txn *t, size_t i, char **reterr) {
+static int finish_step(Txn *t, size_t i, Error **reterr) {
         const Step *s = t->steps[i];
         int r;
 
@@ -195,7 +195,7 @@ static int finish_step(Txn *t, size_t i, char **reterr) {
         return 0;
 }
 
-static int record_skipped(Txn *t, size_t i, const char *why, char **reterr) {
+static int record_skipped(Txn *t, size_t i, const char *why, Error **reterr) {
         int r;
 
         r = record(t, "skipped", i, 0, why, reterr);
@@ -207,9 +207,9 @@ static int record_skipped(Txn *t, size_t i, const char *why, char **reterr) {
         return 0;
 }
 
-static int run_step(Txn *t, size_t i, char **reterr) {
+static int run_step(Txn *t, size_t i, Error **reterr) {
         const Step *s = enter_step(t, i);
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *text = NULL;
         int r;
 
         r = t->ops->may_begin && !t->committed ? t->ops->may_begin(t->world, s, &text) : 1;
@@ -228,7 +228,7 @@ static int run_step(Txn *t, size_t i, char **reterr) {
 
 /* ---- back ---- */
 
-static int undo_once(Txn *t, bool quiet, char **reterr) {
+static int undo_once(Txn *t, bool quiet, Error **reterr) {
         int r;
 
         if (!t->back) {
@@ -251,7 +251,7 @@ static int undo_once(Txn *t, bool quiet, char **reterr) {
 }
 
 /* As often as it takes until the deadline. */
-static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
+static int go_back(Txn *t, TxnState wanted, const char *why, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         int r;
 
@@ -267,7 +267,8 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
 
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *failure = NULL, *text = NULL;
+                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *failure = NULL;
                 bool again;
 
                 r = undo_once(t, wanted != TXN_ROLLED_BACK, &failure);
@@ -290,7 +291,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, char **reterr) {
         }
 }
 
-static int step_failed(Txn *t, size_t i, int error, const char *why, char **reterr) {
+static int step_failed(Txn *t, size_t i, int error, const char *why, Error **reterr) {
         _cleanup_free_ char *canceled = NULL, *text = NULL;
         int r;
 
@@ -309,10 +310,11 @@ static int step_failed(Txn *t, size_t i, int error, const char *why, char **rete
 /* ---- after the commit ---- */
 
 /* Retries one step until the deadline. *reported (owned) is the last failure that was reported. */
-static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **reterr) {
+static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, Error **reterr) {
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *why = NULL, *text = NULL;
+                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = run_step(t, i, &why);
 
                 if (r >= 0)
@@ -348,7 +350,7 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, char **r
         }
 }
 
-static int go_forward(Txn *t, char **reterr) {
+static int go_forward(Txn *t, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         _cleanup_free_ char *reported = last_words(t);
 
@@ -370,7 +372,7 @@ static int go_forward(Txn *t, char **reterr) {
 /* The point of no return, where it was begun. Also asked while its undo goes on, as a boot may have started again what
  * that had not stopped yet. 1: it happened (a lost reply, a failed proof), and the way is forward. 0: back. Negative:
  * nobody knows yet. */
-static int happened(Txn *t, char **reterr) {
+static int happened(Txn *t, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         _cleanup_free_ char *reported = NULL;
         size_t i = txn_commit_of(t);
@@ -383,7 +385,8 @@ static int happened(Txn *t, char **reterr) {
         reported = last_words(t);
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *why = NULL, *text = NULL;
+                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = t->steps[i]->happened(t->world, &why);
 
                 if (r >= 0)
@@ -404,8 +407,8 @@ static int happened(Txn *t, char **reterr) {
 }
 
 /* Forward where the point of no return happened. 0: back is the way. `cause` is why it did not go on at first. */
-static int go_forward_if_happened(Txn *t, const char *cause, char **reterr) {
-        _cleanup_free_ char *unknown = NULL;
+static int go_forward_if_happened(Txn *t, const char *cause, Error **reterr) {
+        _cleanup_free_ Error *unknown = NULL;
         int r = happened(t, &unknown);
 
         if (r == -ESHUTDOWN)
@@ -419,13 +422,13 @@ static int go_forward_if_happened(Txn *t, const char *cause, char **reterr) {
 }
 
 /* One record with a sentence. */
-static int note_why(Txn *t, const char *type, const char *why, char **reterr) {
+static int note_why(Txn *t, const char *type, const char *why, Error **reterr) {
         if (!why)
                 return -ENOMEM;
         return txn_log_append(t->log, type, &(TxnRecord){ .why = why }, reterr);
 }
 
-int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) {
+int txn_adopt(Txn *t, bool reverted, bool back, const char *why, Error **reterr) {
         int r = t->adopted ? 0 : note_why(t, "adopted", why, reterr);
 
         if (r >= 0 && reverted && !t->reverted)
@@ -440,12 +443,12 @@ int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) 
         return 0;
 }
 
-int txn_run(Txn *t, char **reterr) {
+int txn_run(Txn *t, Error **reterr) {
         if (txn_log_records(t->log)->n_items > 0)
                 return fail(reterr, -EEXIST, "this transaction was already started, and can only be recovered");
 
         for (size_t i = 0; i < t->n_steps; i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r, error;
 
                 if (t->committed)
@@ -463,7 +466,7 @@ int txn_run(Txn *t, char **reterr) {
 }
 
 /* The worker died in a step that is not tried again; it may have failed by itself before. */
-static int end_abandoned(Txn *t, const char *cause, char **reterr) {
+static int end_abandoned(Txn *t, const char *cause, Error **reterr) {
         const Step *s = t->steps[t->at];
         _cleanup_free_ char *text = format("%s: it was interrupted, because its worker or its host went down", s->name);
         const char *why = txn_is_recorded(txn_log_records(t->log), "failed", s->name, NULL) ? cause : text;
@@ -482,7 +485,7 @@ static char *describe_interruption(const Txn *t) {
         return strdup("the worker exited before the transaction was complete");
 }
 
-int txn_recover(Txn *t, char **reterr) {
+int txn_recover(Txn *t, Error **reterr) {
         TxnState state = txn_state_of(txn_log_records(t->log));
         const char *reason = txn_cause_of(txn_log_records(t->log));
         _cleanup_free_ char *why = reason ? strdup(reason) : describe_interruption(t);
@@ -508,13 +511,13 @@ int txn_recover(Txn *t, char **reterr) {
         return r != 0 ? r : go_back(t, txn_end_in(t, t->at), why, reterr);
 }
 
-int txn_begin_revert_check(Txn *t, char **reterr) {
+int txn_begin_revert_check(Txn *t, Error **reterr) {
         if (!t->committed)
                 return fail(reterr, -EINVAL, "there is nothing to roll back");
         return txn_log_append(t->log, "probe", NULL, reterr);
 }
 
-int txn_revert(Txn *t, const char *why, char **reterr) {
+int txn_revert(Txn *t, const char *why, Error **reterr) {
         int r;
 
         if (!t->committed)
@@ -527,6 +530,6 @@ int txn_revert(Txn *t, const char *why, char **reterr) {
         return go_back(t, TXN_ROLLED_BACK, why, reterr);
 }
 
-int txn_refuse_revert(Txn *t, const char *why, char **reterr) {
+int txn_refuse_revert(Txn *t, const char *why, Error **reterr) {
         return note_why(t, "revert-refused", why, reterr);
 }

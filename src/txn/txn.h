@@ -47,14 +47,14 @@ typedef struct TxnOps {
         /* Before any function of a step is called: which one they are about from now on. Index from 1. May be NULL. */
         void (*enter)(void *world, const Step *step, unsigned index, unsigned count);
         /* Snapshots every host that `step` changes; adds "HOST": "digest" pairs to `digests`. Idempotent. */
-        int (*snapshot)(void *world, const Step *step, json_t *digests, char **reterr);
+        int (*snapshot)(void *world, const Step *step, json_t *digests, Error **reterr);
         /* Undoes the point of no return, as it may have happened in part, or come yet: once this is done, it never
          * will. */
-        int (*undo_commit)(void *world, char **reterr);
+        int (*undo_commit)(void *world, Error **reterr);
         /* Then reverts all changes of the steps and unlocks, each host by itself: once unlocked, it may be changed by
          * others. Called again after a failure or a crash, and also if nothing was changed, so it checks the world
          * first. */
-        int (*undo)(void *world, char **reterr);
+        int (*undo)(void *world, Error **reterr);
         /* From now on nothing may be canceled: the transaction goes back, or forward after its commit. */
         void (*no_cancel)(void *world);
         /* Reports to the journal and the status line. Never fails. */
@@ -76,9 +76,9 @@ typedef struct TxnOps {
         char *(*missing)(void *world);
         /* Called before the end is written, and before missing(). An error leaves the transaction to its recovery. May
          * be NULL. */
-        int (*conclude)(void *world, TxnState state, char **reterr);
+        int (*conclude)(void *world, TxnState state, Error **reterr);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
-        int (*may_begin)(void *world, const Step *step, char **reterr);
+        int (*may_begin)(void *world, const Step *step, Error **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
         char *(*canceled)(void *world);
         /* Whether a transaction that goes back ends as refused, although it has begun steps that change something. May
@@ -93,7 +93,7 @@ typedef struct TxnLimits {
 
 /* `steps` (n of them) and `ops` are borrowed and must outlive the transaction. */
 int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
-            void *world, Txn **ret, char **reterr) _must_check_;
+            void *world, Txn **ret, Error **reterr) _must_check_;
 Txn *txn_free(Txn *t);
 DEFINE_CLEANUP(Txn *, txn_free)
 
@@ -103,11 +103,11 @@ int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) _must_check_;
 /* Runs the plan from its beginning: the log must be empty (-EEXIST: recover it instead). Returns the state it ended in,
  * a final one or TXN_STUCK, or a negative errno where even the log could not be written: the transaction is then open
  * and must be recovered. */
-int txn_run(Txn *t, char **reterr) _must_check_;
+int txn_run(Txn *t, Error **reterr) _must_check_;
 
 /* Brings a transaction whose worker has died, or that is stuck, to an end: back before its commit, forward after it.
  * Where it has ended nothing is done. Returns as txn_run(). */
-int txn_recover(Txn *t, char **reterr) _must_check_;
+int txn_recover(Txn *t, Error **reterr) _must_check_;
 
 /* Tells txn_recover() how the worker has died, as in "killed for lack of memory". The text must outlive the Txn. */
 void txn_explain_death(Txn *t, const char *how);
@@ -115,22 +115,22 @@ void txn_explain_death(Txn *t, const char *how);
 /* The transaction was begun by another host, whose log is lost: whether its point of no return happened is asked of the
  * world; with `reverted` it was being rolled back, and is; with `back` the point of no return was undone. Only
  * txn_recover() is left to do. `why` is why it is not run to its end. */
-int txn_adopt(Txn *t, bool reverted, bool back, const char *why, char **reterr) _must_check_;
+int txn_adopt(Txn *t, bool reverted, bool back, const char *why, Error **reterr) _must_check_;
 
 /* Ends the transaction as it is: refused, stuck, or as another host has ended it. Returns the state. */
-int txn_end(Txn *t, TxnState state, const char *why, char **reterr) _must_check_;
+int txn_end(Txn *t, TxnState state, const char *why, Error **reterr) _must_check_;
 
 /* From here until txn_revert() or txn_refuse_revert() it is checked whether a transaction that succeeded can be rolled
  * back. The check may lock something: until it is over, the transaction has not ended, and who recovers it must unlock
  * that, and refuse. */
-int txn_begin_revert_check(Txn *t, char **reterr) _must_check_;
+int txn_begin_revert_check(Txn *t, Error **reterr) _must_check_;
 
 /* Rolls a transaction that succeeded back, as if it failed now; the caller has made sure that nothing it would undo was
  * changed since by somebody else. `why` is the sentence for it. Returns as txn_run(); -EINVAL where it has
  * not. After a crash in it, the recovery goes on backwards. */
-int txn_revert(Txn *t, const char *why, char **reterr) _must_check_;
+int txn_revert(Txn *t, const char *why, Error **reterr) _must_check_;
 /* Logs that a rollback was requested and refused; the transaction's outcome is unchanged. */
-int txn_refuse_revert(Txn *t, const char *why, char **reterr) _must_check_;
+int txn_refuse_revert(Txn *t, const char *why, Error **reterr) _must_check_;
 
 /* Whether the step may have changed something; whether it was begun, and how it ended is not known. */
 bool txn_was_begun(const Txn *t, const Step *step);
@@ -147,5 +147,5 @@ bool txn_is_reverted(const Txn *t);
 
 /* What a step must know again after a crash: a durable record in the log. `value` is stolen, also on failure. The
  * newest value of a key is recalled, borrowed; NULL where none. */
-int txn_remember(Txn *t, const char *key, json_t *value, char **reterr) _must_check_;
+int txn_remember(Txn *t, const char *key, json_t *value, Error **reterr) _must_check_;
 const json_t *txn_recall(const Txn *t, const char *key);

@@ -32,7 +32,7 @@ UndoPreview *undo_preview_free(UndoPreview *p) {
         return NULL;
 }
 
-int undo_preview_open(const char *dir, UndoPreview **ret, char **reterr) {
+int undo_preview_open(const char *dir, UndoPreview **ret, Error **reterr) {
         _cleanup_(undo_preview_freep) UndoPreview *p = calloc(1, sizeof(UndoPreview));
         int r;
 
@@ -72,7 +72,7 @@ static bool has_content(const TreeEntry *e, const char *digest) {
 
 /* A link may change between the read and realpath(). Its owner gains nothing by that: an earlier text is returned only
  * for a file whose present content was read. */
-int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char **ret, char **reterr) {
+int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char **ret, Error **reterr) {
         _cleanup_free_ char *real = realpath(path, NULL), *text = NULL, *copy = NULL;
         char present[DIGEST_HEX_SIZE];
         const char *digest = present, *source = NULL;

@@ -58,7 +58,7 @@ static int exit_status(TxnState state) {
         }
 }
 
-static int run_job(Work *w, TxnState *ret, char **reterr) {
+static int run_job(Work *w, TxnState *ret, Error **reterr) {
         int r;
 
         r = window_arm(w);
@@ -127,7 +127,7 @@ static int parse_arguments(int argc, char *argv[], Verb *ret, uint64_t *ret_budg
         return 0;
 }
 
-static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnState *ret, char **reterr) {
+static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnState *ret, Error **reterr) {
         const Recovery how = {
                 .limits = { .recover_usec = budget ?: w->config->recover_budget_usec, .pause_usec = PAUSE },
                 .retry = verb == RETRY,
@@ -166,7 +166,7 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
 }
 
 static int prove_and_report(const char *dir, int cancel_fd) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = prove_run(dir, cancel_fd, &why);
@@ -180,7 +180,7 @@ static int prove_and_report(const char *dir, int cancel_fd) {
 
 static int keep_history(void) {
         _cleanup_close_ int cancel_fd = open_cancel_fd();
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = history_keep(plan_find, cancel_fd, &why);
@@ -257,7 +257,7 @@ static int list_failpoints(void) {
 int main(int argc, char *argv[]) {
         _cleanup_close_ int cancel_fd = -EBADF;
         _cleanup_(work_freep) Work *w = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         TxnState state = TXN_STUCK;
         uint64_t budget;
         Verb verb;

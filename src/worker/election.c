@@ -18,7 +18,7 @@
 #define INTERVAL_NSEC 20000000
 #define REFUSALS_MAX 3U /* a member that is just stopping may fail in any way */
 
-int election_call(const char *cluster_id, const char *member_id, char **reterr) {
+int election_call(const char *cluster_id, const char *member_id, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(etcd_client_freep) EtcdClient *peer = NULL;
         unsigned refusals = 0;
@@ -38,7 +38,7 @@ int election_call(const char *cluster_id, const char *member_id, char **reterr) 
 
         /* An answer does not show whether the old or the new etcd sent it, so keep sending. A leader ignores it. */
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 r = etcd_end_election_timeout(peer, config->initial_advertise_peer_urls ?: "",
                                               strtoull(cluster_id, NULL, 16), strtoull(member_id, NULL, 16),

@@ -60,14 +60,14 @@ static void proof_done(Proof *p) {
 }
 
 /* systemd ends the unit at its deadline, which cancels every wait here. */
-static int pause_briefly(const Proof *p, char **reterr) {
+static int pause_briefly(const Proof *p, Error **reterr) {
         if (poll(&(struct pollfd){ .fd = p->cancel_fd, .events = POLLIN }, 1, PAUSE_MSEC) > 0)
                 return fail(reterr, -ECANCELED, "the verification was stopped, or timed out");
         return 0;
 }
 
 /* systemd goes on without PrivateNetwork= where the kernel has no network namespaces. */
-static int check_network(char **reterr) {
+static int check_network(Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
@@ -84,7 +84,7 @@ static int check_network(char **reterr) {
 }
 
 /* One proof runs at a time. It also removes what a power cut has left of an earlier one. */
-static int enter_scratch(Proof *p, uint64_t needed, char **reterr) {
+static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
         const char *parent = p->request.scratch;
         struct statvfs fs;
         int r;
@@ -133,7 +133,7 @@ static int drop_etcd_variables(void) {
         return 0;
 }
 
-static int spawn(Proof *p, char *const *command, char **reterr) {
+static int spawn(Proof *p, char *const *command, Error **reterr) {
         _cleanup_close_ int output = open(OUTPUT, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
         int r;
 
@@ -170,7 +170,7 @@ static int read_output(char ***ret) {
 
 /* Returns -EREMOTEIO only if the program itself reports damage. Such a report may contain keys, so it goes to the
  * journal alone, which fewer people can read than a job's result. */
-static int fail_with_output(const char *program, int status, char **reterr) {
+static int fail_with_output(const char *program, int status, Error **reterr) {
         _cleanup_strv_ char **lines = NULL;
         _cleanup_free_ char *failure = NULL;
         struct statvfs fs;
@@ -197,7 +197,7 @@ static int fail_with_output(const char *program, int status, char **reterr) {
 }
 
 /* A request has failed with `error`. That shows damage only if etcd has crashed, and says so. */
-static int explain_failed_request(Proof *p, int error, char **reterr) {
+static int explain_failed_request(Proof *p, int error, Error **reterr) {
         int status;
 
         if (error == -ECANCELED || error == -ENOMEM || p->child == 0)
@@ -212,7 +212,7 @@ static int explain_failed_request(Proof *p, int error, char **reterr) {
         return error == -EREMOTEIO || error == -EBADMSG ? -EIO : error;
 }
 
-static int restore_data(Proof *p, const char *snapshot, char **reterr) {
+static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
         _cleanup_strv_ char **command = NULL;
         _cleanup_free_ char *program = NULL;
         int r, status;
@@ -243,7 +243,7 @@ static int restore_data(Proof *p, const char *snapshot, char **reterr) {
         return status == 0 ? 0 : fail_with_output(program, status, reterr);
 }
 
-static int start_etcd(Proof *p, char **reterr) {
+static int start_etcd(Proof *p, Error **reterr) {
         const char *const command[] = {
                 p->request.etcd,
                 "--name=proof",
@@ -264,7 +264,7 @@ static int start_etcd(Proof *p, char **reterr) {
 /* ---- logging in and reading ---- */
 
 /* Returns 1 with a client that has logged in, or 0 if etcd refuses the password. Waits for etcd's start. */
-static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, char **reterr) {
+static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, Error **reterr) {
         for (;;) {
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
                 int r, status;
@@ -296,7 +296,7 @@ static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, char **r
 }
 
 /* The hash makes etcd read every key and value. */
-static int read_data(EtcdClient *c, ProofResult *result, char **reterr) {
+static int read_data(EtcdClient *c, ProofResult *result, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         _cleanup_free_ char *alarms = NULL;
         EtcdHash hash;
@@ -324,7 +324,7 @@ static int read_data(EtcdClient *c, ProofResult *result, char **reterr) {
 }
 
 /* This runs before the logins, because every password works while authentication is off. */
-static int examine_auth(Proof *p, ProofResult *result, char **reterr) {
+static int examine_auth(Proof *p, ProofResult *result, Error **reterr) {
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
         int r;
 
@@ -342,7 +342,7 @@ static int examine_auth(Proof *p, ProofResult *result, char **reterr) {
         return 0;
 }
 
-static int mend_data(EtcdClient *c, const Mending *mending, ProofResult *result, char **reterr) {
+static int mend_data(EtcdClient *c, const Mending *mending, ProofResult *result, Error **reterr) {
         EtcdSnapshot saved;
         int r;
 
@@ -363,7 +363,7 @@ static int mend_data(EtcdClient *c, const Mending *mending, ProofResult *result,
         return result->mended_sha256 ? 0 : -ENOMEM;
 }
 
-static int try_logins(Proof *p, ProofResult *result, char **reterr) {
+static int try_logins(Proof *p, ProofResult *result, Error **reterr) {
         json_t *works = pool_take_json(&result->pool, json_array());
 
         result->logins = works;
@@ -392,7 +392,7 @@ static int try_logins(Proof *p, ProofResult *result, char **reterr) {
 
 /* ---- all of it ---- */
 
-static int prove(Proof *p, ProofResult *result, char **reterr) {
+static int prove(Proof *p, ProofResult *result, Error **reterr) {
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_close_ int fd = -EBADF;
         int r;
@@ -437,9 +437,9 @@ static int prove(Proof *p, ProofResult *result, char **reterr) {
         return 0;
 }
 
-int prove_run(const char *dir, int cancel_fd, char **reterr) {
-        _cleanup_free_ char *request = format("%s/" PROOF_REQUEST, dir), *path = format("%s/" PROOF_RESULT, dir),
-                            *why = NULL;
+int prove_run(const char *dir, int cancel_fd, Error **reterr) {
+        _cleanup_free_ char *request = format("%s/" PROOF_REQUEST, dir), *path = format("%s/" PROOF_RESULT, dir);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(proof_done) Proof p = { .cancel_fd = cancel_fd, .lock = -EBADF };
         _cleanup_(proof_result_done) ProofResult result = {};
         int r;

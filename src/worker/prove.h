@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* The main process of dhetcd-proof-ID.service; engine/backup/proof.h has its request and its result, both files in
  * `dir`. The backup is standard input. Fails only if the result cannot be written. */
-int prove_run(const char *dir, int cancel_fd, char **reterr) _must_check_;
+int prove_run(const char *dir, int cancel_fd, Error **reterr) _must_check_;

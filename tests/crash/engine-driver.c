@@ -29,7 +29,7 @@ static int told(int r, const char *why) {
 }
 
 static int simple(const char *verb, const char *dir) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         world_set_base(dir);
         if (streq(verb, "prepare"))

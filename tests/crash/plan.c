@@ -64,7 +64,7 @@ static const char *snapshot_of(const char *step) {
         return s;
 }
 
-static int take(const char *step, char ret_digest[static DIGEST_HEX_SIZE], char **reterr) {
+static int take(const char *step, char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         int r = snapshot_take(snapshot_of(step), world_roots(), NULL, ret_digest, reterr);
 
         if (r >= 0)
@@ -85,7 +85,7 @@ static void promise_roots(void) {
                 promise_path(changed_roots[i]);
 }
 
-static int restore(const char *snapshot, char **reterr) {
+static int restore(const char *snapshot, Error **reterr) {
         int r;
 
         begin_roots();
@@ -116,7 +116,7 @@ static int scribble(const char *path, const char *text, mode_t mode, uid_t uid, 
 }
 
 /* Copy, check, replace. */
-static int stage(const char *step, int (*work)(void), char **reterr) {
+static int stage(const char *step, int (*work)(void), Error **reterr) {
         const char *snapshot = snapshot_of(step);
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, snapshot);
         char digest[DIGEST_HEX_SIZE];
@@ -148,7 +148,7 @@ static int stage(const char *step, int (*work)(void), char **reterr) {
         return r;
 }
 
-static int die_or_fail(const char *step, char **reterr) {
+static int die_or_fail(const char *step, Error **reterr) {
         if (streq(orders.after, step))
                 raise(SIGKILL);
         return streq(orders.fails, step) ? fail(reterr, -EREMOTEIO, "%s is told to fail", step) : 0;
@@ -156,11 +156,11 @@ static int die_or_fail(const char *step, char **reterr) {
 
 /* ---- the steps ---- */
 
-static int look(void *world, char **reterr) {
+static int look(void *world, Error **reterr) {
         return path_exists(in("world/lone")) == 1 ? 1 : fail(reterr, -ENOENT, "there is no world");
 }
 
-static int lock_apply(void *world, char **reterr) {
+static int lock_apply(void *world, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -174,7 +174,7 @@ static int make_config(void) {
         return r < 0 ? r : scribble("world/etc/fresh", "fresh\n", 0600, 12, 34);
 }
 
-static int config_apply(void *world, char **reterr) {
+static int config_apply(void *world, Error **reterr) {
         return stage("config", make_config, reterr);
 }
 
@@ -191,7 +191,7 @@ static int make_clients(void) {
         return r < 0 ? r : scribble("world/etc/clients/sub/d.pem", "new d\n", 0600, 0, 0);
 }
 
-static int clients_apply(void *world, char **reterr) {
+static int clients_apply(void *world, Error **reterr) {
         return stage("clients", make_clients, reterr);
 }
 
@@ -205,7 +205,7 @@ static int make_settings(void) {
         return r < 0 ? r : scribble("world/etc/settings", "new settings\n", 0640, 0, 0);
 }
 
-static int script_apply(void *world, char **reterr) {
+static int script_apply(void *world, Error **reterr) {
         return stage("script", make_settings, reterr);
 }
 
@@ -217,15 +217,15 @@ static int make_links(void) {
                        : 0;
 }
 
-static int links_apply(void *world, char **reterr) {
+static int links_apply(void *world, Error **reterr) {
         return stage("links", make_links, reterr);
 }
 
-static int links_prove(void *world, char **reterr) {
+static int links_prove(void *world, Error **reterr) {
         return die_or_fail("links", reterr);
 }
 
-static int promote_apply(void *world, char **reterr) {
+static int promote_apply(void *world, Error **reterr) {
         int r;
 
         if (streq(orders.before, "promote"))
@@ -234,7 +234,7 @@ static int promote_apply(void *world, char **reterr) {
         return r < 0 ? r : die_or_fail("promote", reterr);
 }
 
-static int promote_happened(void *world, char **reterr) {
+static int promote_happened(void *world, Error **reterr) {
         return path_exists(in("world/promoted"));
 }
 
@@ -244,12 +244,12 @@ static int make_end(void) {
         return r < 0 ? r : scribble("world/later", "made later\n", 0644, 0, 0);
 }
 
-static int finish_apply(void *world, char **reterr) {
+static int finish_apply(void *world, Error **reterr) {
         return stage("finish", make_end, reterr);
 }
 
 /* As a host does that is released: what is not needed goes, and nobody waits for it. */
-static int release(void *world, char **reterr) {
+static int release(void *world, Error **reterr) {
         int r = remove_tree(in("copies"));
 
         if (r >= 0)
@@ -260,14 +260,14 @@ static int release(void *world, char **reterr) {
 }
 
 /* A voter stays one: only an undo that did not look would remove it. */
-static int undo_commit(void *world, char **reterr) {
+static int undo_commit(void *world, Error **reterr) {
         int r = promote_happened(world, reterr);
 
         return r > 0 ? fail(reterr, -EBUSY, "what has happened is not undone") : forget("world/promoted");
 }
 
 /* Newest first, and then the proof. */
-static int undo(void *world, char **reterr) {
+static int undo(void *world, Error **reterr) {
         _cleanup_strv_ char **made = NULL, **differences = NULL;
         int r = snapshot_list(in("store"), /* made= */ true, &made, reterr);
 
@@ -302,7 +302,7 @@ static const Step *const steps[] = { all, all + 1, all + 2, all + 3, all + 4, al
 
 /* ---- the transaction ---- */
 
-static int ops_snapshot(void *world, const Step *step, json_t *digests, char **reterr) {
+static int ops_snapshot(void *world, const Step *step, json_t *digests, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
@@ -335,7 +335,7 @@ static const TxnOps ops = {
         .pause = ops_pause,
 };
 
-static int drive(bool recover, uint64_t recover_usec, char **reterr) {
+static int drive(bool recover, uint64_t recover_usec, Error **reterr) {
         _cleanup_(txn_freep) Txn *t = NULL;
         int r;
 
@@ -350,7 +350,7 @@ static int drive(bool recover, uint64_t recover_usec, char **reterr) {
         return recover ? txn_recover(t, reterr) : txn_run(t, reterr);
 }
 
-int plan_recover(uint64_t recover_usec, char **reterr) {
+int plan_recover(uint64_t recover_usec, Error **reterr) {
         orders.before = orders.after = orders.fails = NULL;
         return drive(true, recover_usec, reterr);
 }
@@ -441,7 +441,7 @@ static bool only_log_in(const char *folder) {
 int plan_check(bool must_commit) {
         char before[2 * DIGEST_HEX_SIZE], after[2 * DIGEST_HEX_SIZE];
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         TxnState state;
         bool torn, is_new;
         int r;
@@ -476,7 +476,7 @@ int plan_check(bool must_commit) {
 }
 
 int plan_recover_and_check(void) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         bool must_commit = plan_must_commit();
         int r;
 

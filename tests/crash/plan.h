@@ -22,7 +22,7 @@ int scenario_prepare(Scenario s);
 /* Runs (recovers) the transaction. Fails as the engine does; the state it ended in, or a negative errno. A failing undo
  * or forward step is tried again for `recover_usec`. */
 int scenario_run(Scenario s, uint64_t recover_usec);
-int plan_recover(uint64_t recover_usec, char **reterr);
+int plan_recover(uint64_t recover_usec, Error **reterr);
 
 /* Whether the scenario, prepared and undisturbed, comes to the end that it is named for. Says what is wrong. */
 bool scenario_ends_well(Scenario s);

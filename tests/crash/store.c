@@ -11,7 +11,8 @@
 #include "world.h"
 
 bool snapshot_is_whole(const char *name, const char *digest) {
-        _cleanup_free_ char *path = format("%s/%s", in("store"), name), *files = format("%s/files", path), *why = NULL;
+        _cleanup_free_ char *path = format("%s/%s", in("store"), name), *files = format("%s/files", path);
+        _cleanup_free_ Error *why = NULL;
         char expected[DIGEST_HEX_SIZE], actual[DIGEST_HEX_SIZE];
         _cleanup_(tree_freep) Tree *t = NULL;
 
@@ -25,7 +26,7 @@ bool snapshot_is_whole(const char *name, const char *digest) {
 }
 
 bool store_is_clean(const char *store) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(closedirp) DIR *dir = NULL;
         struct dirent *entry;
         bool good = true;

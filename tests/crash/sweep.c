@@ -304,7 +304,7 @@ static int recover_damaged(void *userdata) {
         const Damage *d = userdata;
         bool must_commit = plan_must_commit();
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         const char *said;
         int r;
 

@@ -7,7 +7,7 @@
 #include "disk/backup/backup-file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_free_ char *why = NULL, *why_not = NULL;
+        _cleanup_free_ Error *why = NULL, *why_not = NULL;
         _cleanup_(backup_freep) Backup *b = NULL;
         int r;
 

@@ -9,7 +9,7 @@
 
 /* What is there parses, and is the same bytes again. */
 static ClusterCnf *parse(const char *text, size_t size) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         ClusterCnf *c = NULL;
         int r = cluster_cnf_parse(text, size, &c, &why);
 
@@ -44,7 +44,8 @@ static void check_addition(const char *text, size_t size, const char *host) {
         const CnfAddition addition = { .hosts = hosts, .roles = roles };
         _cleanup_(cluster_cnf_freep) ClusterCnf *old = parse(text, size), *new = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        _cleanup_free_ char *why = NULL, *new_text = NULL, *again = NULL;
+        _cleanup_free_ char *new_text = NULL, *again = NULL;
+        _cleanup_free_ Error *why = NULL;
         const char *equals = strchr(host, '=');
         const CnfNode *node;
         int r = cluster_cnf_add(old, &addition, &new_text, &why);
@@ -67,7 +68,8 @@ static void check_removal(const ClusterCnf *old, const char *host) {
         char *hosts[] = { (char *) host, NULL };
         _cleanup_(cluster_cnf_freep) ClusterCnf *new = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        _cleanup_free_ char *why = NULL, *new_text = NULL;
+        _cleanup_free_ char *new_text = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = cluster_cnf_remove(old, &(CnfRemoval){ .hosts = hosts, .all_roles = true }, &new_text, &why);
 
         MUST_EXPLAIN(r, why);

@@ -17,7 +17,8 @@ static const char *const keys[] = { "initial-cluster", "initial-cluster-state", 
 
 /* Refused, or nothing but these values is another one, and the same edit again changes nothing. */
 static void check_edit(const char *text, size_t size, const ConfigEdit *edits, size_t n) {
-        _cleanup_free_ char *edited = NULL, *again = NULL, *why = NULL;
+        _cleanup_free_ char *edited = NULL, *again = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(yaml_document_freep) YamlDocument *old = NULL, *new = NULL;
         size_t edited_size, again_size;
         int r = config_yaml_edit(text, size, edits, n, &edited, &edited_size, &why);
@@ -41,7 +42,8 @@ static void check_edit(const char *text, size_t size, const ConfigEdit *edits, s
 /* Refused, or etcd would read it so, and removing it again gives the text as it was. */
 static void check_key_for_a_while(const char *text, size_t size) {
         const ConfigEdit add = { FORCE, "true", .plain = true }, take = { .key = FORCE };
-        _cleanup_free_ char *forced = NULL, *back = NULL, *why = NULL;
+        _cleanup_free_ char *forced = NULL, *back = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *before = NULL, *after = NULL;
         size_t forced_size, back_size;
         int r = config_yaml_edit(text, size, &add, 1, &forced, &forced_size, &why);
@@ -60,7 +62,7 @@ static void check_key_for_a_while(const char *text, size_t size) {
 /* Each entry is in the text, in this order. */
 static void check_entries(const char *initial_cluster) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = cluster_entries_parse(initial_cluster, &entries, &why);
 
         MUST_EXPLAIN(r, why);
@@ -79,7 +81,8 @@ static void check_entries(const char *initial_cluster) {
 /* Refused, or the new node's file is still YAML, and the same settings change nothing a second time. */
 static void check_adoption(const char *member, size_t member_size, const char *node, size_t node_size) {
         _cleanup_json_ json_t *settings = NULL, *files = NULL, *summary = NULL;
-        _cleanup_free_ char *edited = NULL, *again = NULL, *why = NULL;
+        _cleanup_free_ char *edited = NULL, *again = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t edited_size, again_size;
         int r;
 
@@ -97,7 +100,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         const ConfigEdit edits[] = { { keys[0], value }, { keys[1], "existing" }, { keys[2], value } };
         _cleanup_(yaml_document_freep) YamlDocument *document = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        _cleanup_free_ char *why = NULL, *why_not = NULL;
+        _cleanup_free_ Error *why = NULL, *why_not = NULL;
         int r;
 
         check_entries(value);

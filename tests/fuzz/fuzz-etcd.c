@@ -23,7 +23,7 @@ static struct {
         unsigned unsure; /* requests that change the cluster, and whose answer was lost */
 } network;
 
-int __wrap_grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr);
+int __wrap_grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr);
 
 /* ---- the network ---- */
 
@@ -77,7 +77,7 @@ static bool changes_cluster(const Transfer *t) {
         return false;
 }
 
-int __wrap_grpc_channel_transfer(GrpcChannel *ch, Transfer *t, char **reterr) {
+int __wrap_grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
         const char *headers = (const char *) network.data, *body;
         size_t left = (size_t) (network.end - network.data), size;
         int r;
@@ -114,7 +114,7 @@ static void check_url(const char *url) {
         MUST(strncmp(url, "http", 4) == 0 && !strpbrk(url, " ,\"'\\") && fuzz_is_printable(url));
 }
 
-static int list_members(EtcdClient *c, bool linearizable, char **reterr) {
+static int list_members(EtcdClient *c, bool linearizable, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *m = NULL;
         int r = etcd_member_list(c, ENDPOINT, linearizable, TIMEOUT, &m, reterr);
 
@@ -134,7 +134,7 @@ static int list_members(EtcdClient *c, bool linearizable, char **reterr) {
         return r;
 }
 
-static int ask_status(EtcdClient *c, char **reterr) {
+static int ask_status(EtcdClient *c, Error **reterr) {
         EtcdStatus status = {};
         int r = etcd_status(c, ENDPOINT, TIMEOUT, &status, reterr);
 
@@ -144,7 +144,7 @@ static int ask_status(EtcdClient *c, char **reterr) {
         return r;
 }
 
-static int ask_alarms(EtcdClient *c, char **reterr) {
+static int ask_alarms(EtcdClient *c, Error **reterr) {
         _cleanup_free_ char *alarms = NULL;
         int r = etcd_alarms(c, ENDPOINT, TIMEOUT, &alarms, reterr);
 
@@ -152,7 +152,7 @@ static int ask_alarms(EtcdClient *c, char **reterr) {
         return r;
 }
 
-static int take_snapshot(EtcdClient *c, char **reterr) {
+static int take_snapshot(EtcdClient *c, Error **reterr) {
         _cleanup_free_ char *path = format("%s/snapshot", fuzz_dir());
         EtcdSnapshot snapshot = {};
         int r;
@@ -163,7 +163,7 @@ static int take_snapshot(EtcdClient *c, char **reterr) {
         return r;
 }
 
-static int call(EtcdClient *c, char letter, char **reterr) {
+static int call(EtcdClient *c, char letter, Error **reterr) {
         EtcdHash hash;
         uint64_t id = 0;
         int r;
@@ -203,7 +203,7 @@ static int call(EtcdClient *c, char letter, char **reterr) {
 }
 
 /* The result, which depends neither on the pieces in which an answer comes nor on the password. */
-static int call_in_pieces(const uint8_t *data, size_t size, size_t piece, const char *password, char **reterr) {
+static int call_in_pieces(const uint8_t *data, size_t size, size_t piece, const char *password, Error **reterr) {
         static const char *const voters[] = { ENDPOINT, "https://10.128.1.151:2379", NULL };
         const EtcdOptions options = { .user = "root", .password = password, .cancel_fd = -1 };
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;

@@ -13,7 +13,7 @@
 static void check_job(const json_t *text) {
         _cleanup_(job_freep) Job *job = NULL, *again = NULL;
         _cleanup_json_ json_t *written = NULL, *rewritten = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = job_from_json(text, &job, &why);
 
         MUST_EXPLAIN(r, why);
@@ -29,7 +29,7 @@ static void check_job(const json_t *text) {
 }
 
 static Work *load(const json_t *request) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Work *w = NULL;
         _cleanup_(job_order_done) JobOrder order = {};
         int r;
@@ -49,7 +49,8 @@ static void check_plan(const uint8_t *data, size_t size) {
         _cleanup_json_ json_t *request = json_pack("{s[s] s{}}", "nodes", "10.128.1.150", "options");
         _cleanup_(work_freep) Work *w = load(request), *again = load(request);
         const char *path = fuzz_file("plan.json", data, size);
-        _cleanup_free_ char *why = NULL, *first = NULL, *second = NULL;
+        _cleanup_free_ char *first = NULL, *second = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = work_load_plan(w, &why);
 
         MUST_EXPLAIN(r, why);

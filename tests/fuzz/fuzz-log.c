@@ -76,7 +76,7 @@ static void ask_records(const TxnRecords *records) {
 
 /* The records, or NULL where the log is refused. */
 static TxnRecords *read_log(const char *text, size_t size, bool *ret_torn) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         TxnRecords *records = NULL;
         int r;
 

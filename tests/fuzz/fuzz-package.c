@@ -94,7 +94,7 @@ static void check_entry(const PackageEntry *e) {
 
 /* Packed and read again; NULL where it cannot be packed. */
 static PackageArchive *repack(const PackageArchive *p, char **ret, size_t *ret_size) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         PackageArchive *again = NULL;
         int r = package_archive_write(p, ret, ret_size, &why);
 
@@ -136,7 +136,7 @@ static void check_info(const PackageInfo *info) {
 
 /* The package that a host keeps may be another account's. Without nodes there is nothing to change. */
 static void check_update(PackageArchive *p) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t n = p->n;
         int r;
 
@@ -150,7 +150,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         bool is_package = size > 2 && data[0] == 0x1f && data[1] == 0x8b;
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
-        _cleanup_free_ char *why = NULL, *why_not = NULL;
+        _cleanup_free_ Error *why = NULL, *why_not = NULL;
         const void *package = is_package ? (const void *) data : buffer;
         int r;
 

@@ -107,7 +107,7 @@ const char *in_store(const char *name) {
 }
 
 void take(const char *name, char ret_digest[static DIGEST_HEX_SIZE]) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = snapshot_take(in_store(name), roots, "a note", ret_digest, &why);
 
         if (r != 1)
@@ -116,7 +116,7 @@ void take(const char *name, char ret_digest[static DIGEST_HEX_SIZE]) {
 }
 
 void undo(const char *name) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **kept = NULL;
         int r = snapshot_undo(in_store(name), &kept, &why);
 
@@ -127,7 +127,7 @@ void undo(const char *name) {
 }
 
 void made(const char *name) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = snapshot_take_copy(in_store(name), "", NULL, &why);
 
         if (r != 1)
@@ -137,7 +137,8 @@ void made(const char *name) {
 
 void make_copies(const char *name, void (*make)(void)) {
         char saved_dir[sizeof(dir)], *saved[4];
-        _cleanup_free_ char *copies = format("%s/copies", dir), *why = NULL;
+        _cleanup_free_ char *copies = format("%s/copies", dir);
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         assert_int_equal(remove_tree(copies), 0);
@@ -173,7 +174,7 @@ void make_copies(const char *name, void (*make)(void)) {
 
 void expect_digest(const char *expected) {
         char digest[DIGEST_HEX_SIZE];
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = snapshot_digest_now(roots, digest, &why);
 
         if (r < 0)

@@ -7,7 +7,7 @@
 #define MEMBERS 3U
 
 /* Checks the name "new" against the list of the first member. NULL in `names` is an unreadable certificate. */
-static int check(const char *list, const char *const names[static MEMBERS], bool last_is_dead, char **reterr) {
+static int check(const char *list, const char *const names[static MEMBERS], bool last_is_dead, Error **reterr) {
         static const char *const addresses[MEMBERS] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
         _cleanup_(work_freep) Work *w = work_fixture("renew", NULL, "{}", "/nonexistent");
         _cleanup_json_ json_t *settings = json_pack("{ss}", "peer-transport-security.allowed-cn", list);

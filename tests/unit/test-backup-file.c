@@ -45,7 +45,7 @@ static int teardown(void **state) {
 
 static int open_and_check(const char *path, const char *words) {
         _cleanup_(backup_freep) Backup *b = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = backup_open(path, &b, &why);

@@ -41,7 +41,7 @@ static int zone_name_of(const char *address, char **ret) {
 static const CnfResolver resolver = { zone_addresses_of, zone_name_of };
 
 static ClusterCnf *parse(const char *text) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         ClusterCnf *c = NULL;
         int r = cluster_cnf_parse(text, strlen(text), &c, &why);
 
@@ -301,7 +301,8 @@ static void test_removed(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(cases[i].before);
                 _cleanup_strv_ char **hosts = words(cases[i].hosts);
-                _cleanup_free_ char *got = NULL, *why = NULL;
+                _cleanup_free_ char *got = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = cluster_cnf_remove(c, &(CnfRemoval){ hosts, cases[i].all_roles, &resolver }, &got, &why);
 
                 if (r != (cases[i].after ? 0 : -EINVAL) || !streq(got, cases[i].after) ||
@@ -359,7 +360,8 @@ static void test_roles(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_free_ char *got = NULL, *why = NULL;
+                _cleanup_free_ char *got = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = cluster_cnf_role(cases[i].text, &got, &why);
 
                 assert_int_equal(r, cases[i].is ? 0 : -EINVAL);

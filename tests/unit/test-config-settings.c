@@ -9,7 +9,7 @@
 #define PEERS "peer-transport-security:\n  # its own\n  cert-file: /a/peer.crt\n  trusted-ca-file: /a/ca.crt\n"
 
 static json_t *settings_of(const char *text, const char *hostname) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         json_t *settings = NULL;
 
         if (config_settings_read(text, strlen(text), hostname, &settings, &why) < 0)
@@ -28,7 +28,8 @@ static void assert_json(const json_t *value, const char *expected) {
 /* Afterwards the new node has the member's summary, and a second application changes nothing. */
 static void adopts(const char *member, const char *generated, const char *expected) {
         _cleanup_json_ json_t *settings = settings_of(member, "dh1"), *now = NULL, *before = NULL, *after = NULL;
-        _cleanup_free_ char *text = NULL, *again = NULL, *why = NULL;
+        _cleanup_free_ char *text = NULL, *again = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t size;
 
         if (config_settings_apply(generated, strlen(generated), "dh2", settings, &text, &size, &why) < 0)

@@ -18,7 +18,8 @@
 
 /* The edited text must be `after`, and must stay so when it is edited once more. */
 static void expect(const char *before, const ConfigEdit *edits, size_t n, const char *after) {
-        _cleanup_free_ char *text = NULL, *again = NULL, *why = NULL;
+        _cleanup_free_ char *text = NULL, *again = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t size = 0, again_size = 0;
         int r = config_yaml_edit(before, strlen(before), edits, n, &text, &size, &why);
 
@@ -242,7 +243,8 @@ static void test_refused(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 ConfigEdit edit = { cases[i].key, cases[i].value };
-                _cleanup_free_ char *text = NULL, *why = NULL;
+                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *why = NULL;
                 size_t size;
                 int r = config_yaml_edit(cases[i].text, strlen(cases[i].text), &edit, 1, &text, &size, &why);
 
@@ -346,7 +348,8 @@ static void test_lines_that_etcd_ignores(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 const ConfigEdit one = { table[i].key, table[i].value };
-                _cleanup_free_ char *result = NULL, *why = NULL;
+                _cleanup_free_ char *result = NULL;
+                _cleanup_free_ Error *why = NULL;
                 size_t size;
 
                 if (config_yaml_edit(table[i].text, strlen(table[i].text), &one, 1, &result, &size, &why) != 1)

@@ -73,7 +73,7 @@ static void test_parse_refuses(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = config_yaml_parse(cases[i].text, strlen(cases[i].text), &c, &why);
 
                 if (r != cases[i].error)
@@ -119,7 +119,7 @@ static void test_spellings(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (config_yaml_parse(cases[i], strlen(cases[i]), &c, &why) < 0)
                         fail_msg("%s: %s", cases[i], why);
@@ -268,7 +268,7 @@ static void test_read_as_etcd_does(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (config_yaml_parse(cases[i].text, strlen(cases[i].text), &c, &why) < 0)
                         fail_msg("%s: %s", cases[i].text, why);

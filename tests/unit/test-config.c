@@ -90,7 +90,8 @@ static int is_set(void *userdata, const char *section, const char *name, const c
 
 /* A file with everything as dhetcd.conf(5) spells it: headings are the sections, and "*Key=*" begins an entry. */
 static void test_page(void **state) {
-        _cleanup_free_ char *page = NULL, *error = NULL;
+        _cleanup_free_ char *page = NULL;
+        _cleanup_free_ Error *error = NULL;
         _cleanup_(config_freep) Config *defaults = NULL, *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
         char text[8192] = "", *saved = NULL;

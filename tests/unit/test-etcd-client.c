@@ -69,14 +69,14 @@ static EtcdClient *client(const char *user, const char *password) {
         return c;
 }
 
-static int member_count(EtcdClient *c, const char *endpoint, char **reterr) {
+static int member_count(EtcdClient *c, const char *endpoint, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *m = NULL;
         int r = etcd_member_list(c, endpoint, true, PATIENCE, &m, reterr);
 
         return r < 0 ? r : (int) m->n;
 }
 
-static int status_of(EtcdClient *c, const char *endpoint, EtcdStatus *ret, char **reterr) {
+static int status_of(EtcdClient *c, const char *endpoint, EtcdStatus *ret, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         int r = etcd_status(c, endpoint, PATIENCE, &s, reterr);
 
@@ -97,7 +97,7 @@ static void await_ready(EtcdClient *c, const Node *n) {
 
         for (;;) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (etcd_status(c, n->endpoint, SEC, &s, &why) >= 0 && s.leader != 0)
                         return;
@@ -250,7 +250,7 @@ static void test_learner(EtcdClient *root) {
         CHECK_CALL(status_of(fresh, second.endpoint, NULL, &why), 0);
         {
                 EtcdHash h = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 r = etcd_hash_kv(fresh, second.endpoint, 0, PATIENCE, &h, &why); /* with a voter's token */
                 printf("  HashKV at a learner: %d %s\n", r, why ?: "");

@@ -340,7 +340,7 @@ static const Scenario scenarios[] = {
         { "HTTP/1.1", .flags = HTTP1, .want = -EPROTO, .want_text = "HTTP/2" },
 };
 
-static int call_server(GrpcChannel *ch, const Scenario *s, Collected *ret, GrpcStatus *status, char **reterr) {
+static int call_server(GrpcChannel *ch, const Scenario *s, Collected *ret, GrpcStatus *status, Error **reterr) {
         static const uint8_t frame[] = "\0\0\0\0\2hi";
         uint64_t patience = s->flags & STALL ? 300 * USEC_PER_MSEC : 20 * USEC_PER_SEC;
         GrpcCall call = {
@@ -379,7 +379,7 @@ static void test_scenarios(void **state) {
                 assert_int_equal(grpc_channel_new(endpoint, &tls, &ch), 0);
                 /* Twice: after an error the channel must be as good as new. */
                 for (unsigned turn = 0; turn < (s->flags & HANG_UP ? 1 : 2); turn++) {
-                        _cleanup_free_ char *why = NULL;
+                        _cleanup_free_ Error *why = NULL;
                         GrpcStatus status = {};
                         Collected c = {};
                         int r = call_server(ch, s, &c, &status, &why);
@@ -444,7 +444,8 @@ static void test_hostile_members(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
-                _cleanup_free_ char *endpoint = NULL, *why = NULL;
+                _cleanup_free_ char *endpoint = NULL;
+                _cleanup_free_ Error *why = NULL;
                 pid_t pid = start_server(&table[i], &endpoint);
                 int r;
 

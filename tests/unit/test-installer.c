@@ -43,7 +43,7 @@ static int remove_folder(void **state) {
 
 static void expect(const char *says) {
         _cleanup_(installer_done) Installer i = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = installer_find(dir, &i, &why);
 
         if (!says) {
@@ -212,7 +212,8 @@ static void test_others_can_change_it(void **state) {
 }
 
 static void check_path(uid_t uid, gid_t gid, int is) {
-        _cleanup_free_ char *path = at("a/b/f"), *why = NULL;
+        _cleanup_free_ char *path = at("a/b/f");
+        _cleanup_free_ Error *why = NULL;
         int r = installer_check_path(path, S_IFREG, uid, gid, &why);
 
         if (r != is)

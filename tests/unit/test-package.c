@@ -137,14 +137,14 @@ static void pack(const Item *items, size_t n) {
         pack_as(items, n, true, ARCHIVE_FORMAT_TAR_PAX_INTERCHANGE);
 }
 
-static int inspect(PackageInfo **ret, char **reterr) {
+static int inspect(PackageInfo **ret, Error **reterr) {
         *ret = NULL;
         return package_inspect(package, ret, reterr);
 }
 
 static void expect_refused(const char *what) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = inspect(&info, &why);
 
         if (r != -EBADMSG)

@@ -213,7 +213,8 @@ static void test_hosts(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(etcd_members_freep) EtcdMembers *members = make_members(table[i].members);
                 _cleanup_(work_freep) Work *w = make_addition(table[i].nodes, "{}");
-                _cleanup_free_ char *first = NULL, *last = NULL, *all = NULL, *why = NULL;
+                _cleanup_free_ char *first = NULL, *last = NULL, *all = NULL;
+                _cleanup_free_ Error *why = NULL;
                 const Host *new;
                 unsigned number = 0;
 

@@ -32,7 +32,7 @@ static void test_path_is_one_word(void **state) {
 
 static void test_commands_survive_prefixes(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         (void) fail(&why, -EIO, "no access; %s. %s", advise("run", "setfacl -m u:%s:r /a", "etcd"),
                     advise_on("10.0.0.2", PURPOSE("If %s is lost, run", "10.0.0.3"), "timedatectl set-ntp true"));

@@ -67,7 +67,7 @@ static json_t *parse(const char *text) {
 }
 
 /* The record outlives the JSON that it was read from. */
-static int read_whole(const char *text, Whole *ret, char **reterr) {
+static int read_whole(const char *text, Whole *ret, Error **reterr) {
         _cleanup_json_ json_t *json = parse(text);
 
         return whole_read(json, ret, reterr);

@@ -101,7 +101,8 @@ static void test_lost_root(void **state) {
 }
 
 static void test_damaged_info(void **state) {
-        _cleanup_free_ char *path = format("%s/before/info", store), *text = NULL, *why = NULL;
+        _cleanup_free_ char *path = format("%s/before/info", store), *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE], changed[DIGEST_HEX_SIZE];
         size_t size, undone = 0;
         int r;

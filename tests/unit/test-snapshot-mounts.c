@@ -26,7 +26,7 @@ static void change_and_undo(void) {
 
         take("before", digest);
         for (const Change *c = changes; c->what; c++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (c->make == change_all_gone || c->make == change_tree_to_link)
                         continue;
@@ -78,18 +78,18 @@ static void test_file_is_mount_point(void **state) {
         assert_int_equal(umount(at("tree/c2ca0c898/config.yaml")), 0);
 }
 
-static int rewrite_copy(void *path, char **reterr) {
+static int rewrite_copy(void *path, Error **reterr) {
         _cleanup_free_ char *copy = format("%s%s", at("rehearsal"), (char *) path);
 
         return replace_file_durable(copy, "rehearsed", 9);
 }
 
-static int rewrite_both(void *path, char **reterr) {
+static int rewrite_both(void *path, Error **reterr) {
         assert_int_equal(replace_file_durable(path, "theirs", 6), 0);
         return rewrite_copy(path, reterr);
 }
 
-static int do_nothing(void *path, char **reterr) {
+static int do_nothing(void *path, Error **reterr) {
         return 0;
 }
 

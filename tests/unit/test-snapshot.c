@@ -78,7 +78,7 @@ static void test_change_and_undo(void **state) {
         take("before", digest);
         for (const Change *c = changes; c->what; c++) {
                 _cleanup_strv_ char **differences = NULL, **none = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 char changed[DIGEST_HEX_SIZE];
 
                 make_copies("before", c->make);
@@ -182,7 +182,7 @@ static void test_changed_by_others(void **state) {
 /* Nor can an account hold up an undo by writing to its file all the time. */
 static void test_written_all_the_time(void **state) {
         _cleanup_strv_ char **kept = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
         pid_t pid;
         int r;

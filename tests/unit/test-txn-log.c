@@ -119,7 +119,7 @@ static void test_flip_everywhere(void **state) {
         for (size_t i = 0; i < size; i++)
                 for (unsigned bit = 0; bit < 8; bit++) {
                         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-                        _cleanup_free_ char *why = NULL;
+                        _cleanup_free_ Error *why = NULL;
                         bool torn = false, zero;
                         int r;
 

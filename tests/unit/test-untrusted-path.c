@@ -158,7 +158,8 @@ static void test_odd_names_beside(void **state) {
 }
 
 static int find(const char *path, const char *elsewhere) {
-        _cleanup_free_ char *real = NULL, *why = NULL;
+        _cleanup_free_ char *real = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = data_path_find(path, elsewhere, &real, &why);
 
         assert_true(r >= 0 || why);

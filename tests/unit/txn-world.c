@@ -8,7 +8,7 @@
 World *w;
 char dir[] = "/tmp/test-txn-XXXXXX";
 
-static int at(unsigned step, int point, char **reterr) {
+static int at(unsigned step, int point, Error **reterr) {
         if (w->die_step == (int) step && w->die_point == point) {
                 w->die_step = -1;
                 raise(SIGKILL);
@@ -21,7 +21,7 @@ static int at(unsigned step, int point, char **reterr) {
         return 0;
 }
 
-static int check(unsigned i, char **reterr) {
+static int check(unsigned i, Error **reterr) {
         int r = at(i, BEFORE_CHECK, reterr);
 
         if (r < 0)
@@ -33,7 +33,7 @@ static int check(unsigned i, char **reterr) {
         return 1;
 }
 
-static int apply(unsigned i, char **reterr) {
+static int apply(unsigned i, Error **reterr) {
         int r = at(i, BEFORE_APPLY, reterr);
 
         if (r < 0)
@@ -43,12 +43,12 @@ static int apply(unsigned i, char **reterr) {
         return at(i, AFTER_APPLY, reterr);
 }
 
-static int prove(unsigned i, char **reterr) {
+static int prove(unsigned i, Error **reterr) {
         return w->bit[i] ? at(i, AFTER_PROVE, reterr) : -EUCLEAN;
 }
 
 /* Newest first. */
-static int undo_from(unsigned end, unsigned begin, char **reterr) {
+static int undo_from(unsigned end, unsigned begin, Error **reterr) {
         assert_true(w->no_cancel);
         for (unsigned i = end; i-- > begin;) {
                 int r = at(i, BEFORE_UNDO, reterr);
@@ -65,16 +65,16 @@ static int undo_from(unsigned end, unsigned begin, char **reterr) {
         return 0;
 }
 
-static int undo_commit(void *world, char **reterr) {
+static int undo_commit(void *world, Error **reterr) {
         return undo_from(STEPS, COMMIT, reterr);
 }
 
-static int undo(void *world, char **reterr) {
+static int undo(void *world, Error **reterr) {
         assert_false(w->bit[COMMIT]);
         return undo_from(COMMIT, 0, reterr);
 }
 
-static int happened(unsigned i, char **reterr) {
+static int happened(unsigned i, Error **reterr) {
         return w->unknown ? fail(reterr, -EHOSTUNREACH, "nobody answers") : w->bit[i];
 }
 
@@ -94,7 +94,7 @@ STEP_FUNCTIONS(2)
 STEP_FUNCTIONS(3)
 STEP_FUNCTIONS(4)
 
-static int happened3(void *world, char **reterr) {
+static int happened3(void *world, Error **reterr) {
         return happened(3, reterr);
 }
 
@@ -113,7 +113,7 @@ static const Step all[STEPS] = {
 };
 const Step *plan[STEPS];
 
-static int snapshot(void *world, const Step *step, json_t *digests, char **reterr) {
+static int snapshot(void *world, const Step *step, json_t *digests, Error **reterr) {
         for (unsigned i = 0; i < STEPS; i++)
                 w->snapshots[i] += step == plan[i];
         return json_object_set_new(digests, "host", json_string(step->name));
@@ -140,7 +140,7 @@ static bool going_down(void *world) {
         return w->down;
 }
 
-static int may_begin(void *world, const Step *step, char **reterr) {
+static int may_begin(void *world, const Step *step, Error **reterr) {
         unsigned i = 0;
         int r;
 
@@ -195,7 +195,7 @@ void new_world(void) {
                 plan[i] = all + i;
 }
 
-static int abandon(void *world, char **reterr) {
+static int abandon(void *world, Error **reterr) {
         w->abandoned++;
         return 0;
 }

@@ -9,7 +9,7 @@
 static inline Work *work_fixture(const char *kind, const char *const *nodes, const char *options, const char *dir) {
         _cleanup_json_ json_t *json = json_loads(options, 0, NULL);
         const JobOrder order = { .kind = kind, .nodes = (char *const *) nodes, .options = json };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Work *w = NULL;
 
         assert_non_null(json);

@@ -46,7 +46,7 @@ static int query(const PackageFile *p, char **ret) {
         return program_read(streq(p->type, "deb") ? deb : rpm, QUERY_SECONDS, ret);
 }
 
-int package_file_read(const char *path, PackageFile *ret, char **reterr) {
+int package_file_read(const char *path, PackageFile *ret, Error **reterr) {
         _cleanup_free_ char *said = NULL;
         int r;
 

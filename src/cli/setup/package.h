@@ -5,6 +5,7 @@
 
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct PackageFile {
@@ -17,4 +18,4 @@ typedef struct PackageFile {
 void package_file_done(PackageFile *p);
 
 /* Refuses anything but a package of dhetcd. */
-int package_file_read(const char *path, PackageFile *ret, char **reterr) _must_check_;
+int package_file_read(const char *path, PackageFile *ret, Error **reterr) _must_check_;

@@ -568,7 +568,7 @@ static const char *quote_ssh(const Session *s) {
         return output_quote("ssh", *s->messages ? s->messages : s->output);
 }
 
-static int explain_elsewhere(const char *destination, Session *s, char **reterr) {
+static int explain_elsewhere(const char *destination, Session *s, Error **reterr) {
         char *name = strstr(s->output, "\n" ELSEWHERE) + strlen("\n" ELSEWHERE);
 
         name[strcspn(name, "\r\n")] = '\0';
@@ -577,7 +577,7 @@ static int explain_elsewhere(const char *destination, Session *s, char **reterr)
                     destination, SHORT(name));
 }
 
-static int explain_login(const Login *login, const char *destination, Session *s, int error, char **reterr) {
+static int explain_login(const Login *login, const char *destination, Session *s, int error, Error **reterr) {
         const char *purpose = login->operator.name ? PURPOSE("As %s, try", login->operator.name) : "Try";
         const char *line = open_line(s);
 
@@ -616,9 +616,9 @@ static bool root_may_try(const Login *login, const Session *s, int error) {
                !strstr(s->messages, "Host key verification failed");
 }
 
-int session_open(Login *login, const char *destination, const char *address, Session **ret, char **reterr) {
+int session_open(Login *login, const char *destination, const char *address, Session **ret, Error **reterr) {
         _cleanup_(session_freep) Session *s = calloc(1, sizeof(Session));
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         assert(!destination || address_check(address) >= 0);
@@ -675,7 +675,7 @@ static int exchange(Session *s, const char *command, const void *data, size_t si
 }
 
 int session_run(Session *s, const char *command, const void *data, size_t size, unsigned seconds, char **ret,
-                char **reterr) {
+                Error **reterr) {
         int r;
 
         clear_output(s);

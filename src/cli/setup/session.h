@@ -27,7 +27,8 @@ Session *session_free(Session *s);
 DEFINE_CLEANUP(Session *, session_free)
 
 /* `destination` is for ssh, and sudo is run only on a host that has the address. Both are NULL for this host. */
-int session_open(Login *login, const char *destination, const char *address, Session **ret, char **reterr) _must_check_;
+int session_open(Login *login, const char *destination, const char *address, Session **ret,
+                 Error **reterr) _must_check_;
 
 /* How the operator has reached a host. It is empty for this host. */
 typedef struct SessionWay {
@@ -46,7 +47,7 @@ const SessionWay *session_way(const Session *s);
  *      habits          a line with a destination for root's "ssh -G"
  *      plan            a line with the arguments of "dhetcd plan" */
 int session_run(Session *s, const char *command, const void *data, size_t size, unsigned seconds, char **ret,
-                char **reterr) _must_check_;
+                Error **reterr) _must_check_;
 
 /* Returns the last lines of a program's output as a part of a message, as quote() does. */
 const char *output_quote(const char *source, const char *output);

@@ -38,7 +38,7 @@ SiteHost *site_find(Site *site, const char *address) {
         return NULL;
 }
 
-static int send_request(Session *session, const SetupRequest *request, SetupAnswer *ret, char **reterr) {
+static int send_request(Session *session, const SetupRequest *request, SetupAnswer *ret, Error **reterr) {
         _cleanup_json_ json_t *sent = setup_request_write(request), *json = NULL;
         _cleanup_free_ char *text = sent ? json_to_text(sent, JSON_COMPACT) : NULL, *output = NULL;
         const char *line;
@@ -67,7 +67,7 @@ static int send_request(Session *session, const SetupRequest *request, SetupAnsw
 
 /* ---- the settings ---- */
 
-static int survey_this_host(Site *site, char *const *names, char **reterr) {
+static int survey_this_host(Site *site, char *const *names, Error **reterr) {
         const SetupRequest request = { .action = SETUP_SURVEY, .address = "", .account = "", .names = names };
         const SetupSurvey *survey;
         int r;
@@ -293,7 +293,7 @@ static int gather_hosts(Site *site, char **typed) {
 
 int site_gather(Site *site, char **typed) {
         _cleanup_strv_ char **names = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = check_typed(typed, &names);
@@ -331,7 +331,7 @@ int site_report(const SiteHost *h, const char *why, int error) {
 
 /* ---- one host ---- */
 
-static int read_version(Site *site, SiteHost *h, char **reterr) {
+static int read_version(Site *site, SiteHost *h, Error **reterr) {
         _cleanup_free_ char *output = NULL;
         int r;
 
@@ -354,7 +354,7 @@ static int read_version(Site *site, SiteHost *h, char **reterr) {
         return 0;
 }
 
-int site_open_host(Site *site, SiteHost *h, char **reterr) {
+int site_open_host(Site *site, SiteHost *h, Error **reterr) {
         int r;
 
         if (h->this_host) {
@@ -402,7 +402,7 @@ static int find_cause(char *output, char ***ret) {
         return 0;
 }
 
-int site_install(Site *site, SiteHost *h, char ***ret_cause, char **reterr) {
+int site_install(Site *site, SiteHost *h, char ***ret_cause, Error **reterr) {
         const PackageFile *p = &site->package;
         _cleanup_free_ char *output = NULL;
         int r;
@@ -454,7 +454,7 @@ static int list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
         return 0;
 }
 
-int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, char **reterr) {
+int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, Error **reterr) {
         _cleanup_(setup_request_done) SetupRequest request = site->common;
         int r;
 

@@ -54,10 +54,10 @@ int site_share_settings(Site *site) _must_check_;
 int site_report(const SiteHost *h, const char *why, int error);
 
 /* Logs in, and finds out which dhetcd the host has. */
-int site_open_host(Site *site, SiteHost *h, char **reterr) _must_check_;
+int site_open_host(Site *site, SiteHost *h, Error **reterr) _must_check_;
 
 /* After a failure of the package manager, *ret_cause has the lines with its cause. */
-int site_install(Site *site, SiteHost *h, char ***ret_cause, char **reterr) _must_check_;
+int site_install(Site *site, SiteHost *h, char ***ret_cause, Error **reterr) _must_check_;
 
 /* Has dhetcd-setup carry out an action there. An error in the answer is a failure. */
-int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, char **reterr) _must_check_;
+int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, Error **reterr) _must_check_;

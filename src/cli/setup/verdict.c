@@ -48,7 +48,7 @@ static int find_next_job(Site *site, NextJob *ret) {
 }
 
 /* Returns the exit code of "dhetcd plan", and its JSON. */
-static int ask_for_plan(const Site *site, const NextJob *j, json_t **ret, char **reterr) {
+static int ask_for_plan(const Site *site, const NextJob *j, json_t **ret, Error **reterr) {
         _cleanup_free_ char *line = format("%s%s\n", j->old ? "replace " : "", j->words), *output = NULL;
         int r;
 
@@ -152,7 +152,7 @@ static int report_plan(const NextJob *j, const json_t *json) {
 int verdict_print(Site *site) {
         _cleanup_(next_job_done) NextJob job = {};
         _cleanup_json_ json_t *json = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = find_next_job(site, &job);

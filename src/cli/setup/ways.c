@@ -46,7 +46,7 @@ static const SiteHost *find_caller(Site *site, const SiteHost *h) {
 
 /* ---- asking ---- */
 
-static int ask_sshd(Site *site, SiteHost *h, Way *ret, char **reterr) {
+static int ask_sshd(Site *site, SiteHost *h, Way *ret, Error **reterr) {
         const char *from = find_caller(site, h)->address, *account = site->common.account, *home;
         const char *name = address_check(way_name(site, h)) >= 0 ? way_name(site, h) : h->address;
         _cleanup_free_ char *output = NULL, *line = NULL;
@@ -140,7 +140,7 @@ static int try_connect(const struct addrinfo *to, unsigned seconds) {
 }
 
 /* The jobs' logins follow root's own configuration of ssh. */
-static int ask_roots_ssh(const Site *site, const char *name, SshHabits *ret, char **reterr) {
+static int ask_roots_ssh(const Site *site, const char *name, SshHabits *ret, Error **reterr) {
         const char *line = PURPOSE("%s\n", name);
         _cleanup_free_ char *output = NULL;
         int r;
@@ -155,7 +155,7 @@ static int ask_roots_ssh(const Site *site, const char *name, SshHabits *ret, cha
 
 /* Finds a bastion before anything is installed. sshd penalizes a connection without a login, so none is made where the
  * operator's own has shown the way. The test of the logins reports whatever is not decided here. */
-static int check_direct(const Site *site, const SiteHost *h, char **reterr) {
+static int check_direct(const Site *site, const SiteHost *h, Error **reterr) {
         const struct addrinfo hints = { .ai_flags = AI_NUMERICSERV, .ai_socktype = SOCK_STREAM };
         const SessionWay *own = session_way(h->session);
         _cleanup_(ssh_habits_done) SshHabits root = {};
@@ -251,7 +251,7 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
 /* ---- all hosts ---- */
 
 /* sshd's settings may depend on the address and the port, so it is asked again after a change. */
-static int take_listener(Site *site, SiteHost *h, Way *way, char **reterr) {
+static int take_listener(Site *site, SiteHost *h, Way *way, Error **reterr) {
         int r;
 
         r = choose_listener(site, h, &way->sshd);
@@ -261,7 +261,7 @@ static int take_listener(Site *site, SiteHost *h, Way *way, char **reterr) {
         return ask_sshd(site, h, way, reterr);
 }
 
-static int find_way(Site *site, SiteHost *h, Way *way, char **reterr) {
+static int find_way(Site *site, SiteHost *h, Way *way, Error **reterr) {
         const SessionWay *own = session_way(h->session);
         int r;
 
@@ -304,7 +304,7 @@ int ways_find(Site *site) {
 
         FOREACH_SITE_HOST (h, site) {
                 _cleanup_(way_done) Way way = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session)

@@ -57,7 +57,7 @@ static int make_backup(char **ret_job) {
         return k;
 }
 
-static int write_to_stdout(const Backup *b, char **reterr) {
+static int write_to_stdout(const Backup *b, Error **reterr) {
         struct stat st;
         bool is_file = fstat(STDOUT_FILENO, &st) >= 0 && S_ISREG(st.st_mode);
         int r;
@@ -72,7 +72,7 @@ static int write_to_stdout(const Backup *b, char **reterr) {
         return 0;
 }
 
-static int fill_and_rename(const Backup *b, int fd, const char *temporary, const char *path, char **reterr) {
+static int fill_and_rename(const Backup *b, int fd, const char *temporary, const char *path, Error **reterr) {
         int r;
 
         r = backup_export(b, fd, reterr);
@@ -86,7 +86,7 @@ static int fill_and_rename(const Backup *b, int fd, const char *temporary, const
 }
 
 /* An earlier export stays whole until the new one is complete. */
-static int write_to_file(const Backup *b, char **reterr) {
+static int write_to_file(const Backup *b, Error **reterr) {
         _cleanup_free_ char *path = format("%s%s", strchr(args.export, '/') ? "" : "./", args.export),
                             *temporary = format("%s.dhetcd-XXXXXX", path ?: "");
         _cleanup_close_ int fd = -EBADF;
@@ -104,7 +104,7 @@ static int write_to_file(const Backup *b, char **reterr) {
         return r;
 }
 
-static int check_and_write(Backup *b, char **reterr) {
+static int check_and_write(Backup *b, Error **reterr) {
         int r;
 
         r = backup_check(b, NULL, reterr);
@@ -116,7 +116,7 @@ static int check_and_write(Backup *b, char **reterr) {
         return write_to_file(b, reterr);
 }
 
-static int export_job(const char *job, char **reterr) {
+static int export_job(const char *job, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(backup_freep) Backup *b = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -185,7 +185,8 @@ static int check_export(const char *job) {
 }
 
 int backup_export_verb(const char *job) {
-        _cleanup_free_ char *made = NULL, *why = NULL;
+        _cleanup_free_ char *made = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = check_export(job);

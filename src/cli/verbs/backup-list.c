@@ -142,7 +142,7 @@ static int show_backup_rows(BackupRows *rows) {
         return k;
 }
 
-int backup_catalog(sd_bus *bus, Catalog *ret, char **reterr) {
+int backup_catalog(sd_bus *bus, Catalog *ret, Error **reterr) {
         Waiting *waiting = waiting_begin("Asking the hosts for their backups");
         int r;
 
@@ -155,7 +155,7 @@ int backup_list_verb(sd_bus *bus) {
         _cleanup_(backup_rows_done) BackupRows rows = {};
         _cleanup_(catalog_done) Catalog catalog = {};
         _cleanup_(job_list_done) JobList jobs = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = client_list_jobs(bus, &jobs, NULL);

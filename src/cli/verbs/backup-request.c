@@ -27,7 +27,7 @@ static bool is_stream(const char *name) {
         return streq(name, "-") || (!args.host && stat(name, &st) >= 0 && S_ISFIFO(st.st_mode));
 }
 
-static int spool_stream(const char *name, char **reterr) {
+static int spool_stream(const char *name, Error **reterr) {
         _cleanup_close_ int fd = streq(name, "-") ? dup(STDIN_FILENO) : open(name, O_RDONLY | O_CLOEXEC);
         _cleanup_(config_freep) Config *config = NULL;
         int r;
@@ -67,7 +67,7 @@ static int spool_stream(const char *name, char **reterr) {
 }
 
 static int request_stream(const char *name) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (args.host || !args.block) {

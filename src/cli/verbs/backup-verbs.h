@@ -20,4 +20,4 @@ int backup_export_verb(const char *job);
 int backup_list_verb(sd_bus *bus);
 
 /* Asks all hosts for their backups. Returns a negative errno, unlike the verbs. */
-int backup_catalog(sd_bus *bus, Catalog *ret, char **reterr);
+int backup_catalog(sd_bus *bus, Catalog *ret, Error **reterr);

@@ -55,7 +55,7 @@ static int say_absent(const char *path) {
 
 /* *ret is empty; the caller's to be done with, also on failure. */
 static int open_file(const char *path, CnfFile *ret) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         ret->path = realpath(path, NULL);
@@ -128,7 +128,8 @@ static int write_with_backup(const CnfFile *f, const char *text, size_t size, ch
 
 /* Roles of the new nodes, from each --role=A,B=false. */
 static int append_role(const char *text, size_t size, char ***roles) {
-        _cleanup_free_ char *word = strndup(text, size), *role = NULL, *why = NULL;
+        _cleanup_free_ char *word = strndup(text, size), *role = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = word ? cluster_cnf_role(word, &role, &why) : -ENOMEM;
 
         if (r == -EINVAL) {
@@ -204,7 +205,8 @@ static int save_cnf_file(const CnfFile *f, const char *text) {
 
 static int add_hosts(const CnfFile *f, char *const *hosts) {
         _cleanup_strv_ char **roles = NULL;
-        _cleanup_free_ char *why = NULL, *text = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         CnfAddition a;
         int k, r;
 
@@ -225,7 +227,8 @@ static int add_hosts(const CnfFile *f, char *const *hosts) {
 
 static int remove_hosts(const CnfFile *f, char *const *hosts) {
         const CnfRemoval removal = { .hosts = hosts, .all_roles = args.all_roles, .resolver = &cnf_system_resolver };
-        _cleanup_free_ char *why = NULL, *text = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = refuse_errors(f);

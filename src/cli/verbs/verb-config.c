@@ -36,7 +36,7 @@ int verb_config(int argc, char **argv) {
         _cleanup_json_ json_t *array = args.json == JSON_OFF ? NULL : json_array();
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_strv_ char **warnings = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         int r;
 
         r = config_load(NULL, &config, &warnings, &error);

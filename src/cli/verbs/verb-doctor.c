@@ -153,7 +153,7 @@ static int fix(sd_bus *bus, const DoctorAnswer *before) {
 }
 
 /* The message takes the way of every other one. */
-static int send_test_message(char **reterr) {
+static int send_test_message(Error **reterr) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int r;
@@ -201,7 +201,7 @@ static bool print_ignored_settings(void) {
 }
 
 static int test_notification(void) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Waiting *waiting;
         bool some_ignored;
         int r;

@@ -54,7 +54,7 @@ static int open_hosts(Site *site) {
         bool failed = false;
 
         FOREACH_SITE_HOST (h, site) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = site_open_host(site, h, &why);
@@ -71,7 +71,7 @@ static int open_hosts(Site *site) {
         return failed ? stop(PASS_PLAN) : EXIT_DONE;
 }
 
-static int check_package_for(const Site *site, const SiteHost *h, char **reterr) {
+static int check_package_for(const Site *site, const SiteHost *h, Error **reterr) {
         const char *wanted = site->package.version ?: DHETCD_VERSION, *type = h->is_debian ? "deb" : "rpm";
 
         if (h->version && strverscmp(h->version, wanted) > 0)
@@ -94,7 +94,7 @@ static int check_packages(Site *site) {
         int k = EXIT_DONE;
 
         FOREACH_SITE_HOST (h, site) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = h->session ? check_package_for(site, h, &why) : 0;
 
                 if (r < 0)
@@ -138,7 +138,7 @@ static int plan_installation(const Site *site, SiteHost *h) {
         return r;
 }
 
-static int plan_action(Site *site, SiteHost *h, const char *action, char **reterr) {
+static int plan_action(Site *site, SiteHost *h, const char *action, Error **reterr) {
         _cleanup_(setup_answer_done) SetupAnswer answer = {};
         int r;
 
@@ -153,7 +153,7 @@ static const char *revoking_action(void) {
         return args.all ? SETUP_REVOKE_ALL : SETUP_REVOKE;
 }
 
-static int plan_host(Site *site, SiteHost *h, char **reterr) {
+static int plan_host(Site *site, SiteHost *h, Error **reterr) {
         int r;
 
         if (args.remove)
@@ -225,7 +225,7 @@ static int confirm_plan(Site *site, const char *question, bool *ret_changes) {
         *ret_changes = false;
 
         FOREACH_SITE_HOST (h, site) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session && !h->dead)
@@ -257,7 +257,7 @@ static int confirm_plan(Site *site, const char *question, bool *ret_changes) {
 static int install_packages(Site *site) {
         FOREACH_SITE_HOST (h, site) {
                 _cleanup_strv_ char **cause = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session || !h->needs_package)
@@ -282,7 +282,7 @@ static int install_packages(Site *site) {
 
 static int identify_hosts(Site *site, Pass pass) {
         FOREACH_SITE_HOST (h, site) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session || h->needs_package)
@@ -298,7 +298,7 @@ static int identify_hosts(Site *site, Pass pass) {
 static int apply_to_hosts(Site *site, const char *action) {
         FOREACH_SITE_HOST (h, site) {
                 _cleanup_(setup_answer_done) SetupAnswer answer = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session || !h->has_helper)
@@ -338,7 +338,7 @@ static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal 
 static int try_logins(Site *site) {
         FOREACH_SITE_HOST (h, site) {
                 _cleanup_(setup_answer_done) SetupAnswer answer = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!h->session)
@@ -445,7 +445,7 @@ static int set_up(Site *site) {
 
 static int revoke_on_host(Site *site, SiteHost *h) {
         _cleanup_(setup_answer_done) SetupAnswer answer = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!h->session || !h->has_helper)
@@ -545,7 +545,7 @@ static const char *find_remedy(const Operator *o) {
 
 int verb_setup(int argc, char **argv) {
         _cleanup_(site_done) Site site = { .common = { .mail = args.mail, .nights = args.nights } };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k, r;
 
         k = check_usage(argv + 1);

@@ -209,7 +209,7 @@ static int confirm_keys(Trust *t) {
 
 /* ---- the file ---- */
 
-static int read_known_hosts(const char *path, char **ret, char **reterr) {
+static int read_known_hosts(const char *path, char **ret, Error **reterr) {
         int r = read_file(path, KNOWN_HOSTS_SIZE_MAX, true, ret, NULL);
 
         if (r == -ENOENT) {
@@ -224,7 +224,8 @@ static int read_known_hosts(const char *path, char **ret, char **reterr) {
 /* Replaces our own file by what `edit` makes of it (NULL on OOM). Two at once must not lose each other's lines. */
 static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *text), bool *ret_changed) {
         const char *path = t->config->ssh_known_hosts_file;
-        _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL, *why = NULL;
+        _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL;
+        _cleanup_free_ Error *why = NULL;
         const char *dir = copy ? dirname(copy) : NULL;
         int r = dir ? mkdir_durable(dir, 0755) : -ENOMEM;
         _cleanup_close_ int lock = r < 0 ? -EBADF : open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -364,7 +365,7 @@ static int remove_trust(Trust *t) {
 static int list_file(const char *path, json_t *array) {
         _cleanup_(known_keys_done) KnownKeys keys = {};
         _cleanup_free_ char *text = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = read_known_hosts(path, &text, &why);
@@ -446,7 +447,7 @@ static int trust_each(const Config *config, char *const *addresses) {
 
 int verb_trust(int argc, char **argv) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (config_load(NULL, &config, NULL, &why) < 0) {
                 fprintf(stderr, "dhetcd: The configuration is invalid: %s\n", error_text(why, -EINVAL));

@@ -154,9 +154,10 @@ int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userd
         return 0;
 }
 
-int root_client_endpoints(char ***ret, char **reterr) {
+int root_client_endpoints(char ***ret, Error **reterr) {
         static const char path[] = DH_ROOT_CLIENT_DIR "/endpoints";
-        _cleanup_free_ char *text = NULL, *why = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **endpoints = NULL;
         int r;
 

@@ -6,6 +6,7 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define ENDPOINTS_SIZE_MAX 8192U
@@ -26,4 +27,4 @@ int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userd
                      const void *userdata) _must_check_;
 
 /* Reads the client URLs that this host's root client has, one at least. */
-int root_client_endpoints(char ***ret, char **reterr) _must_check_;
+int root_client_endpoints(char ***ret, Error **reterr) _must_check_;

@@ -20,7 +20,7 @@ void membership_done(Membership *m) {
         json_decref(m->resolved);
 }
 
-static int add_node(Membership *m, const NodeRecord *node, bool left, char **reterr) {
+static int add_node(Membership *m, const NodeRecord *node, bool left, Error **reterr) {
         const char *address = node->address, *url = node->url;
         Node *n;
         int r;
@@ -49,7 +49,7 @@ static int add_node(Membership *m, const NodeRecord *node, bool left, char **ret
         return member_tls_parse(node->tls, &n->tls, reterr);
 }
 
-static int parse_of_1_0(const MembershipRecord *request, Membership *m, char **reterr) {
+static int parse_of_1_0(const MembershipRecord *request, Membership *m, Error **reterr) {
         int r;
 
         r = certificates_parse(request->authorities, &m->authorities, reterr);
@@ -67,7 +67,7 @@ static int parse_of_1_0(const MembershipRecord *request, Membership *m, char **r
         return add_node(m, &(NodeRecord){ .address = request->without }, /* left= */ true, reterr);
 }
 
-int membership_parse(const MembershipRecord *request, Membership *ret, char **reterr) {
+int membership_parse(const MembershipRecord *request, Membership *ret, Error **reterr) {
         int r;
 
         ret->nodes = calloc(NODES_MAX, sizeof(Node));

@@ -25,7 +25,7 @@ typedef struct Membership {
         json_t *resolved;         /* { NAME: its only address, or "" } */
 } Membership;
 
-int membership_parse(const MembershipRecord *request, Membership *ret, char **reterr) _must_check_;
+int membership_parse(const MembershipRecord *request, Membership *ret, Error **reterr) _must_check_;
 void membership_done(Membership *m);
 
 /* Sets `ret` to the one address that a host name has. Returns false if it has none, or several. */

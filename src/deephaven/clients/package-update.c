@@ -43,7 +43,7 @@ static int update_endpoints(PackageEntry *e, const Membership *m) {
         return set_text(e, text);
 }
 
-static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, char **reterr) {
+static int update_trust(PackageEntry *e, unsigned roles, const Membership *m, Error **reterr) {
         _cleanup_(trust_edit_done) TrustEdit edit = {};
         _cleanup_free_ char *text = NULL;
         TrustChanges changes;
@@ -67,7 +67,7 @@ static bool has_left(const Membership *m, const char *address) {
         return false;
 }
 
-static int update_initial_cluster(PackageEntry *e, const Membership *m, char **reterr) {
+static int update_initial_cluster(PackageEntry *e, const Membership *m, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_free_ char *cluster = NULL, *text = NULL;
         _cleanup_strv_ char **kept = NULL;
@@ -123,7 +123,7 @@ static char *part_of_node(const PackageArchive *p, const PackageTls *tls, const 
         return TAKE_PTR(folder);
 }
 
-int package_update(PackageArchive *p, const Membership *m, char **reterr) {
+int package_update(PackageArchive *p, const Membership *m, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls tls = {};
         _cleanup_strv_ char **gone = NULL;
         int changed = 0, r;
@@ -166,7 +166,7 @@ int package_update(PackageArchive *p, const Membership *m, char **reterr) {
         return changed || gone;
 }
 
-int package_check_authority(const PackageArchive *p, const PackageTls *tls, const Membership *m, char **reterr) {
+int package_check_authority(const PackageArchive *p, const PackageTls *tls, const Membership *m, Error **reterr) {
         for (size_t i = 0; i < p->n; i++) {
                 const PackageEntry *authority = client_entry(p, i, "authority");
 

@@ -13,7 +13,7 @@
 
 static const char key_characters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 
-int cluster_cnf_role(const char *text, char **ret, char **reterr) {
+int cluster_cnf_role(const char *text, char **ret, Error **reterr) {
         size_t n = strspn(text, key_characters);
         bool value = streq(text + n, "") || streq(text + n, "=true");
 
@@ -29,7 +29,7 @@ int cluster_cnf_role(const char *text, char **ret, char **reterr) {
 /* ---- edits of the text ---- */
 
 /* Takes the text, which is NULL after a failed allocation, and makes it the file. */
-static int replace_text(ClusterCnf **c, char *text, char **reterr) {
+static int replace_text(ClusterCnf **c, char *text, Error **reterr) {
         _cleanup_free_ char *owned = text;
         ClusterCnf *parsed;
         int r;
@@ -54,7 +54,7 @@ static const char *quote_for(const ClusterCnf *c, const char *suffix) {
 }
 
 /* Changes a value in its place, or adds its line after the node's last. A new node begins after an empty line. */
-static int set_value(ClusterCnf **cnf, unsigned node, const char *suffix, const char *value, char **reterr) {
+static int set_value(ClusterCnf **cnf, unsigned node, const char *suffix, const char *value, Error **reterr) {
         const ClusterCnf *c = *cnf;
         const CnfEntry *e = cluster_cnf_find(c, node, suffix);
         const char *quote = quote_for(c, suffix);
@@ -85,7 +85,7 @@ static int set_value(ClusterCnf **cnf, unsigned node, const char *suffix, const 
 }
 
 /* Drops the lines of a node. The nodes after it move up, since the numbers may have no gap. */
-static int drop_node(ClusterCnf **cnf, unsigned node, char **reterr) {
+static int drop_node(ClusterCnf **cnf, unsigned node, Error **reterr) {
         const ClusterCnf *c = *cnf;
         char *text = malloc(strlen(c->text) + 1), *end = text; /* a lower number is never longer */
         size_t done = 0;
@@ -113,7 +113,7 @@ static int drop_node(ClusterCnf **cnf, unsigned node, char **reterr) {
 }
 
 /* The file without its generated part; refused if it has errors. */
-static int begin_edit(const ClusterCnf *c, char *const *hosts, ClusterCnf **ret, char **reterr) {
+static int begin_edit(const ClusterCnf *c, char *const *hosts, ClusterCnf **ret, Error **reterr) {
         const CnfFinding *wrong = cluster_cnf_error(c);
 
         if (wrong && wrong->line > 0)
@@ -126,7 +126,7 @@ static int begin_edit(const ClusterCnf *c, char *const *hosts, ClusterCnf **ret,
         return replace_text(ret, strndup(c->text, c->generated), reterr);
 }
 
-static int end_edit(const ClusterCnf *c, char **ret, char **reterr) {
+static int end_edit(const ClusterCnf *c, char **ret, Error **reterr) {
         const CnfFinding *wrong = cluster_cnf_error(c);
 
         if (wrong)
@@ -191,7 +191,7 @@ static bool strip_domain(const ClusterCnf *c, char *name) {
 
 /* The NAME for an address: its name in the name service, if that resolves to the address again. */
 static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfResolver *resolver, const char *address,
-                        char **ret, char **reterr) {
+                        char **ret, Error **reterr) {
         const CnfNode *unknown = first_unresolved(nodes);
         _cleanup_free_ char *name = NULL;
         int r;
@@ -236,7 +236,7 @@ static void new_host_done(NewHost *h) {
 }
 
 /* NAME, ADDRESS or NAME=ADDRESS. */
-static int new_host_parse(const char *text, NewHost *ret, char **reterr) {
+static int new_host_parse(const char *text, NewHost *ret, Error **reterr) {
         const char *equals = strchr(text, '=');
         char buffer[ADDRESS_MAX];
         const char *address = cnf_address(equals ? equals + 1 : text, buffer);
@@ -266,7 +266,7 @@ static bool has_names(const CnfNodes *nodes) {
 }
 
 /* A file without any NAME gets the key that its nodes have. */
-static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const char *given_key, char **reterr) {
+static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const char *given_key, Error **reterr) {
         const char *host = h->address ?: h->name;
         _cleanup_free_ char *key = NULL;
 
@@ -304,7 +304,7 @@ static int needs_route(const ClusterCnf *c, const NewHost *h, const CnfResolver 
         return r == 0;
 }
 
-static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const CnfAddition *a, char **reterr) {
+static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const CnfAddition *a, Error **reterr) {
         int r;
 
         r = set_value(c, number, "NAME", h->name, reterr);
@@ -326,7 +326,7 @@ static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const Cn
 }
 
 /* A node of the file becomes an etcd node in its own place. One whose name does not resolve learns its address. */
-static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, char **reterr) {
+static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, Error **reterr) {
         bool learns = h->address && node->unresolved && !node->route;
         int r;
 
@@ -341,7 +341,7 @@ static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, ch
         return set_value(c, node->number, "ROLE_ETCD", "true", reterr);
 }
 
-static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, char **reterr) {
+static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(new_host_done) NewHost h = {};
         unsigned number = (*c)->n_nodes + 1;
@@ -397,7 +397,7 @@ static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, char
         return 0;
 }
 
-int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, char **reterr) {
+int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *now = NULL;
         const char *key = a->host_key;
         int r;
@@ -417,7 +417,7 @@ int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, char 
 
 /* ---- removing ---- */
 
-static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *removal, char **reterr) {
+static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *removal, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         const CnfNode *node, *unknown;
         int r;
@@ -441,7 +441,7 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
         return drop_node(c, node->number, reterr);
 }
 
-int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, char **reterr) {
+int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *now = NULL;
         int r;
 

@@ -257,7 +257,7 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
                              text, key_size);
 }
 
-static int parse_cnf_lines(ClusterCnf *c, char **reterr) {
+static int parse_cnf_lines(ClusterCnf *c, Error **reterr) {
         size_t lines = 0;
 
         for (char *line = c->text, *next; *line; line = next) {
@@ -476,7 +476,7 @@ static int check_cnf(ClusterCnf *c) {
         return r;
 }
 
-int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **reterr) {
+int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *c = calloc(1, sizeof(ClusterCnf));
         int r;
 
@@ -502,7 +502,7 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **re
         return 0;
 }
 
-int cluster_cnf_read(const char *path, ClusterCnf **ret, char **reterr) {
+int cluster_cnf_read(const char *path, ClusterCnf **ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;

@@ -12,6 +12,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define CNF_FILE "cluster.cnf"
@@ -51,10 +52,10 @@ typedef struct ClusterCnf {
 } ClusterCnf;
 
 /* Parses cluster.cnf. Returns -EINVAL only if it contains NUL or is too large; other problems become findings. */
-int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, char **reterr) _must_check_;
+int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, Error **reterr) _must_check_;
 
 /* Reads and parses a cluster.cnf that another account may own. */
-int cluster_cnf_read(const char *path, ClusterCnf **ret, char **reterr) _must_check_;
+int cluster_cnf_read(const char *path, ClusterCnf **ret, Error **reterr) _must_check_;
 ClusterCnf *cluster_cnf_free(ClusterCnf *c);
 DEFINE_CLEANUP(ClusterCnf *, cluster_cnf_free)
 
@@ -98,14 +99,14 @@ typedef struct CnfRemoval {
 } CnfRemoval;
 
 /* "QUERY" (true) or "QUERY=false" as it is written; -EINVAL with what is wrong. ETCD=false is refused. */
-int cluster_cnf_role(const char *text, char **ret, char **reterr) _must_check_;
+int cluster_cnf_role(const char *text, char **ret, Error **reterr) _must_check_;
 
 /* The text without the generated part, and with each host as an etcd node: DH_NODE_n_… with the next n, or
  * ROLE_ETCD=true for one that is there in other roles. Refused (-EINVAL) where the file has errors, or a host is an
  * etcd node in it already; -ENXIO for an address that needs a name. Caller frees. */
-int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, char **reterr) _must_check_;
+int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, Error **reterr) _must_check_;
 
 /* The text without the generated part, and with no host as an etcd node: a node with other roles gets ROLE_ETCD=false,
  * any other loses its lines, and the nodes after it move up. Refused (-EINVAL) where the file has errors, a host is no
  * etcd node in it, or none would be left. Caller frees. */
-int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, char **reterr) _must_check_;
+int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, Error **reterr) _must_check_;

@@ -55,7 +55,7 @@ static uint32_t uses_of(X509 *certificate) {
         return uses & XKU_ANYEKU ? UINT32_MAX : uses;
 }
 
-int certificate_losses(const char *old_pem, const char *new_pem, char **ret, char **reterr) {
+int certificate_losses(const char *old_pem, const char *new_pem, char **ret, Error **reterr) {
         _cleanup_certificates_ Certificates old = {}, new = {};
         _cleanup_strv_ char **list = NULL;
         _cleanup_free_ char *text = NULL;

@@ -112,7 +112,7 @@ TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Poo
         return facts;
 }
 
-static int parse_port(const PortFacts *port, PortTls *ret, char **reterr) {
+static int parse_port(const PortFacts *port, PortTls *ret, Error **reterr) {
         int r;
 
         r = certificates_parse(port->chain, &ret->chain, reterr);
@@ -125,7 +125,7 @@ static int parse_port(const PortFacts *port, PortTls *ret, char **reterr) {
         return certificates_parse(port->trust, &ret->trust, reterr);
 }
 
-int member_tls_parse(const TlsFacts *fact, MemberTls *ret, char **reterr) {
+int member_tls_parse(const TlsFacts *fact, MemberTls *ret, Error **reterr) {
         int r;
 
         if (!fact)

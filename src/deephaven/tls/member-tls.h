@@ -26,4 +26,4 @@ void member_tls_done(MemberTls *t);
 TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Pool **pool);
 
 /* Reads that fact; NULL gives empty lists. */
-int member_tls_parse(const TlsFacts *fact, MemberTls *ret, char **reterr) _must_check_;
+int member_tls_parse(const TlsFacts *fact, MemberTls *ret, Error **reterr) _must_check_;

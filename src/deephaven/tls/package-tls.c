@@ -107,7 +107,7 @@ static PackageEntry *locate(const PackageArchive *p, const PackageEntry *config,
         return is_text(file) ? file : NULL;
 }
 
-static int read_chain(const PackageEntry *e, Certificates *ret, char **reterr) {
+static int read_chain(const PackageEntry *e, Certificates *ret, Error **reterr) {
         int r;
 
         if (!e)
@@ -130,7 +130,7 @@ static void assign_role(const PackageArchive *p, const PackageEntry *config, con
 }
 
 static int read_node(const PackageArchive *p, size_t index, const ConfigYaml *c, PackageTls *t, unsigned *missing,
-                     char **reterr) {
+                     Error **reterr) {
         const PackageEntry *config = p->entries + index;
         PackageNode *node;
         uint16_t port;
@@ -155,7 +155,7 @@ static int read_node(const PackageArchive *p, size_t index, const ConfigYaml *c,
         return read_chain(locate(p, config, c->peer.cert_file), &node->peer, reterr);
 }
 
-static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, char **reterr) {
+static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, Error **reterr) {
         int r;
 
         if (roles & TRUST_SERVERS) {
@@ -171,7 +171,7 @@ static int read_trusted(const PackageEntry *e, unsigned roles, PackageTls *t, ch
         return roles & TRUST_USERS ? trust_parse_unmarked(e->data, &t->users, reterr) : 0;
 }
 
-int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) {
+int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
         unsigned missing = TRUST_SERVERS;
         size_t previous = p->n;
         int r;
@@ -223,7 +223,7 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) {
         return 0;
 }
 
-int package_tls_read_file(const char *path, PackageTls *ret, char **reterr) {
+int package_tls_read_file(const char *path, PackageTls *ret, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         int r;
 

@@ -23,8 +23,8 @@ typedef struct PackageTls {
         Certificates peers, users; /* what the generator lets its members trust, without dhetcd's additions */
 } PackageTls;
 
-int package_tls_read(const PackageArchive *p, PackageTls *ret, char **reterr) _must_check_;
-int package_tls_read_file(const char *path, PackageTls *ret, char **reterr) _must_check_;
+int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) _must_check_;
+int package_tls_read_file(const char *path, PackageTls *ret, Error **reterr) _must_check_;
 void package_tls_done(PackageTls *t);
 
 const PackageNode *package_tls_find(const PackageTls *t, const char *address);

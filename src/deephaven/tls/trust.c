@@ -42,7 +42,7 @@ static bool is_needed(const TrustEdit *e, X509 *certificate) {
 }
 
 /* Edits the text in place, and lists the certificates that stay. */
-static int drop_unneeded(const TrustEdit *e, char *text, Certificates *kept, TrustChanges *changes, char **reterr) {
+static int drop_unneeded(const TrustEdit *e, char *text, Certificates *kept, TrustChanges *changes, Error **reterr) {
         for (const char *cursor = text, *start;;) {
                 _cleanup_(X509_freep) X509 *certificate = NULL;
                 char *mark;
@@ -84,7 +84,7 @@ static int append_marked(char **text, Certificates *present, X509 *certificate, 
         return certificates_add(present, certificate);
 }
 
-int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChanges *ret_changes, char **reterr) {
+int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChanges *ret_changes, Error **reterr) {
         _cleanup_certificates_ Certificates present = {};
         _cleanup_free_ char *edited = strdup(text);
         TrustChanges changes = {};
@@ -119,7 +119,7 @@ int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChan
         return 0;
 }
 
-int trust_parse_unmarked(const char *text, Certificates *list, char **reterr) {
+int trust_parse_unmarked(const char *text, Certificates *list, Error **reterr) {
         for (const char *cursor = text, *start;;) {
                 _cleanup_(X509_freep) X509 *certificate = NULL;
                 int r;

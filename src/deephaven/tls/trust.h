@@ -36,10 +36,10 @@ typedef struct TrustChanges {
 
 /* Returns the edited text in *ret; every other byte stays. */
 int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChanges *ret_changes,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;
 
 /* Adds to the list the certificates of a text that have no mark. */
-int trust_parse_unmarked(const char *text, Certificates *list, char **reterr) _must_check_;
+int trust_parse_unmarked(const char *text, Certificates *list, Error **reterr) _must_check_;
 
 /* Returns whether the text is a bundle of CAs: it has a certificate, all of them are CAs, and it has no key. */
 bool trust_is_bundle(const char *text);

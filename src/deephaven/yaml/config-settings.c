@@ -132,7 +132,7 @@ static int read_section(const json_t *config, const char *section, json_t *setti
         return 0;
 }
 
-int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret, char **reterr) {
+int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_json_ json_t *settings = json_object();
         Identity identity;
@@ -298,7 +298,7 @@ static int find_changes(json_t *config, json_t *settings, json_t **ret) {
 }
 
 int config_settings_apply(const char *text, size_t size, const char *hostname, const json_t *settings, char **ret,
-                          size_t *ret_size, char **reterr) {
+                          size_t *ret_size, Error **reterr) {
         _cleanup_json_ json_t *wanted = json_deep_copy(settings), *changes = NULL;
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_free_ ConfigEdit *edits = NULL;

@@ -7,17 +7,19 @@
  * Settings are a JSON object { KEY: VALUE }, with values as etcd reads them. A key of the two TLS sections is
  * "SECTION.KEY"; any other list or mapping is one value. The functions do no I/O. */
 
+#include "basic/error.h"
 #include "basic/json-util.h"
 
 /* Reads the settings. In the paths of log-outputs, the member's name, address and host name become placeholders.
  * SECTION.trusted-ca-file is included: its content is the member's own, but its presence makes etcd ask for client
  * certificates. */
-int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret, char **reterr) _must_check_;
+int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret,
+                         Error **reterr) _must_check_;
 
 /* The text with exactly these settings: others are removed, the member's own keys stay. Keys that are right already
  * keep their bytes. */
 int config_settings_apply(const char *text, size_t size, const char *hostname, const json_t *settings, char **ret,
-                          size_t *ret_size, char **reterr) _must_check_;
+                          size_t *ret_size, Error **reterr) _must_check_;
 
 /* The files that the settings name, as { ID: PATH }. An ID is the key, or "auth-token.pub-key" or ".priv-key". */
 int config_settings_files(const json_t *settings, json_t **ret) _must_check_;

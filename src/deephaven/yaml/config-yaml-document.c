@@ -103,7 +103,7 @@ static size_t byte_of(Builder *b, const yaml_mark_t *mark) {
         return b->bom + b->byte;
 }
 
-static int bad_yaml(const yaml_mark_t *mark, const char *what, char **reterr) {
+static int bad_yaml(const yaml_mark_t *mark, const char *what, Error **reterr) {
         return fail(reterr, -EBADMSG, "line %zu, column %zu: %s", mark->line + 1, mark->column + 1, what);
 }
 
@@ -150,7 +150,7 @@ static json_t *decode_binary(const char *base64) {
         return json_string(text);
 }
 
-static int read_scalar(const yaml_event_t *event, json_t **ret, char **reterr) {
+static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) {
         static const char standard[] = "tag:yaml.org,2002:";
         const char *text = (const char *) event->data.scalar.value, *tag = (const char *) event->data.scalar.tag;
         const char *type = tag && strncmp(tag, standard, strlen(standard)) == 0 ? tag + strlen(standard) : "str";
@@ -190,7 +190,7 @@ static int add_anchor(Builder *b, const char *name, json_t *value, size_t n_valu
 }
 
 /* The value that an alias stands for, as a new reference. */
-static int read_alias(Builder *b, const yaml_event_t *event, json_t **ret, char **reterr) {
+static int read_alias(Builder *b, const yaml_event_t *event, json_t **ret, Error **reterr) {
         const char *name = (const char *) event->data.alias.anchor;
         const Anchor *anchor = NULL;
         YamlEntry *entry;
@@ -303,7 +303,7 @@ static int add_yaml_entry(Builder *b, const yaml_event_t *event, const char *key
         return 0;
 }
 
-static int take_key(Builder *b, const yaml_event_t *event, char **reterr) {
+static int take_key(Builder *b, const yaml_event_t *event, Error **reterr) {
         Level *level = &b->levels[b->depth - 1];
         _cleanup_json_ json_t *value = NULL;
         int r = 0;
@@ -333,14 +333,14 @@ static int take_key(Builder *b, const yaml_event_t *event, char **reterr) {
 }
 
 /* Contrary to YAML's rules, etcd lets a merged key replace one that stands before "<<". */
-static int merge(Level *level, json_t *from, const yaml_mark_t *mark, char **reterr) {
+static int merge(Level *level, json_t *from, const yaml_mark_t *mark, Error **reterr) {
         if (!json_is_object(from))
                 return bad_yaml(mark, "'<<' must be followed by a mapping, or a list of them", reterr);
         return json_object_update(level->container, from) < 0 ? -ENOMEM : 0;
 }
 
 /* In a list of mappings the first one counts. */
-static int merge_all(Level *level, json_t *from, const yaml_mark_t *mark, char **reterr) {
+static int merge_all(Level *level, json_t *from, const yaml_mark_t *mark, Error **reterr) {
         if (!json_is_array(from))
                 return merge(level, from, mark, reterr);
 
@@ -380,7 +380,7 @@ static int note_repetitions(Builder *b, Level *level, const char *key, const jso
 }
 
 /* A whole value goes to where it belongs. */
-static int put_value(Builder *b, json_t *value, const yaml_mark_t *mark, char **reterr) {
+static int put_value(Builder *b, json_t *value, const yaml_mark_t *mark, Error **reterr) {
         Level *level = b->depth > 0 ? &b->levels[b->depth - 1] : NULL;
         _cleanup_free_ char *key = NULL;
         int r;
@@ -409,7 +409,7 @@ static YamlEntry *current_entry(const Builder *b) {
         return b->depth == 1 ? &b->document->entries[b->document->n - 1] : NULL;
 }
 
-static int take_scalar(Builder *b, const yaml_event_t *event, char **reterr) {
+static int take_scalar(Builder *b, const yaml_event_t *event, Error **reterr) {
         const char *anchor = event->type == YAML_SCALAR_EVENT ? (const char *) event->data.scalar.anchor : NULL;
         YamlEntry *entry = current_entry(b);
         _cleanup_json_ json_t *value = NULL;
@@ -428,7 +428,7 @@ static int take_scalar(Builder *b, const yaml_event_t *event, char **reterr) {
         return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
 }
 
-static int open_level(Builder *b, const yaml_event_t *event, char **reterr) {
+static int open_level(Builder *b, const yaml_event_t *event, Error **reterr) {
         bool mapping = event->type == YAML_MAPPING_START_EVENT;
         const char *anchor =
                 (const char *) (mapping ? event->data.mapping_start.anchor : event->data.sequence_start.anchor);
@@ -451,7 +451,7 @@ static int open_level(Builder *b, const yaml_event_t *event, char **reterr) {
         return level->container && level->lines && (!anchor || level->anchor) ? 0 : -ENOMEM;
 }
 
-static int close_level(Builder *b, const yaml_event_t *event, char **reterr) {
+static int close_level(Builder *b, const yaml_event_t *event, Error **reterr) {
         Level *level = &b->levels[--b->depth];
         _cleanup_json_ json_t *value = level->container;
         _cleanup_free_ char *anchor = level->anchor;
@@ -468,7 +468,7 @@ static int close_level(Builder *b, const yaml_event_t *event, char **reterr) {
         return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
 }
 
-static int take_value(Builder *b, const yaml_event_t *event, char **reterr) {
+static int take_value(Builder *b, const yaml_event_t *event, Error **reterr) {
         YamlEntry *entry = current_entry(b);
         int r;
 
@@ -485,7 +485,7 @@ static int take_value(Builder *b, const yaml_event_t *event, char **reterr) {
         return r;
 }
 
-static int take_event(Builder *b, const yaml_event_t *event, char **reterr) {
+static int take_event(Builder *b, const yaml_event_t *event, Error **reterr) {
         const Level *level = b->depth > 0 ? &b->levels[b->depth - 1] : NULL;
 
         if (event->end_mark.index > event->start_mark.index)
@@ -531,7 +531,7 @@ static int note_second_document(Builder *b, yaml_parser_t *parser, size_t line) 
         return note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
 }
 
-static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
+static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
         for (;;) {
                 yaml_event_t event;
                 _cleanup_(yaml_event_deletep) _unused_ yaml_event_t *owner = NULL;
@@ -554,7 +554,7 @@ static int build(Builder *b, yaml_parser_t *parser, char **reterr) {
         }
 }
 
-int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char **reterr) {
+int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_(yaml_parser_deletep) _unused_ yaml_parser_t *owner = NULL;
         size_t bom = size >= strlen(BOM) && memcmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0;

@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/json-util.h"
 
 /* A key of the top mapping. All positions are bytes of the whole text. */
@@ -38,7 +39,7 @@ YamlDocument *yaml_document_free(YamlDocument *d);
 DEFINE_CLEANUP(YamlDocument *, yaml_document_free)
 
 /* Parses the first document, which must be a mapping whose keys are scalars. */
-int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, char **reterr) _must_check_;
+int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error **reterr) _must_check_;
 
 /* Returns the entry of this key that etcd takes, or NULL. It is borrowed. */
 const YamlEntry *yaml_document_find(const YamlDocument *d, const char *key);

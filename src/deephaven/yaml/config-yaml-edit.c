@@ -356,7 +356,7 @@ static int remove_everywhere(Text *t, const char *key) {
         }
 }
 
-static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, const json_t *wanted, char **reterr) {
+static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, const json_t *wanted, Error **reterr) {
         const YamlEntry *e = yaml_document_find(d, edit->key);
         _cleanup_free_ char *value = NULL;
 
@@ -374,7 +374,7 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
 }
 
 /* The new text must mean the same as the old one but for this key. */
-static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *edit, json_t *wanted, char **reterr) {
+static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *edit, json_t *wanted, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *after = NULL;
         _cleanup_json_ json_t *expected = json_copy(before->value);
         int r;
@@ -395,7 +395,7 @@ static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *e
         return 1;
 }
 
-static int apply(Text *t, const ConfigEdit *edit, char **reterr) {
+static int apply(Text *t, const ConfigEdit *edit, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_json_ json_t *wanted = NULL;
         const json_t *present;
@@ -426,7 +426,7 @@ static int apply(Text *t, const ConfigEdit *edit, char **reterr) {
         return r < 0 ? r : verify(t, d, edit, wanted, reterr);
 }
 
-static int check_edit(const ConfigEdit *edit, char **reterr) {
+static int check_edit(const ConfigEdit *edit, Error **reterr) {
         if (!edit->key[0] || edit->key[strspn(edit->key, CONFIG_KEY_CHARACTERS)] != '\0')
                 return fail(reterr, -EINVAL, "'%s' is not a key of config.yaml", edit->key);
         for (const char *p = edit->value; p && *p; p++)
@@ -436,7 +436,7 @@ static int check_edit(const ConfigEdit *edit, char **reterr) {
 }
 
 int config_yaml_edit(const char *text, size_t size, const ConfigEdit *edits, size_t n_edits, char **ret,
-                     size_t *ret_size, char **reterr) {
+                     size_t *ret_size, Error **reterr) {
         _cleanup_(text_done) Text t = { .data = malloc(size + 1), .size = size };
         int changed = 0;
 
@@ -460,7 +460,7 @@ int config_yaml_edit(const char *text, size_t size, const ConfigEdit *edits, siz
         return changed;
 }
 
-int config_yaml_edit_file(const char *path, const ConfigEdit *edits, size_t n_edits, char **reterr) {
+int config_yaml_edit_file(const char *path, const ConfigEdit *edits, size_t n_edits, Error **reterr) {
         _cleanup_free_ char *text = NULL, *new_text = NULL;
         size_t size, new_size;
         int changed, r;

@@ -53,11 +53,11 @@ ConfigYaml *config_yaml_free(ConfigYaml *c) {
         return NULL;
 }
 
-static int wrong_kind(const char *key, const char *expected, char **reterr) {
+static int wrong_kind(const char *key, const char *expected, Error **reterr) {
         return fail(reterr, -EBADMSG, "the value of '%s' must be %s", key, expected);
 }
 
-static int read_string_fields(const json_t *from, const StringField *fields, size_t n, void *object, char **reterr) {
+static int read_string_fields(const json_t *from, const StringField *fields, size_t n, void *object, Error **reterr) {
         for (size_t i = 0; i < n; i++) {
                 const json_t *value = json_object_get(from, fields[i].key);
                 char **member = (char **) ((char *) object + fields[i].offset);
@@ -79,7 +79,7 @@ static int read_string_fields(const json_t *from, const StringField *fields, siz
         return 0;
 }
 
-static int read_bool(const json_t *from, const char *key, bool *ret, char **reterr) {
+static int read_bool(const json_t *from, const char *key, bool *ret, Error **reterr) {
         const json_t *value = json_object_get(from, key);
 
         if (!value || json_is_null(value))
@@ -90,7 +90,7 @@ static int read_bool(const json_t *from, const char *key, bool *ret, char **rete
         return 0;
 }
 
-static int read_tls(const json_t *from, const char *key, ConfigTls *ret, char **reterr) {
+static int read_tls(const json_t *from, const char *key, ConfigTls *ret, Error **reterr) {
         const json_t *value = json_object_get(from, key);
         int r;
 
@@ -103,7 +103,7 @@ static int read_tls(const json_t *from, const char *key, ConfigTls *ret, char **
         return r < 0 ? r : read_bool(value, "client-cert-auth", &ret->client_cert_auth, reterr);
 }
 
-int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, char **reterr) {
+int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         int r;
@@ -134,7 +134,7 @@ int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, char **re
         return 0;
 }
 
-int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, char **reterr) {
+int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, Error **reterr) {
         static const char *const keys[] = {
                 "heartbeat-interval",        "election-timeout",  "quota-backend-bytes", "auto-compaction-mode",
                 "auto-compaction-retention", "max-request-bytes", "max-txn-ops",
@@ -166,7 +166,7 @@ int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, cha
         return 0;
 }
 
-int config_yaml_read(const char *path, ConfigYaml **ret, char **reterr) {
+int config_yaml_read(const char *path, ConfigYaml **ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;
@@ -195,7 +195,7 @@ static bool is_text(const char *text, const char *start, const char *end) {
 }
 
 /* One "NAME=URL" of `length` bytes, appended; nothing where it is another URL of a member that is there. */
-static int append_entry(ClusterEntries *e, const char *s, size_t length, char **reterr) {
+static int append_entry(ClusterEntries *e, const char *s, size_t length, Error **reterr) {
         const char *equals = memchr(s, '=', length);
         ClusterEntry *entry, *grown;
 
@@ -223,7 +223,7 @@ static int append_entry(ClusterEntries *e, const char *s, size_t length, char **
         return entry->name && entry->peer_url ? 0 : -ENOMEM;
 }
 
-int cluster_entries_parse(const char *initial_cluster, ClusterEntries **ret, char **reterr) {
+int cluster_entries_parse(const char *initial_cluster, ClusterEntries **ret, Error **reterr) {
         _cleanup_(cluster_entries_freep) ClusterEntries *e = calloc(1, sizeof(ClusterEntries));
 
         if (!e)

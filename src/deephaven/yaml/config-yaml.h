@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 #include "basic/digest.h"
 #include "basic/json-util.h"
@@ -33,14 +34,14 @@ DEFINE_CLEANUP(ConfigYaml *, config_yaml_free)
 /* Parses a document as etcd does: values may be spelled in any way that YAML allows, and may be aliases. Of a
  * repeated key the last value counts, and a second document is ignored. -EBADMSG for what is not YAML, and for values
  * that etcd would refuse. */
-int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, char **reterr) _must_check_;
-int config_yaml_read(const char *path, ConfigYaml **ret, char **reterr) _must_check_;
+int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, Error **reterr) _must_check_;
+int config_yaml_read(const char *path, ConfigYaml **ret, Error **reterr) _must_check_;
 
 /* The settings that have to be equal on all members, as far as the file has them: {"heartbeat-interval": "100", …}:
  * heartbeat-interval, election-timeout, quota-backend-bytes, auto-compaction-mode, auto-compaction-retention,
  * max-request-bytes, max-txn-ops. Whole numbers are in decimal. To write them: auto-compaction-* are strings for etcd,
  * the others need ConfigEdit.plain. */
-int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, char **reterr) _must_check_;
+int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, Error **reterr) _must_check_;
 
 #define CONFIG_KEY_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789-"
 
@@ -58,10 +59,10 @@ typedef struct ConfigEdit {
  * The result is parsed again and compared before it is returned. -EBADMSG as above, -EINVAL for edits that
  * cannot be made. 1 when anything changed, 0 when the text is the same; *ret is set in both cases. */
 int config_yaml_edit(const char *text, size_t size, const ConfigEdit *edits, size_t n_edits, char **ret,
-                     size_t *ret_size, char **reterr) _must_check_;
+                     size_t *ret_size, Error **reterr) _must_check_;
 
 /* The same on a file: atomic, durable, owner, mode and xattrs kept. Follows symlinks in the directory part only. */
-int config_yaml_edit_file(const char *path, const ConfigEdit *edits, size_t n_edits, char **reterr) _must_check_;
+int config_yaml_edit_file(const char *path, const ConfigEdit *edits, size_t n_edits, Error **reterr) _must_check_;
 
 /* One entry of initial-cluster: NAME=PEER-URL. */
 typedef struct ClusterEntry {
@@ -78,4 +79,4 @@ DEFINE_CLEANUP(ClusterEntries *, cluster_entries_free)
 
 /* Parses initial-cluster as etcd does, with blanks and commas to spare: at least one entry and at most 64, names and
  * URLs not empty, no URL twice. A member with several URLs is one entry, with the first of them. */
-int cluster_entries_parse(const char *initial_cluster, ClusterEntries **ret, char **reterr) _must_check_;
+int cluster_entries_parse(const char *initial_cluster, ClusterEntries **ret, Error **reterr) _must_check_;

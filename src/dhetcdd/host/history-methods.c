@@ -182,7 +182,7 @@ static int accept_from_others(HostOperation *op, Own *own, const History *next, 
 }
 
 /* Entries that are replaced stay on the disk, for an audit. */
-static int set_aside(const History *h, char **reterr) {
+static int set_aside(const History *h, Error **reterr) {
         _cleanup_free_ char *path = format(HISTORY_PATH ".%s", history_last_id(h));
 
         if (!path)

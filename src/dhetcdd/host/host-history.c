@@ -51,7 +51,7 @@ static int add_history_entry(Entries *e, const char *records, const char *job) {
         return 0;
 }
 
-static int list(const char *records, Entries *e, char **reterr) {
+static int list(const char *records, Entries *e, Error **reterr) {
         _cleanup_close_ int fd = open(records, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
         int r;
@@ -107,7 +107,7 @@ static int choose_old(Entries e, const char *open_job, const HistoryLimits *limi
 }
 
 int host_history_old(const char *records, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret,
-                     char **reterr) {
+                     Error **reterr) {
         _cleanup_(entries_done) Entries e = {};
         int r;
 

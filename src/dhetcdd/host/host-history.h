@@ -6,6 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct HistoryLimits {
@@ -17,4 +18,4 @@ typedef struct HistoryLimits {
  * is never old and does not count. `now` is CLOCK_REALTIME in microseconds. *ret is a string vector, NULL where there
  * are none. */
 int host_history_old(const char *records, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret,
-                     char **reterr) _must_check_;
+                     Error **reterr) _must_check_;

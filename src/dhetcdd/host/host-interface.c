@@ -147,7 +147,7 @@ static void host_operation_start(HostOperation *op, sd_bus_message *m) {
 /* Runs again after polkit's answer. The rights come first: no argument is read for who may not call the method. */
 static int on_method(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         _cleanup_(host_operation_freep) HostOperation *op = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         const HostMethod *method;
         HostService *h = userdata;
         int r;

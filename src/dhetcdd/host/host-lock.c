@@ -23,7 +23,7 @@ static char *job_path(const char *job, const char *name) {
 }
 
 /* Reads the lock that the job has taken over from another one. Returns -ENOENT if there is none. */
-static int read_former_lock(const char *job, HostLock *ret, char **reterr) {
+static int read_former_lock(const char *job, HostLock *ret, Error **reterr) {
         _cleanup_free_ char *path = job_path(job, FORMER_LOCK);
 
         if (!path)
@@ -43,7 +43,7 @@ static char *room_in_etc(const char *job) {
         return format(CONFIG_DIR "/.%s.room", job);
 }
 
-int host_room_keep(const char *job, char **reterr) {
+int host_room_keep(const char *job, Error **reterr) {
         _cleanup_free_ char *dir = host_job_dir(job), *own = job_path(job, "room"), *etc = room_in_etc(job);
         int r = dir && own && etc ? mkdir_durable(dir, 0700) : -ENOMEM;
 

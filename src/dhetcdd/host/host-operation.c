@@ -43,7 +43,7 @@ static json_t *parse_request_json(const char *text) {
         return *text == '{' ? json_loads(text, JSON_REJECT_DUPLICATES, NULL) : json_pack("{ss}", "job", text);
 }
 
-static int read_host_request(HostOperation *op, sd_bus_message *m, char **reterr) {
+static int read_host_request(HostOperation *op, sd_bus_message *m, Error **reterr) {
         bool needs_job = op->method->flags & (METHOD_LOCKED | METHOD_CHANGES);
         size_t size_max = op->method->flags & METHOD_LARGE ? DELIVERY_SIZE_MAX : REQUEST_SIZE_MAX;
         const char *text;
@@ -122,7 +122,7 @@ HostOperation *host_operation_free(HostOperation *op) {
 }
 
 int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message *m, HostOperation **ret,
-                       char **reterr) {
+                       Error **reterr) {
         _cleanup_(host_operation_freep) HostOperation *op = calloc(1, sizeof(HostOperation));
         int r;
 

@@ -78,7 +78,7 @@ struct HostOperation {
 /* ---- for the interface ---- */
 
 int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message *m, HostOperation **ret,
-                       char **reterr) _must_check_;
+                       Error **reterr) _must_check_;
 HostOperation *host_operation_free(HostOperation *op);
 DEFINE_CLEANUP(HostOperation *, host_operation_free)
 
@@ -122,5 +122,5 @@ bool host_lock_was_taken(const HostOperation *op);
 
 /* Creates files that take up space until the job is undone, or ends, so that a full disk cannot keep it from being
  * undone: one beside our own, one on the disk of /etc. */
-int host_room_keep(const char *job, char **reterr) _must_check_;
+int host_room_keep(const char *job, Error **reterr) _must_check_;
 int host_room_free(const char *job) _must_check_;

@@ -21,7 +21,7 @@ static bool in_use(const HostService *h, const char *job) {
         return false;
 }
 
-static int find_old(char ***ret, char **reterr) {
+static int find_old(char ***ret, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(host_lock_done) HostLock lock = {};
         int r;
@@ -37,7 +37,7 @@ static int find_old(char ***ret, char **reterr) {
 
 /* A job is forgotten as a whole, by a rename: half of one could not be distinguished from one that can be rolled
  * back. */
-static int forget_old(HostService *h, char *const *old, char **reterr) {
+static int forget_old(HostService *h, char *const *old, Error **reterr) {
         int r = remove_tree(FORGOTTEN); /* by who died then */
 
         if (r < 0)
@@ -57,7 +57,7 @@ static int forget_old(HostService *h, char *const *old, char **reterr) {
 }
 
 /* What only the transaction's own calls needed: the package, which has keys, and copies of a call that was killed. */
-static int forget_unfinished(const char *job, char **reterr) {
+static int forget_unfinished(const char *job, Error **reterr) {
         static const char *const folders[] = { PACKAGE_FOLDER, COPIES_FOLDER, WORK_FOLDER, CALLS_FOLDER };
         _cleanup_free_ char *dir = host_job_dir(job), *snapshots = format("%s/" SNAPSHOTS_FOLDER, dir);
         int r = dir && snapshots ? remove_unfinished(dir) : -ENOMEM;
@@ -73,7 +73,7 @@ static int forget_unfinished(const char *job, char **reterr) {
 }
 
 /* The package of a job that has left something unfinished is kept for the job that finishes it. */
-static int keep_package(const char *job, char **reterr) {
+static int keep_package(const char *job, Error **reterr) {
         _cleanup_free_ char *package = format("%s/%s/" PACKAGE_FOLDER "/" PACKAGE_NAME, DHETCD_HOST_DIR, job);
         _cleanup_(history_done) History h = {};
         int r = 0;
@@ -92,7 +92,7 @@ static int keep_package(const char *job, char **reterr) {
         return 0;
 }
 
-static int prune(HostService *h, const char *released, char **reterr) {
+static int prune(HostService *h, const char *released, Error **reterr) {
         _cleanup_strv_ char **old = NULL;
         int r;
 
@@ -114,7 +114,7 @@ static int prune(HostService *h, const char *released, char **reterr) {
 }
 
 void host_prune(HostService *h, const char *released) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = prune(h, released, &why);

@@ -25,7 +25,7 @@ static Job *gathering_job(const Gather *g) {
 }
 
 /* On disk first, where the worker reads them. *nodes are then those that the job had. */
-static int set_nodes(const Gather *g, Job *j, char ***nodes, char **reterr) {
+static int set_nodes(const Gather *g, Job *j, char ***nodes, Error **reterr) {
         char **old = j->nodes;
         int r;
 
@@ -90,7 +90,7 @@ static bool is_of_open_job(const Gather *g, const char *node) {
 }
 
 /* Whether all that PID 1 starts have asked, or it does not say; *ids are those of the job's nodes. */
-static bool read_units(const Gather *g, const Job *j, uint32_t *ids, char **reterr) {
+static bool read_units(const Gather *g, const Job *j, uint32_t *ids, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
         const char *name, *type, *skip;
         bool all = true;
@@ -121,7 +121,7 @@ static bool read_units(const Gather *g, const Job *j, uint32_t *ids, char **rete
 static int arm_gather_timer(Gather *g, uint64_t usec);
 
 static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdata) {
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         _cleanup_strv_ char **nodes = NULL;
         uint32_t ids[JOB_NODES_MAX];
         Gather *g = userdata;
@@ -157,7 +157,7 @@ void gather_begin(Gather *g, Job *j) {
         j->gathers = !gathering_job(g) && arm_gather_timer(g, GATHER_USEC) >= 0;
 }
 
-int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, char **reterr) {
+int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) {
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *text = NULL, *who = requester_to_string(&caller->requester);
         Job *j = gathering_job(g);

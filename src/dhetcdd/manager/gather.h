@@ -21,4 +21,4 @@ void gather_done(Gather *g);
 void gather_begin(Gather *g, Job *j); /* the job was just queued, and is not begun for a moment */
 
 /* Returns 1 if the request's nodes were merged into *ret, 0 if it needs a job of its own. */
-int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, char **reterr) _must_check_;
+int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) _must_check_;

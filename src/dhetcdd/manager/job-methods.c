@@ -14,7 +14,7 @@
 #include "transitions.h"
 #include "view-methods.h"
 
-static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **ret, char **reterr) {
+static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) {
         _cleanup_(job_freep) Job *owned = NULL;
         int r;
 
@@ -32,7 +32,7 @@ static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **
         return 0;
 }
 
-static int admit(const JobStore *s, const JobRequest *q, char **reterr) {
+static int admit(const JobStore *s, const JobRequest *q, Error **reterr) {
         _cleanup_(host_lock_done) HostLock lock = {};
 
         if (q->kind->leaves_out) {
@@ -43,7 +43,7 @@ static int admit(const JobStore *s, const JobRequest *q, char **reterr) {
         return job_admit(&s->queue, q->kind, q->options, &lock, reterr);
 }
 
-static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, char **reterr) {
+static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, Error **reterr) {
         _cleanup_(caller_done) Caller caller = {};
         int r;
 
@@ -80,7 +80,7 @@ static const char *action_to_start(const JobKind *kind, const json_t *options) {
 
 int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
                       sd_bus_error *error) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Job *j;
         int r;
 
@@ -152,7 +152,7 @@ int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_er
 
 static int refuse_rollback(const Manager *m, const Job *j, sd_bus_error *error) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = job_check_rollback(j, &why);
@@ -284,7 +284,7 @@ int manager_method_recover_all(sd_bus_message *message, void *userdata, sd_bus_e
 int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(caller_done) Caller caller = {};
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *text = NULL;
         Manager *m = userdata;
         const Job *known;
         const char *id;

@@ -43,7 +43,7 @@ int manager_method_resolve(sd_bus_message *message, void *userdata, sd_bus_error
 
 int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(job_request_done) JobRequest q = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Manager *m = userdata;
         const char *dir;
         int r;

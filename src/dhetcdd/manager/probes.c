@@ -70,7 +70,7 @@ static void finish_probe(Probe *probe, const char *answer, const char *error) {
         probe_free(probe);
 }
 
-static int read_probe_answer(const Probe *probe, char **ret, char **reterr) {
+static int read_probe_answer(const Probe *probe, char **ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         _cleanup_free_ char *text = NULL, *failure = NULL;
         size_t size;
@@ -94,7 +94,8 @@ static int read_probe_answer(const Probe *probe, char **ret, char **reterr) {
 }
 
 static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
-        _cleanup_free_ char *answer = NULL, *why = NULL;
+        _cleanup_free_ char *answer = NULL;
+        _cleanup_free_ Error *why = NULL;
         Probe *probe = userdata;
         const char *unit;
         int r;
@@ -113,7 +114,7 @@ static int on_probe_timeout(sd_event_source *source, uint64_t usec, void *userda
         return 0;
 }
 
-static int start_probe_unit(Probe *probe, const char *request, char **reterr) {
+static int start_probe_unit(Probe *probe, const char *request, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         Probes *all = probe->all;
         int r;
@@ -145,7 +146,8 @@ static int start_probe_unit(Probe *probe, const char *request, char **reterr) {
 
 int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *request, sd_bus_error *error) {
         _cleanup_json_ json_t *json = probe_request_write(request);
-        _cleanup_free_ char *text = json_to_text(json, JSON_COMPACT), *why = NULL;
+        _cleanup_free_ char *text = json_to_text(json, JSON_COMPACT);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(probe_freep) Probe *probe = calloc(1, sizeof(Probe));
         size_t n = 0;
         int r;

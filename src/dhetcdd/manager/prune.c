@@ -21,7 +21,7 @@ bool prune_jobs(JobStore *s) {
         if (config_load(NULL, &config, NULL, NULL) < 0)
                 return false; /* the next order is refused for it, with its text */
         for (unsigned n = 0; (j = job_queue_prunable(&s->queue, config, now_real())); n++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (n >= PRUNED_AT_ONCE)

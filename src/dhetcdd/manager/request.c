@@ -27,7 +27,7 @@ void job_request_done(JobRequest *q) {
         *q = (JobRequest){};
 }
 
-static int check_node(const char *node, char **nodes, bool may_be_own, char **reterr) {
+static int check_node(const char *node, char **nodes, bool may_be_own, Error **reterr) {
         int r = address_check(node);
 
         if (r == -EADDRNOTAVAIL)
@@ -51,7 +51,7 @@ static int check_node(const char *node, char **nodes, bool may_be_own, char **re
         return 0;
 }
 
-static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
+static int read_nodes(sd_bus_message *message, JobRequest *q, Error **reterr) {
         unsigned max = q->kind->nodes_max;
         const char *node;
         int r;
@@ -74,7 +74,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, char **reterr) {
 }
 
 /* A job that takes no nodes is about this host. */
-static int complete_nodes(JobRequest *q, char **reterr) {
+static int complete_nodes(JobRequest *q, Error **reterr) {
         unsigned max = q->kind->nodes_max;
         char own[256];
 
@@ -87,7 +87,7 @@ static int complete_nodes(JobRequest *q, char **reterr) {
         return strv_append(&q->nodes, own);
 }
 
-static int read_option_value(sd_bus_message *message, const JobOption *o, json_t **ret, char **reterr) {
+static int read_option_value(sd_bus_message *message, const JobOption *o, json_t **ret, Error **reterr) {
         const char *text;
         uint64_t usec;
         int r, b;
@@ -126,7 +126,7 @@ static int read_option_value(sd_bus_message *message, const JobOption *o, json_t
 }
 
 /* One {sv}. */
-static int read_option(sd_bus_message *message, const JobKind *kind, json_t *options, char **reterr) {
+static int read_option(sd_bus_message *message, const JobKind *kind, json_t *options, Error **reterr) {
         json_t *value = NULL;
         const char *name, *type;
         const JobOption *o;
@@ -156,7 +156,7 @@ static int read_option(sd_bus_message *message, const JobKind *kind, json_t *opt
         return sd_bus_message_exit_container(message);
 }
 
-static int read_options(sd_bus_message *message, const JobKind *kind, json_t *options, char **reterr) {
+static int read_options(sd_bus_message *message, const JobKind *kind, json_t *options, Error **reterr) {
         size_t n = 0;
         int r;
 
@@ -177,7 +177,7 @@ static int read_options(sd_bus_message *message, const JobKind *kind, json_t *op
 }
 
 /* What has to be right whatever the job will find. */
-static int check_options(const JobKind *kind, const json_t *options, char **reterr) {
+static int check_options(const JobKind *kind, const json_t *options, Error **reterr) {
         const char *dir = json_get_string(options, "installer-dir"), *job = json_get_string(options, "job"),
                    *snapshot = json_get_string(options, "from-snapshot"), *old = json_get_string(options, "old");
 
@@ -208,7 +208,7 @@ static json_t *default_options(const JobKind *kind, const Config *c) {
         return json_object();
 }
 
-int job_request_window(json_t *options, char **reterr) {
+int job_request_window(json_t *options, Error **reterr) {
         const char *until = json_get_string(options, "until");
         uint64_t now = now_real(), window = (uint64_t) json_get_integer(options, "window", 0), deadline = 0;
         uint64_t wait = (uint64_t) json_get_integer(options, "wait-timeout", 0);
@@ -240,7 +240,7 @@ static int read_installer_dir(sd_bus_message *message, JobRequest *q) {
 }
 
 static int parse_job_request(sd_bus_message *message, const Config *config, RequestParts parts, JobRequest *q,
-                             char **reterr) {
+                             Error **reterr) {
         uint64_t flags;
         int r;
 
@@ -277,7 +277,7 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
 int job_request_read_parts(sd_bus_message *message, const JobKind *kind, RequestParts parts, JobRequest *ret,
                            sd_bus_error *error) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *text = NULL;
         int r;
 
         ret->kind = kind;
@@ -311,7 +311,7 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
 }
 
 /* Root would read the file for the caller, and run etcd on it. */
-int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, char **reterr) {
+int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, Error **reterr) {
         const char *name = json_get_string(q->options, "from-snapshot");
         uid_t uid;
         int r;

@@ -170,7 +170,8 @@ static void explain_unit_end(JobRun *t) {
 
 /* There is no unit (any more): the log says what to do. */
 static void decide_from_log(JobRun *t) {
-        _cleanup_free_ char *reason = NULL, *error = NULL;
+        _cleanup_free_ char *reason = NULL;
+        _cleanup_free_ Error *error = NULL;
         TxnState state = TXN_EMPTY;
         Job *j = t->job;
         const char *verb;
@@ -197,7 +198,7 @@ static void decide_from_log(JobRun *t) {
 
 static void start_job_unit(JobRun *t) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = job_unit_message(t->store->bus, t->job, t->verb, &message);
 
         if (r >= 0)

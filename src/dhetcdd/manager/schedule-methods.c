@@ -187,7 +187,7 @@ int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_er
 int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
         _cleanup_(caller_done) Caller caller = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         const ScheduleEntry *entry;
         Manager *m = userdata;
         Job *j;

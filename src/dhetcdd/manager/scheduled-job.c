@@ -29,7 +29,7 @@ static Requester requester_of(const Schedule *schedule, const Job *j, const char
 }
 
 /* Without a date, the window begins now. */
-static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, char **reterr) {
+static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Error **reterr) {
         _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
         char date[CALENDAR_FIXED_SIZE];
         int r;
@@ -51,14 +51,14 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, cha
         return job_new(scheduled_kind(schedule), schedule->nodes, options, schedule->uid, ret);
 }
 
-static int check_may_wait(const JobStore *s, const Schedule *schedule, char **reterr) {
+static int check_may_wait(const JobStore *s, const Schedule *schedule, Error **reterr) {
         if (!json_is_false(json_object_get(schedule->options, "wait")))
                 return 0;
         return job_check_idle(&s->queue, "", reterr);
 }
 
 static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, Job **ret,
-                   char **reterr) {
+                   Error **reterr) {
         _cleanup_(job_freep) Job *j = NULL;
         Requester by;
         int r;
@@ -112,7 +112,7 @@ static const char *advise_addition(const Schedule *schedule, const char *nodes) 
 }
 
 static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, const char *cause,
-                  Job **ret, char **reterr) {
+                  Job **ret, Error **reterr) {
         _cleanup_free_ char *nodes = strv_join(schedule->nodes, " "), *text = NULL;
         uint64_t date = due->open ?: due->first;
         _cleanup_(job_freep) Job *j = NULL;
@@ -178,7 +178,7 @@ static bool was_missed(const JobStore *s, const Job *j) {
 static void note_job(const ScheduleEntry *entry, const DueDate *due, const Job *j, bool missed) {
         uint64_t date = due->open ?: due->first;
         bool dated = json_object_get(j->options, DATE_OPTION);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         ScheduleTurn turn = {
                 .on = entry->schedule.on,
                 .job = j->id,
@@ -197,7 +197,7 @@ static void note_job(const ScheduleEntry *entry, const DueDate *due, const Job *
 /* Records a refused job for the date. A caller with --no-wait still gets -EBUSY. The error's text begins like that of a
  * unit whose job has ended, so that dhetcd-failed@.service does not report the job again. */
 static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, int error,
-                          char **reterr) {
+                          Error **reterr) {
         const char *cause = error == -EBUSY ? "another job was running, and the schedule has --no-wait"
                                             : "too many jobs were queued";
         Job *j;
@@ -212,7 +212,7 @@ static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate
 }
 
 static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, Job **ret,
-                     char **reterr) {
+                     Error **reterr) {
         _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]), *cause = NULL;
         TimerState state;
         ScheduleMiss miss;
@@ -241,7 +241,7 @@ static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due
         return 0;
 }
 
-int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *unit, Job **ret, char **reterr) {
+int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *unit, Job **ret, Error **reterr) {
         _cleanup_free_ char *service = add_timer_service(entry->schedule.nodes[0]);
         uint64_t now = now_real();
         DueDate due;

@@ -12,4 +12,4 @@ const JobKind *scheduled_kind(const Schedule *schedule);
  * second job. `unit` (may be NULL) is the calling service. If no date is due, any caller but the schedule's own service
  * gets a job now, which uses up no date. */
 int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *unit, Job **ret,
-                        char **reterr) _must_check_;
+                        Error **reterr) _must_check_;

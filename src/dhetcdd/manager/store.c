@@ -39,7 +39,7 @@ static int on_again(sd_event_source *source, uint64_t usec, void *userdata);
 
 /* A failure is logged once, however often it repeats. */
 static void save_job(JobStore *s, Job *j) {
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         int r = job_save(j, s->dir, &error);
 
         if (r < 0 && !j->unsaved)
@@ -93,7 +93,7 @@ void store_wake(JobStore *s) {
 /* One job's record that cannot be read does not keep the others from going on. */
 static int load_job(JobStore *s, const char *id) {
         _cleanup_(job_freep) Job *j = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         int r;
 
         r = job_remove_untaken(s->dir, id);

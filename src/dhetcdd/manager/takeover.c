@@ -10,7 +10,7 @@
 #include "protocol/job-notes.h"
 #include "transitions.h"
 
-int takeover_read_plan(const char *job, PortablePlan *ret, char **reterr) {
+int takeover_read_plan(const char *job, PortablePlan *ret, Error **reterr) {
         _cleanup_free_ char *path = host_plan_path(job);
         int r;
 
@@ -28,7 +28,7 @@ int takeover_read_plan(const char *job, PortablePlan *ret, char **reterr) {
 }
 
 /* Returns -EINVAL if the job has ended on this host. */
-static int make_job(const PortablePlan *plan, const Requester *by, Job **ret, char **reterr) {
+static int make_job(const PortablePlan *plan, const Requester *by, Job **ret, Error **reterr) {
         JobRecord record = { .order = plan->job, .state = job_state_to_string(JOB_RUNNING) };
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_free_ char *text = NULL;
@@ -99,7 +99,7 @@ static int write_worker_files(const char *dir, const PortablePlan *plan, const c
 }
 
 /* job.json comes last: what a crash leaves before it is no job, and goes with the next try. */
-static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, char **reterr) {
+static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, Error **reterr) {
         _cleanup_free_ char *dir = job_dir(j, s->dir);
         int r;
 
@@ -118,7 +118,7 @@ static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, char **reter
 }
 
 /* A takeover replaces the job's folder, so a record there that is not in the queue would be lost. */
-static int check_no_record(const JobStore *s, const char *id, char **reterr) {
+static int check_no_record(const JobStore *s, const char *id, Error **reterr) {
         _cleanup_free_ char *path = format("%s/%s/job.json", s->dir, id);
 
         if (!path)
@@ -129,7 +129,7 @@ static int check_no_record(const JobStore *s, const char *id, char **reterr) {
         return 0;
 }
 
-static int begin_takeover(JobStore *s, const char *id, const Requester *by, char **reterr) {
+static int begin_takeover(JobStore *s, const char *id, const Requester *by, Error **reterr) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         Job *known = job_queue_find(&s->queue, id);
         _cleanup_(job_freep) Job *j = NULL;
@@ -160,7 +160,7 @@ static int begin_takeover(JobStore *s, const char *id, const Requester *by, char
 }
 
 /* 1: to be begun. 0: it was begun already. */
-static int resume_known_job(JobStore *s, Job *j, char **reterr) {
+static int resume_known_job(JobStore *s, Job *j, Error **reterr) {
         if (!j->taken_over_from)
                 return fail(reterr, -EINVAL, "Job %s was started on this host; %s", j->id,
                             advise("run", "dhetcd recover %s", j->id));
@@ -174,7 +174,7 @@ static int resume_known_job(JobStore *s, Job *j, char **reterr) {
         return 0;
 }
 
-int takeover_request(JobStore *s, const char *id, const Requester *by, char **reterr) {
+int takeover_request(JobStore *s, const char *id, const Requester *by, Error **reterr) {
         Job *known = job_queue_find(&s->queue, id), *running = job_queue_running(&s->queue);
         int r = known ? resume_known_job(s, known, reterr) : 1;
 

@@ -8,6 +8,6 @@
 #include "store.h"
 
 /* Reads this host's copy of the job's plan. Returns -ENOENT if there is none. The caller frees *ret in any case. */
-int takeover_read_plan(const char *job, PortablePlan *ret, char **reterr) _must_check_;
+int takeover_read_plan(const char *job, PortablePlan *ret, Error **reterr) _must_check_;
 
-int takeover_request(JobStore *s, const char *id, const Requester *by, char **reterr) _must_check_;
+int takeover_request(JobStore *s, const char *id, const Requester *by, Error **reterr) _must_check_;

@@ -78,7 +78,7 @@ void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const char *t
         store_wake(s);
 }
 
-static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *text, char **reterr) {
+static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
         _cleanup_free_ char *who = requester_to_string(by);
         _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
         int r, k;
@@ -112,7 +112,7 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
         return 0;
 }
 
-int job_enqueue(JobStore *s, Job *j, const Requester *by, char **reterr) {
+int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) {
         if (job_queue_open(&s->queue) >= JOB_QUEUE_OPEN_MAX)
                 return fail(reterr, -EXFULL, "%u jobs are already queued; see \"%s\"", JOB_QUEUE_OPEN_MAX,
                             advise(NULL, "dhetcd list"));
@@ -120,7 +120,7 @@ int job_enqueue(JobStore *s, Job *j, const Requester *by, char **reterr) {
         return add_new_job(s, j, by, "queued", reterr);
 }
 
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, char **reterr) {
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
         int r;
 
         j->state = JOB_REFUSED;

@@ -7,10 +7,10 @@
 #include "store.h"
 
 /* Takes the job over on success. */
-int job_enqueue(JobStore *s, Job *j, const Requester *by, char **reterr) _must_check_;
+int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) _must_check_;
 
 /* The same for a job that is refused from the beginning. It is never on disk as queued, so no crash makes it run. */
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, char **reterr) _must_check_;
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) _must_check_;
 void job_end(JobStore *s, Job *j, JobState state, const char *text);
 
 /* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */

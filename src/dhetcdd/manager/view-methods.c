@@ -191,7 +191,7 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
 int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         _cleanup_(history_done) History history = {};
         _cleanup_json_ json_t *list = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = manager_ask_to_inspect(userdata, message, manager_method_get_history, error);

@@ -80,7 +80,8 @@ static json_t *install_of_job(const Job *j) {
 
 /* Returns NULL where 0.1.0 has left no such record. */
 static json_t *read_install(const char *id) {
-        _cleanup_free_ char *path = format(INSTALLS_DIR "/%s/install.json", id), *why = NULL;
+        _cleanup_free_ char *path = format(INSTALLS_DIR "/%s/install.json", id);
+        _cleanup_free_ Error *why = NULL;
         json_t *record = NULL;
         int r;
 

@@ -120,7 +120,8 @@ static int add_backup(JobView *view, const TxnRecords *records, const char *dir)
 }
 
 static int add_transaction(JobView *view, const char *jobs_dir, const char *id, unsigned node) {
-        _cleanup_free_ char *dir = format("%s/%s/%u", jobs_dir, id, node), *why = NULL;
+        _cleanup_free_ char *dir = format("%s/%s/%u", jobs_dir, id, node);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         int r;
 
@@ -143,7 +144,7 @@ static int add_transaction(JobView *view, const char *jobs_dir, const char *id, 
 }
 
 /* Returns the job's record as this release would write it. */
-static int convert_record(const char *jobs_dir, const char *id, json_t **ret, char **reterr) {
+static int convert_record(const char *jobs_dir, const char *id, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *json = read_record(jobs_dir, id);
         _cleanup_(job_record_done) JobRecord record = {};
         _cleanup_(job_freep) Job *j = NULL;
@@ -166,7 +167,7 @@ static int convert_record(const char *jobs_dir, const char *id, json_t **ret, ch
 
 int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
         _cleanup_json_ json_t *record = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = convert_record(jobs_dir, id, &record, &why);
@@ -192,7 +193,7 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
         return explain_open_job(ret, jobs_dir);
 }
 
-int v0_resolve_backup(const char *jobs_dir, json_t *options, char **reterr) {
+int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) {
         const char *id = json_get_string(options, "from-snapshot");
         _cleanup_(job_view_done) JobView view = {};
         int r;
@@ -212,7 +213,7 @@ int v0_resolve_backup(const char *jobs_dir, json_t *options, char **reterr) {
 
 /* ---- requests ---- */
 
-int v0_take_policy(json_t *options, size_t n_nodes, char **reterr) {
+int v0_take_policy(json_t *options, size_t n_nodes, Error **reterr) {
         if (streq(json_get_string(options, "policy"), "keep") && n_nodes > 1)
                 return fail(reterr, -EINVAL,
                             "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node. "
@@ -241,7 +242,7 @@ static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
 
 int v0_complete_schedules(ScheduleList *schedules) {
         FOREACH_ITEM (entry, schedules, items) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 ScheduleEntry old;
                 json_t *options;
 

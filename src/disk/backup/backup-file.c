@@ -77,7 +77,7 @@ Backup *backup_free(Backup *b) {
         return NULL;
 }
 
-static int fail_archive(Archive *a, const char *what, char **reterr) {
+static int fail_archive(Archive *a, const char *what, Error **reterr) {
         int error = archive_errno(a);
 
         if (error != ENOSPC && error != EIO && error != EPIPE && error != ENOMEM)
@@ -116,7 +116,7 @@ static int add_sum(char ***sums, int fd, const char *name, uint64_t at, uint64_t
 
 /* ---- reading ---- */
 
-static int open_reader(int fd, const char *name, Archive **ret, char **reterr) {
+static int open_reader(int fd, const char *name, Archive **ret, Error **reterr) {
         _cleanup_(archive_freep) Archive *a = archive_read_new();
 
         if (!a)
@@ -151,7 +151,7 @@ static int read_entry(Archive *a, Entry *e, size_t max, char **ret, size_t *ret_
         return 0;
 }
 
-static int read_manifest(Archive *a, Entry *e, Backup *b, char **reterr) {
+static int read_manifest(Archive *a, Entry *e, Backup *b, Error **reterr) {
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ char *text = NULL;
         size_t size;
@@ -193,7 +193,7 @@ static uint64_t whole_sectors(uint64_t bytes) {
         return (bytes + SECTOR - 1) / SECTOR * SECTOR;
 }
 
-static int check_padding(int fd, const Backup *b, uint64_t from, uint64_t until, char **reterr) {
+static int check_padding(int fd, const Backup *b, uint64_t from, uint64_t until, Error **reterr) {
         static const char zeros[SECTOR];
 
         while (from < until) {
@@ -210,7 +210,7 @@ static int check_padding(int fd, const Backup *b, uint64_t from, uint64_t until,
         return 0;
 }
 
-static int check_sums(const Backup *b, ArchiveContents *c, char **reterr) {
+static int check_sums(const Backup *b, ArchiveContents *c, Error **reterr) {
         char *rest = NULL;
 
         if (!c->recorded && b->manifest.sums)
@@ -226,7 +226,7 @@ static int check_sums(const Backup *b, ArchiveContents *c, char **reterr) {
 }
 
 static int read_archived_file(Archive *a, Entry *e, int fd, Backup *b, bool with_data, ArchiveContents *c,
-                              char **reterr) {
+                              Error **reterr) {
         uint64_t at = (uint64_t) archive_filter_bytes(a, 0), size = (uint64_t) archive_entry_size(e);
         const char *path = archive_entry_pathname(e) ?: "";
         size_t length;
@@ -258,7 +258,7 @@ static int read_archived_file(Archive *a, Entry *e, int fd, Backup *b, bool with
 }
 
 /* Reads the manifest and the package, and checks all but etcd's data. With `with_data`, that is located too. */
-static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
+static int read_archive(int fd, Backup *b, bool with_data, Error **reterr) {
         _cleanup_(archive_contents_done) ArchiveContents c = {};
         _cleanup_(archive_freep) Archive *a = NULL;
         struct stat st;
@@ -305,7 +305,7 @@ static int read_archive(int fd, Backup *b, bool with_data, char **reterr) {
         return check_sums(b, &c, reterr);
 }
 
-int backup_read_configuration(Backup *b, int fd, char **reterr) {
+int backup_read_configuration(Backup *b, int fd, Error **reterr) {
         int r;
 
         r = read_archive(fd, b, /* with_data= */ false, reterr);
@@ -319,7 +319,7 @@ static bool read_meta(const Backup *b, BoltMeta *ret) {
                ret->page_size > 0;
 }
 
-int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) {
+int backup_open_fd(int fd, const char *name, Backup **ret, Error **reterr) {
         _cleanup_(backup_freep) Backup *b = calloc(1, sizeof(Backup));
         struct stat st;
         BoltMeta meta;
@@ -379,7 +379,7 @@ static int open_configuration(const Backup *b) {
         return TAKE_FD(fd);
 }
 
-int backup_open(const char *path, Backup **ret, char **reterr) {
+int backup_open(const char *path, Backup **ret, Error **reterr) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY), configuration = -EBADF;
         _cleanup_(backup_freep) Backup *b = NULL;
         int r;
@@ -404,7 +404,7 @@ int backup_open(const char *path, Backup **ret, char **reterr) {
         return 0;
 }
 
-int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **reterr) {
+int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, Error **reterr) {
         assert(at + size <= b->bytes);
 
         for (size_t done = 0; done < size;) {
@@ -419,7 +419,7 @@ int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **
         return 0;
 }
 
-int backup_check(Backup *b, const char *expected, char **reterr) {
+int backup_check(Backup *b, const char *expected, Error **reterr) {
         uint64_t size = b->bytes - (b->has_checksum ? DIGEST_SIZE : 0);
         const char *recorded = b->manifest.sha256;
         char at_end[DIGEST_HEX_SIZE];
@@ -450,7 +450,7 @@ int backup_check(Backup *b, const char *expected, char **reterr) {
 
 /* ---- writing ---- */
 
-static int open_writer(int fd, Archive **ret, char **reterr) {
+static int open_writer(int fd, Archive **ret, Error **reterr) {
         _cleanup_(archive_freep) Archive *a = archive_write_new();
 
         if (!a)
@@ -463,7 +463,7 @@ static int open_writer(int fd, Archive **ret, char **reterr) {
         return 0;
 }
 
-static int write_header(Archive *to, const char *path, uint64_t size, uint64_t usec, char **reterr) {
+static int write_header(Archive *to, const char *path, uint64_t size, uint64_t usec, Error **reterr) {
         _cleanup_(archive_entry_freep) Entry *e = archive_entry_new();
 
         if (!e)
@@ -477,13 +477,13 @@ static int write_header(Archive *to, const char *path, uint64_t size, uint64_t u
         return 0;
 }
 
-static int write_data(Archive *to, const void *data, size_t size, char **reterr) {
+static int write_data(Archive *to, const void *data, size_t size, Error **reterr) {
         if (archive_write_data(to, data, size) != (ssize_t) size)
                 return fail_archive(to, "the archive cannot be written", reterr);
         return 0;
 }
 
-static int write_entry(Archive *to, const char *path, const char *data, size_t size, char **reterr) {
+static int write_entry(Archive *to, const char *path, const char *data, size_t size, Error **reterr) {
         int r;
 
         r = write_header(to, path, size, now_real(), reterr);
@@ -492,7 +492,7 @@ static int write_entry(Archive *to, const char *path, const char *data, size_t s
         return write_data(to, data, size, reterr);
 }
 
-static int copy_archive_entry(Archive *from, Entry *e, Archive *to, char **reterr) {
+static int copy_archive_entry(Archive *from, Entry *e, Archive *to, Error **reterr) {
         char block[BLOCK];
 
         if (!is_success(archive_write_header(to, e)))
@@ -513,7 +513,7 @@ static int copy_archive_entry(Archive *from, Entry *e, Archive *to, char **reter
         return 0;
 }
 
-static int write_files(Archive *to, const char *files, char **reterr) {
+static int write_files(Archive *to, const char *files, Error **reterr) {
         _cleanup_(archive_freep) Archive *disk = archive_read_disk_new();
 
         if (!disk)
@@ -546,7 +546,7 @@ static int write_files(Archive *to, const char *files, char **reterr) {
 }
 
 /* Reads back the files that have been written to `fd`, and adds their checksums. */
-static int write_sums(Archive *to, int fd, char **reterr) {
+static int write_sums(Archive *to, int fd, Error **reterr) {
         _cleanup_(archive_freep) Archive *written = NULL;
         _cleanup_strv_ char **sums = NULL;
         _cleanup_free_ char *text = NULL;
@@ -581,7 +581,7 @@ static int write_sums(Archive *to, int fd, char **reterr) {
 }
 
 static int write_configuration(int fd, const BackupManifest *manifest, const char *package, size_t package_size,
-                               const char *files, char **reterr) {
+                               const char *files, Error **reterr) {
         _cleanup_json_ json_t *json = backup_manifest_write(manifest), *record = json ? record_with_format(json) : NULL;
         _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
         _cleanup_(archive_freep) Archive *to = NULL;
@@ -617,7 +617,7 @@ static int write_configuration(int fd, const BackupManifest *manifest, const cha
 }
 
 int backup_write_configuration(const char *path, const BackupManifest *manifest, const char *package,
-                               size_t package_size, const char *files, char **reterr) {
+                               size_t package_size, const char *files, Error **reterr) {
         _cleanup_free_ char *temporary = format("%s.dhetcd-XXXXXX", path);
         _cleanup_close_ int fd = -EBADF;
         int r;
@@ -642,7 +642,7 @@ int backup_write_configuration(const char *path, const BackupManifest *manifest,
         return 0;
 }
 
-static int export_configuration(const Backup *b, Archive *to, char **reterr) {
+static int export_configuration(const Backup *b, Archive *to, Error **reterr) {
         _cleanup_close_ int fd = open_configuration(b);
         _cleanup_(archive_freep) Archive *from = NULL;
         int r;
@@ -667,7 +667,7 @@ static int export_configuration(const Backup *b, Archive *to, char **reterr) {
         }
 }
 
-int backup_export(const Backup *b, int fd, char **reterr) {
+int backup_export(const Backup *b, int fd, Error **reterr) {
         _cleanup_(archive_freep) Archive *to = NULL;
         char block[BLOCK];
         int r;

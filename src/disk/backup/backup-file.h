@@ -73,23 +73,23 @@ Backup *backup_free(Backup *b);
 DEFINE_CLEANUP(Backup *, backup_free)
 
 /* Opens a backup and reads all but etcd's data. Returns -EBADMSG if the file is no backup, or is damaged. */
-int backup_open(const char *path, Backup **ret, char **reterr) _must_check_;
+int backup_open(const char *path, Backup **ret, Error **reterr) _must_check_;
 /* The same for a descriptor, which is duplicated; no configuration.tar is looked for. `name` is for messages. */
-int backup_open_fd(int fd, const char *name, Backup **ret, char **reterr) _must_check_;
+int backup_open_fd(int fd, const char *name, Backup **ret, Error **reterr) _must_check_;
 
 /* Adds a configuration.tar to a backup that has etcd's data only. */
-int backup_read_configuration(Backup *b, int fd, char **reterr) _must_check_;
+int backup_read_configuration(Backup *b, int fd, Error **reterr) _must_check_;
 
 /* Computes `sha256`, of the database without its checksum. Returns -EBADMSG if that differs from the checksum, from the
  * manifest's, or from `expected`, which may be NULL. */
-int backup_check(Backup *b, const char *expected, char **reterr) _must_check_;
+int backup_check(Backup *b, const char *expected, Error **reterr) _must_check_;
 
 /* Reads exactly `size` bytes of etcd's data. Several threads may do so at once. */
-int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, char **reterr) _must_check_;
+int backup_read(const Backup *b, uint64_t at, void *buffer, size_t size, Error **reterr) _must_check_;
 
 /* Durably writes a configuration.tar. `files` is a directory that only root can reach; `package` may be NULL. */
 int backup_write_configuration(const char *path, const BackupManifest *manifest, const char *package,
-                               size_t package_size, const char *files, char **reterr) _must_check_;
+                               size_t package_size, const char *files, Error **reterr) _must_check_;
 
 /* Writes a job's backup as one archive. */
-int backup_export(const Backup *b, int fd, char **reterr) _must_check_;
+int backup_export(const Backup *b, int fd, Error **reterr) _must_check_;

@@ -17,12 +17,12 @@
 typedef struct archive Archive;
 DEFINE_CLEANUP(Archive *, archive_free)
 
-static int fail_damaged(const char *path, const char *why, char **reterr) {
+static int fail_damaged(const char *path, const char *why, Error **reterr) {
         return fail(reterr, -EBADMSG, "%s is damaged, or cannot be decompressed: %s", path,
                     SHORT(why ?: "invalid data"));
 }
 
-static int fail_to_unpack(Archive *a, const char *path, char **reterr) {
+static int fail_to_unpack(Archive *a, const char *path, Error **reterr) {
         return fail_damaged(path, archive_error_string(a), reterr);
 }
 
@@ -41,7 +41,7 @@ static void end_inflating(z_stream *z) {
 /* Inflates all pending input. A gzip file may have several members, each padded with zeros. *between is true between
  * two members. */
 static int inflate_input(z_stream *z, bool *between, unsigned char *block, const ScratchFile *to, const char *path,
-                         char **reterr) {
+                         Error **reterr) {
         do {
                 int k, r;
 
@@ -67,7 +67,7 @@ static int inflate_input(z_stream *z, bool *between, unsigned char *block, const
         return 0;
 }
 
-static int gunzip(int fd, const char *path, const char *scratch, ScratchFile *ret, char **reterr) {
+static int gunzip(int fd, const char *path, const char *scratch, ScratchFile *ret, Error **reterr) {
         _cleanup_free_ unsigned char *input = malloc(BLOCK), *output = malloc(BLOCK);
         _cleanup_(end_inflating) z_stream z = {};
         bool between = false;
@@ -115,7 +115,7 @@ static void support_all_but_gzip(Archive *a) {
 }
 
 /* Returns 1, or 0 if the file is not compressed. */
-static int decompress(int fd, const char *path, const char *scratch, ScratchFile *ret, char **reterr) {
+static int decompress(int fd, const char *path, const char *scratch, ScratchFile *ret, Error **reterr) {
         _cleanup_(archive_freep) Archive *a = archive_read_new();
         _cleanup_free_ char *block = malloc(BLOCK);
         struct archive_entry *entry;
@@ -156,7 +156,7 @@ static int decompress(int fd, const char *path, const char *scratch, ScratchFile
         }
 }
 
-int backup_import(const char *path, const char *scratch, Backup **ret, char **reterr) {
+int backup_import(const char *path, const char *scratch, Backup **ret, Error **reterr) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
         _cleanup_(scratch_file_done) ScratchFile unpacked = {};
         struct stat st;
@@ -187,7 +187,7 @@ int backup_import(const char *path, const char *scratch, Backup **ret, char **re
         return backup_open_fd(unpacked.fd, path, ret, reterr);
 }
 
-int backup_make_private(Backup *b, const char *scratch, char **reterr) {
+int backup_make_private(Backup *b, const char *scratch, Error **reterr) {
         _cleanup_free_ char *block = malloc(BLOCK);
         int r;
 

@@ -239,13 +239,13 @@ bool backup_store_is_last_verified(const BackupStore *s, const char *job) {
 
 /* ---- writing ---- */
 
-int backup_store_describe(const char *snapshot, const BackupDescription *d, char **reterr) {
+int backup_store_describe(const char *snapshot, const BackupDescription *d, Error **reterr) {
         _cleanup_free_ char *path = backup_path_beside(snapshot, DESCRIPTION);
 
         return backup_description_save(path, d, reterr);
 }
 
-static int make_private_folder(const BackupStore *s, const char *folder, char **reterr) {
+static int make_private_folder(const BackupStore *s, const char *folder, Error **reterr) {
         int r;
 
         if (s->directory && path_exists(s->directory) <= 0)
@@ -266,7 +266,7 @@ static int make_private_folder(const BackupStore *s, const char *folder, char **
         return 0;
 }
 
-int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, char **reterr) {
+int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, Error **reterr) {
         _cleanup_free_ char *index = format("%s/backups", s->state_dir),
                             *link = format("%s/backups/%s", s->state_dir, job), *folder = path_in_home(s, "", job);
         int r;
@@ -304,7 +304,7 @@ void backup_store_discard(const BackupStore *s, const char *job) {
                 (void) (remove_tree(partial) < 0);
 }
 
-int backup_store_begin(const BackupStore *s, const char *job, char **ret, char **reterr) {
+int backup_store_begin(const BackupStore *s, const char *job, char **ret, Error **reterr) {
         _cleanup_free_ char *partial = backup_store_partial(s, job);
         int r;
 
@@ -320,7 +320,7 @@ int backup_store_begin(const BackupStore *s, const char *job, char **ret, char *
         return 0;
 }
 
-int backup_store_commit(const BackupStore *s, const char *job, char **reterr) {
+int backup_store_commit(const BackupStore *s, const char *job, Error **reterr) {
         _cleanup_free_ char *partial = backup_store_partial(s, job), *folder = path_in_home(s, "", job);
         int r;
 
@@ -336,7 +336,7 @@ int backup_store_commit(const BackupStore *s, const char *job, char **reterr) {
 /* ---- removing ---- */
 
 /* The folder is renamed first, so that half of a backup is never listed. */
-int backup_store_remove(const StoredBackup *b, char **reterr) {
+int backup_store_remove(const StoredBackup *b, Error **reterr) {
         _cleanup_free_ char *path = strdup(b->path), *name = format(PARTIAL "%s", b->about.job), *partial = NULL;
         const char *folder;
         int r;

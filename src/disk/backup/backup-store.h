@@ -36,18 +36,18 @@ const char *backup_store_cluster_id(Pool **pool);
 /* Returns the path of a file beside a backup's etcd.snapshot. Caller frees. */
 char *backup_path_beside(const char *snapshot, const char *name);
 
-int backup_store_describe(const char *snapshot, const BackupDescription *d, char **reterr) _must_check_;
+int backup_store_describe(const char *snapshot, const BackupDescription *d, Error **reterr) _must_check_;
 
 /* Makes DIRECTORY/JOB for a backup that lives as long as its job's record, and returns its path. */
-int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, char **reterr) _must_check_;
+int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, Error **reterr) _must_check_;
 
 /* Name a partial folder, make it anew, turn it into a backup, and remove it. The caller frees the paths. */
 char *backup_store_partial(const BackupStore *s, const char *job);
-int backup_store_begin(const BackupStore *s, const char *job, char **ret, char **reterr) _must_check_;
-int backup_store_commit(const BackupStore *s, const char *job, char **reterr) _must_check_;
+int backup_store_begin(const BackupStore *s, const char *job, char **ret, Error **reterr) _must_check_;
+int backup_store_commit(const BackupStore *s, const char *job, Error **reterr) _must_check_;
 void backup_store_discard(const BackupStore *s, const char *job);
 
-int backup_store_remove(const StoredBackup *b, char **reterr) _must_check_;
+int backup_store_remove(const StoredBackup *b, Error **reterr) _must_check_;
 
 /* Removes what interrupted writers have left, and the folders that this host has made in DIRECTORY for jobs which it no
  * longer has. Others stay: they may be all that is left of an earlier installation. */

@@ -47,7 +47,7 @@ static bool are_on_one_mount(int a, int b) {
 }
 
 /* Returns -ENOENT, without a text, if there is no data directory or no such folder. */
-static int swap_open(const char *path, const char *tag, bool create, Swap *ret, char **reterr) {
+static int swap_open(const char *path, const char *tag, bool create, Swap *ret, Error **reterr) {
         _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         struct stat st;
 
@@ -87,7 +87,7 @@ static int swap_open(const char *path, const char *tag, bool create, Swap *ret, 
         return 0;
 }
 
-static int move_entry(const Swap *s, int from, const char *name, int to, const char *as, char **reterr) {
+static int move_entry(const Swap *s, int from, const char *name, int to, const char *as, Error **reterr) {
         if (renameat(from, name, to, as) < 0 || fsync(to) < 0 || fsync(from) < 0)
                 return fail(reterr, -errno, "etcd's data cannot be moved to or from %s: %s", s->path, strerror(errno));
         return 0;
@@ -99,7 +99,7 @@ static int open_restored(const Swap *s) {
         return fd < 0 ? -errno : fd;
 }
 
-int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid, char **reterr) {
+int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         _cleanup_free_ char *restored = NULL;
         int r;
@@ -116,7 +116,7 @@ int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t 
         return data_fill_run(restored, argv, uid, gid, reterr);
 }
 
-int data_swap_open_staged(const char *path, const char *tag, char **reterr) {
+int data_swap_open_staged(const char *path, const char *tag, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         int r;
 
@@ -127,7 +127,7 @@ int data_swap_open_staged(const char *path, const char *tag, char **reterr) {
         return open_restored(&s);
 }
 
-int data_swap(const char *path, const char *tag, char **reterr) {
+int data_swap(const char *path, const char *tag, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         _cleanup_close_ int restored = -EBADF;
         int r;
@@ -163,7 +163,7 @@ bool data_swap_has_begun(const char *path, const char *tag) {
 }
 
 /* The restored data is renamed first: half of it must not be taken for a swap that has happened. */
-static int discard(const Swap *s, char **reterr) {
+static int discard(const Swap *s, Error **reterr) {
         _cleanup_free_ char *restored = format("%s/" RESTORED, s->path);
         char at[PATH_MAX];
         int r;
@@ -186,7 +186,7 @@ static int discard(const Swap *s, char **reterr) {
         return 0;
 }
 
-int data_swap_undo(const char *path, const char *tag, bool keep_used, char **reterr) {
+int data_swap_undo(const char *path, const char *tag, bool keep_used, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         _cleanup_close_ int restored = -EBADF;
         bool changed = false;
@@ -220,7 +220,7 @@ int data_swap_undo(const char *path, const char *tag, bool keep_used, char **ret
         return changed;
 }
 
-int data_swap_finish(const char *path, const char *tag, char **reterr) {
+int data_swap_finish(const char *path, const char *tag, Error **reterr) {
         _cleanup_(swap_done) Swap s = SWAP_NONE;
         struct stat data;
         int r;

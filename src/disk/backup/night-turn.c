@@ -10,7 +10,7 @@
 
 #define TURN_FILE DHETCD_STATE_DIR "/night.lock"
 
-int night_turn_take(char **reterr) {
+int night_turn_take(Error **reterr) {
         _cleanup_close_ int fd = open(TURN_FILE, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
 
         if (fd < 0 || fcntl(fd, F_OFD_SETLK, &(struct flock){ .l_type = F_WRLCK }) < 0)

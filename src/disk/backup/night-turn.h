@@ -5,8 +5,9 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 /* Returns a descriptor, which holds the turn until it is closed. */
-int night_turn_take(char **reterr) _must_check_;
+int night_turn_take(Error **reterr) _must_check_;
 bool night_turn_is_taken(void);

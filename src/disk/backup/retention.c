@@ -65,7 +65,7 @@ void retention_choose(const StoredBackups *all, const Retention *keep, bool expi
         choose_among(all, past, all->n_items, keep, expired);
 }
 
-static int mark_held(StoredBackups *all, char *const *held, char **reterr) {
+static int mark_held(StoredBackups *all, char *const *held, Error **reterr) {
         FOREACH_ITEM (b, all, items) {
                 int r;
 
@@ -79,7 +79,7 @@ static int mark_held(StoredBackups *all, char *const *held, char **reterr) {
         return 0;
 }
 
-int retention_apply(const BackupStore *s, const Retention *keep, char **reterr) {
+int retention_apply(const BackupStore *s, const Retention *keep, Error **reterr) {
         _cleanup_(stored_backups_done) StoredBackups all = {};
         int r, result = 0, removed = 0;
         bool *expired;

@@ -19,4 +19,4 @@ typedef struct Retention {
 void retention_choose(const StoredBackups *all, const Retention *keep, bool expired[]);
 
 /* Returns the number of backups that were removed. */
-int retention_apply(const BackupStore *s, const Retention *keep, char **reterr) _must_check_;
+int retention_apply(const BackupStore *s, const Retention *keep, Error **reterr) _must_check_;

@@ -22,7 +22,7 @@ void scratch_file_done(ScratchFile *f) {
         free(TAKE_PTR(f->path));
 }
 
-int scratch_file_open(const char *dir, ScratchFile *ret, char **reterr) {
+int scratch_file_open(const char *dir, ScratchFile *ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/.scratch.dhetcd-XXXXXX", dir);
         int fd;
 
@@ -39,7 +39,7 @@ int scratch_file_open(const char *dir, ScratchFile *ret, char **reterr) {
         return root_owned_check(ret->path, reterr);
 }
 
-int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, char **reterr) {
+int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, Error **reterr) {
         struct statvfs fs;
         uint64_t available;
 
@@ -55,7 +55,7 @@ int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, char **reterr)
         return 0;
 }
 
-int scratch_file_append(const ScratchFile *f, const void *data, size_t size, char **reterr) {
+int scratch_file_append(const ScratchFile *f, const void *data, size_t size, Error **reterr) {
         int r;
 
         r = scratch_file_check_room(f, size, reterr);

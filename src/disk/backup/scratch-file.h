@@ -6,6 +6,7 @@
 
 #include <stdint.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 typedef struct ScratchFile {
@@ -13,9 +14,9 @@ typedef struct ScratchFile {
         int fd;
 } ScratchFile;
 
-int scratch_file_open(const char *dir, ScratchFile *ret, char **reterr) _must_check_;
+int scratch_file_open(const char *dir, ScratchFile *ret, Error **reterr) _must_check_;
 void scratch_file_done(ScratchFile *f);
 
 /* Both return -ENOSPC rather than take the room that a member on the same file system needs for its next WAL files. */
-int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, char **reterr) _must_check_;
-int scratch_file_append(const ScratchFile *f, const void *data, size_t size, char **reterr) _must_check_;
+int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, Error **reterr) _must_check_;
+int scratch_file_append(const ScratchFile *f, const void *data, size_t size, Error **reterr) _must_check_;

@@ -112,7 +112,7 @@ static int verify_line(History *h) {
 }
 
 /* Replaces `ret`, which may be `h`. */
-static int continue_history(const History *h, unsigned keep, const char *lines, History *ret, char **reterr) {
+static int continue_history(const History *h, unsigned keep, const char *lines, History *ret, Error **reterr) {
         size_t kept = offset_after(h, keep), size = strlen(lines), count = keep;
         _cleanup_(history_done) History next = {};
         int r;
@@ -149,7 +149,7 @@ static int continue_history(const History *h, unsigned keep, const char *lines, 
         return 0;
 }
 
-int history_splice(History *h, unsigned keep, const char *lines, char **reterr) {
+int history_splice(History *h, unsigned keep, const char *lines, Error **reterr) {
         return continue_history(h, keep, lines, h, reterr);
 }
 
@@ -157,7 +157,7 @@ int history_copy(const History *h, unsigned n, History *ret) {
         return continue_history(h, n, "", ret, NULL);
 }
 
-int history_append(History *h, const HistoryEntry *entry, char **reterr) {
+int history_append(History *h, const HistoryEntry *entry, Error **reterr) {
         _cleanup_free_ char *text = NULL, *prefix = NULL, *line = NULL;
         _cleanup_json_ json_t *json = NULL;
         HistoryEntry next = *entry;
@@ -219,7 +219,7 @@ unsigned history_missed_by(const History *h, const EntryHost *host) {
 
 /* ---- the files ---- */
 
-int history_load(const char *path, History *ret, char **reterr) {
+int history_load(const char *path, History *ret, Error **reterr) {
         _cleanup_free_ char *text = NULL, *header = format(HEADER, HISTORY_FORMAT);
         unsigned found = 0;
         size_t size;
@@ -247,7 +247,7 @@ int history_load(const char *path, History *ret, char **reterr) {
         return 0;
 }
 
-int history_save(const char *path, const History *h, char **reterr) {
+int history_save(const char *path, const History *h, Error **reterr) {
         _cleanup_free_ char *text = format(HEADER "%s", HISTORY_FORMAT, history_lines(h, 0));
         int r;
 
@@ -261,7 +261,7 @@ int history_save(const char *path, const History *h, char **reterr) {
 }
 
 /* A state that is unreadable counts as damage only beside a history, so that moving the history away mends both. */
-static int load_own(History *ret, HistoryState *ret_state, char **reterr) {
+static int load_own(History *ret, HistoryState *ret_state, Error **reterr) {
         int r;
 
         r = history_load(HISTORY_PATH, ret, reterr);
@@ -277,7 +277,7 @@ static int load_own(History *ret, HistoryState *ret_state, char **reterr) {
 }
 
 int history_read_own(History *ret, HistoryStatus *ret_status) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         *ret_status = (HistoryStatus){};

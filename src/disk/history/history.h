@@ -26,17 +26,17 @@ typedef struct History {
 void history_done(History *h);
 
 /* A missing file is an empty history. Returns -EBADMSG, -EFBIG or -EPROTONOSUPPORT for one that must not be used. */
-int history_load(const char *path, History *ret, char **reterr) _must_check_;
-int history_save(const char *path, const History *h, char **reterr) _must_check_;
+int history_load(const char *path, History *ret, Error **reterr) _must_check_;
+int history_save(const char *path, const History *h, Error **reterr) _must_check_;
 
 /* Replaces all but the first `keep` entries with these lines. The history is unchanged if they do not continue it. */
-int history_splice(History *h, unsigned keep, const char *lines, char **reterr) _must_check_;
+int history_splice(History *h, unsigned keep, const char *lines, Error **reterr) _must_check_;
 
 /* Replaces `ret` with the first `n` entries. */
 int history_copy(const History *h, unsigned n, History *ret) _must_check_;
 
 /* Appends an entry, which gets its ID, parent and number. It may point into the last entry. */
-int history_append(History *h, const HistoryEntry *entry, char **reterr) _must_check_;
+int history_append(History *h, const HistoryEntry *entry, Error **reterr) _must_check_;
 
 /* Returns the lines after the first `skip` entries; borrowed. */
 const char *history_lines(const History *h, unsigned skip);

@@ -47,7 +47,7 @@ static json_t *read_settings(Work *w) {
 }
 
 /* The files belong to other accounts. They are copied to where only root can reach them, and archived from there. */
-static int copy_files(const char *to, char **reterr) {
+static int copy_files(const char *to, Error **reterr) {
         _cleanup_strv_ char **roots = NULL;
         _cleanup_free_ char *cnf = NULL;
         int r;
@@ -68,7 +68,7 @@ static int copy_files(const char *to, char **reterr) {
         return snapshot_copy_now(roots, to, reterr);
 }
 
-static int write_archive(const char *path, const BackupManifest *manifest, const char *copies, char **reterr) {
+static int write_archive(const char *path, const BackupManifest *manifest, const char *copies, Error **reterr) {
         _cleanup_free_ char *package = NULL;
         size_t size = 0;
         int r;
@@ -85,7 +85,7 @@ static int write_archive(const char *path, const BackupManifest *manifest, const
 }
 
 int configuration_save(Work *w, const char *folder, const BackupDescription *about, uint64_t etcd_cluster_id,
-                       char **reterr) {
+                       Error **reterr) {
         _cleanup_free_ char *path = format("%s/" BACKUP_CONFIGURATION, folder), *copies = format("%s/copies", w->dir);
         _cleanup_(backup_manifest_done) BackupManifest manifest = {
                 .dhetcd = DHETCD_VERSION,

@@ -65,7 +65,7 @@ int holders_open(const Work *w, char *const *addresses, Holders *ret) {
         return 0;
 }
 
-static int list_backups_of(Holder *h, char **reterr) {
+static int list_backups_of(Holder *h, Error **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         int r;
 
@@ -91,7 +91,7 @@ static void ask_holder(void *item) {
                 h->result = list_backups_of(h, &h->error);
 }
 
-int holders_ask(Holders *all, char **reterr) {
+int holders_ask(Holders *all, Error **reterr) {
         run_in_parallel(ask_holder, all->items, all->n_items, sizeof(Holder));
         FOREACH_HOLDER (h, all)
                 if (h->result == -ECANCELED || (h->result < 0 && h == all->items))
@@ -116,7 +116,7 @@ static int read_member_urls(char ***ret) {
         return 0;
 }
 
-int holders_gather(const Work *w, Holders *ret, char **reterr) {
+int holders_gather(const Work *w, Holders *ret, Error **reterr) {
         _cleanup_strv_ char **urls = NULL, **addresses = NULL;
         int r;
 
@@ -184,7 +184,7 @@ int holders_to_catalog(Holders *all, Catalog *ret) {
 
 /* ---- copies ---- */
 
-int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, char **reterr) {
+int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, Error **reterr) {
         _cleanup_json_ json_t *json = manage_backups_request_write(request);
 
         if (host_call_add(json, &(HostCall){ .job = w->job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
@@ -193,7 +193,7 @@ int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request,
                                 NULL, reterr);
 }
 
-static int send_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, char **reterr) {
+static int send_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, Error **reterr) {
         _cleanup_json_ json_t *request =
                 store_copy_request_write(&(StoreCopyRequest){ .configuration = configuration });
         _cleanup_free_ char *path = backup_path_beside(b->path, backup_file_name(configuration));
@@ -218,7 +218,7 @@ static int send_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool con
         return host_send_file(h->client, &transfer, reterr);
 }
 
-int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, char **reterr) {
+int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, Error **reterr) {
         int r;
 
         r = holder_manage(w, h, &(ManageBackupsRequest){ .action = "expect", .backup = b }, reterr);
@@ -238,7 +238,7 @@ int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, char **reterr) {
 }
 
 static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, ScratchFile *ret,
-                              char **reterr) {
+                              Error **reterr) {
         _cleanup_json_ json_t *request =
                 fetch_copy_request_write(&(FetchCopyRequest){ .configuration = configuration });
         uint64_t size = configuration ? CONFIGURATION_SIZE_MAX : b->about.bytes;
@@ -266,7 +266,7 @@ static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool co
         return host_fetch_file(h->client, &transfer, reterr);
 }
 
-int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, char **reterr) {
+int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, Error **reterr) {
         _cleanup_(scratch_file_done) ScratchFile data = {}, configuration = {};
         _cleanup_free_ char *name = format("%s:%s", h->address, SHORT(b->path));
         _cleanup_(backup_freep) Backup *fetched = NULL;

@@ -29,14 +29,14 @@ void holders_done(Holders *all);
 /* Adds this host, and the hosts at these addresses. */
 int holders_open(const Work *w, char *const *addresses, Holders *ret) _must_check_;
 /* Asks all of them at once. Fails only if the job is canceled, or this host does not answer. */
-int holders_ask(Holders *all, char **reterr) _must_check_;
+int holders_ask(Holders *all, Error **reterr) _must_check_;
 /* Does both, for the members that this host's config.yaml and root client name. */
-int holders_gather(const Work *w, Holders *ret, char **reterr) _must_check_;
+int holders_gather(const Work *w, Holders *ret, Error **reterr) _must_check_;
 
 /* Merges the copies of each backup into one entry. The catalog borrows from the holders. */
 int holders_to_catalog(Holders *all, Catalog *ret) _must_check_;
 
-int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, char **reterr) _must_check_;
-int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, char **reterr) _must_check_;
+int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, Error **reterr) _must_check_;
+int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, Error **reterr) _must_check_;
 /* Fetches a backup into temporary files, and checks it. */
-int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, char **reterr) _must_check_;
+int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, Error **reterr) _must_check_;

@@ -38,7 +38,7 @@ const char *backup_time(uint64_t usec, char ret[static 64]) {
 /* Records the result for this host's copy. `b` is NULL if that could not be opened. A probe records nothing. */
 static void mark_backup(Work *w, const char *name, const Backup *b, int result) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         StoredBackup stored;
         int r;
 
@@ -66,7 +66,7 @@ static void mark_backup(Work *w, const char *name, const Backup *b, int result) 
                            "The result of the verification was not recorded: %s", error_text(why, r));
 }
 
-static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, char **reterr) {
+static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, Error **reterr) {
         _cleanup_(backup_freep) Backup *b = NULL;
         int r;
 
@@ -85,9 +85,9 @@ static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, c
 }
 
 /* `damage` is what is wrong with this host's copy, or NULL if it has none. */
-static int open_other_copy(Work *w, const char *job, const char *damage, Backup **ret, char **reterr) {
+static int open_other_copy(Work *w, const char *job, const char *damage, Backup **ret, Error **reterr) {
         _cleanup_(holders_done) Holders holders = {};
-        _cleanup_free_ char *causes = copy_or_null(damage);
+        _cleanup_free_ Error *causes = copy_or_null(damage);
         int r, error = damage ? -EBADMSG : 0;
 
         r = holders_gather(w, &holders, reterr);
@@ -118,9 +118,9 @@ static int open_other_copy(Work *w, const char *job, const char *damage, Backup 
                     advise("see", "dhetcd backup --list"));
 }
 
-int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) {
+int proof_open_backup(Work *w, const char *name, Backup **ret, Error **reterr) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         StoredBackup stored;
         bool any_copy;
         int r;
@@ -243,7 +243,7 @@ static const char *find_etcd(const HostFacts *own) {
 }
 
 /* The unit ends with the worker's, so a job that is canceled does not wait for it. */
-static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scratch, char **reterr) {
+static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scratch, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         _cleanup_free_ char *own_unit = NULL;
 
@@ -261,7 +261,7 @@ static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scra
         return transient_unit_run(bus, &u, u.start_timeout + UNIT_GRACE, NULL, reterr);
 }
 
-static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
+static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -282,9 +282,10 @@ static int run_proof_unit(Work *w, const char *scratch, char **reterr) {
         return run_proof_on(w, bus, unit, scratch, reterr);
 }
 
-static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, char **reterr) {
+static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, ProofResult *ret, Error **reterr) {
         _cleanup_free_ char *request_path = format("%s/" PROOF_REQUEST, w->dir),
-                            *result_path = format("%s/" PROOF_RESULT, w->dir), *why = NULL;
+                            *result_path = format("%s/" PROOF_RESULT, w->dir);
+        _cleanup_free_ Error *why = NULL;
         int r, ran;
 
         if (!result_path)
@@ -313,7 +314,7 @@ static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, 
         return 0;
 }
 
-static int use_mended_data(Backup *b, const char *path, const char *sha256, char **reterr) {
+static int use_mended_data(Backup *b, const char *path, const char *sha256, Error **reterr) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
         struct stat st;
 
@@ -356,7 +357,7 @@ static bool recall_proof(const Work *w, Backup *b, const char *name, json_t *pre
         return true;
 }
 
-int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending, char **reterr) {
+int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending, Error **reterr) {
         _cleanup_json_ json_t *present = client_logins_read();
         _cleanup_(proof_result_done) ProofResult result = {};
         ClientLogin logins[LOGINS_MAX];

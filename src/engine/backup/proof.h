@@ -9,12 +9,12 @@
 #include "protocol/proof.h"
 
 /* Opens a file, or the backup of a job. That is fetched from another host if this one has no copy. */
-int proof_open_backup(Work *w, const char *name, Backup **ret, char **reterr) _must_check_;
+int proof_open_backup(Work *w, const char *name, Backup **ret, Error **reterr) _must_check_;
 
 /* Proves the backup, and fills in what was found. Fails unless the root client of the backup or of this host can read
  * it. `own` are this host's facts. With `mending`, as for a restore, a recorded proof that still holds is enough. */
 int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending,
-              char **reterr) _must_check_;
+              Error **reterr) _must_check_;
 
 /* Returns { FOLDER: ClientLogin } of this host's client folders; NULL on OOM. */
 json_t *client_logins_read(void);

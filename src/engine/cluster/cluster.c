@@ -10,7 +10,7 @@
 
 /* ---- who is there ---- */
 
-int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {
+int cluster_persist(Work *w, Attempt ask, void *userdata, Error **reterr) {
         const Retry retry = {
                 .timeout = HOST_UNREACHABLE_USEC,
                 .interval = USEC_PER_SEC,
@@ -22,7 +22,7 @@ int cluster_persist(Work *w, Attempt ask, void *userdata, char **reterr) {
 }
 
 /* After a restore, members that were left out may run again as another cluster, with the same URLs and member IDs. */
-static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, char **reterr) {
+static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, Error **reterr) {
         if (w->roster.etcd_cluster_id == 0 || cluster_id == w->roster.etcd_cluster_id)
                 return 0;
 
@@ -30,7 +30,7 @@ static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, cha
                     cluster_id, w->roster.etcd_cluster_id, advise("see", "dhetcd doctor"));
 }
 
-static int status_of(Work *w, const Host *h, EtcdStatus *ret, char **reterr) {
+static int status_of(Work *w, const Host *h, EtcdStatus *ret, Error **reterr) {
         int r;
 
         r = etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, ret, reterr);
@@ -55,13 +55,13 @@ static Host *fenced_only_member(const Work *w) {
         return found;
 }
 
-int cluster_leader(Work *w, Host **ret, char **reterr) {
+int cluster_leader(Work *w, Host **ret, Error **reterr) {
         _cleanup_free_ char *last = NULL;
         uint64_t leader = 0;
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = status_of(w, h, &s, &why);
 
                 if (r == -ECANCELED)
@@ -91,7 +91,7 @@ int cluster_leader(Work *w, Host **ret, char **reterr) {
         return 0;
 }
 
-static int members_of(Work *w, const Host *voter, EtcdMembers **ret, char **reterr) {
+static int members_of(Work *w, const Host *voter, EtcdMembers **ret, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_free_ char *alarms = NULL;
         int r;
@@ -118,14 +118,14 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, char **rete
         return 0;
 }
 
-int cluster_members(Work *w, EtcdMembers **ret, char **reterr) {
+int cluster_members(Work *w, EtcdMembers **ret, Error **reterr) {
         _cleanup_free_ char *last = NULL;
         int result = -EHOSTDOWN;
 
         /* Those last that may have got their vote since the newest list. */
         for (int voters = 1; voters >= 0; voters--)
                 FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                        _cleanup_free_ char *why = NULL;
+                        _cleanup_free_ Error *why = NULL;
                         int r;
 
                         /* Who takes a job over does not know yet which of the new nodes are members. */
@@ -147,8 +147,8 @@ int cluster_members(Work *w, EtcdMembers **ret, char **reterr) {
         return fail(reterr, result, "no member returns the member list: %s", error_text(last, result));
 }
 
-int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, char **reterr) {
-        _cleanup_free_ char *first = NULL;
+int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, Error **reterr) {
+        _cleanup_free_ Error *first = NULL;
         Host *leader;
         int r;
 
@@ -182,7 +182,7 @@ void cluster_note_late(Work *w) {
         w->late_since = now_boot();
 }
 
-int cluster_wait_late(Work *w, char **reterr) {
+int cluster_wait_late(Work *w, Error **reterr) {
         uint64_t until = w->late_since + LATE_REQUEST + 2 * roster_election_timeout(&w->roster), now = now_boot();
 
         if (w->late_since == 0)
@@ -199,7 +199,7 @@ int cluster_wait_late(Work *w, char **reterr) {
         return 0;
 }
 
-static int check_member(const EtcdMembers *m, const Host *h, char **reterr) {
+static int check_member(const EtcdMembers *m, const Host *h, Error **reterr) {
         const EtcdMember *found = etcd_members_find_id(m, h->member_id);
 
         if (!found && etcd_members_find_peer(m, h->peer_url))
@@ -214,7 +214,7 @@ static int check_member(const EtcdMembers *m, const Host *h, char **reterr) {
         return 0;
 }
 
-int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **reterr) {
+int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, Error **reterr) {
         size_t expected = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
@@ -242,7 +242,7 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, char **r
 /* ---- how far they are ---- */
 
 int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin, uint64_t *ret_index,
-                    uint64_t *ret_leader_index, char **reterr) {
+                    uint64_t *ret_leader_index, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus leader_status = {}, s = {};
         int r;
 
@@ -278,7 +278,7 @@ int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin,
 }
 
 int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
-                      char **reterr) {
+                      Error **reterr) {
         Host *leader;
         int r = cluster_leader(w, &leader, reterr);
 
@@ -287,7 +287,7 @@ int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_ind
         return cluster_follows(w, h, leader, margin, ret_index, ret_leader_index, reterr);
 }
 
-int cluster_mark(Work *w, uint64_t *ret_index, char **reterr) {
+int cluster_mark(Work *w, uint64_t *ret_index, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         _cleanup_free_ char *alarms = NULL;
         Host *leader;
@@ -303,11 +303,11 @@ int cluster_mark(Work *w, uint64_t *ret_index, char **reterr) {
         return r;
 }
 
-int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, char **reterr) {
+int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **reterr) {
         uint64_t deadline = now_boot() + timeout;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, &why);
 
                 if (r != 0)
@@ -327,7 +327,7 @@ static char *probe_key(const Work *w) {
         return format("dhetcd/probe/%s", w->job);
 }
 
-int cluster_prove_write(Work *w, const Host *h, char **reterr) {
+int cluster_prove_write(Work *w, const Host *h, Error **reterr) {
         _cleanup_free_ char *key = probe_key(w);
         int r;
 
@@ -337,7 +337,7 @@ int cluster_prove_write(Work *w, const Host *h, char **reterr) {
         return r < 0 ? r : etcd_delete(w->etcd, h->client_url, key, ETCD_TIMEOUT, reterr);
 }
 
-int cluster_forget_probe(Work *w, char **reterr) {
+int cluster_forget_probe(Work *w, Error **reterr) {
         _cleanup_free_ char *key = probe_key(w);
         Host *leader;
         int r = key ? cluster_leader(w, &leader, reterr) : -ENOMEM;

@@ -9,7 +9,7 @@
 #include "cluster.h"
 #include "engine/notes.h"
 
-int data_remember(Work *w, char **reterr) {
+int data_remember(Work *w, Error **reterr) {
         _cleanup_free_ char *key = NULL;
         int64_t revision;
         Host *leader;
@@ -35,7 +35,7 @@ int data_remember(Work *w, char **reterr) {
         return NOTE(w, engine_notes, known_key, &known, reterr);
 }
 
-int data_check(Work *w, char **reterr) {
+int data_check(Work *w, Error **reterr) {
         const KnownKey *known = NOTES(w, engine_notes).known_key;
 
         if (!known || !known->key)

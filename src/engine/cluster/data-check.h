@@ -6,6 +6,6 @@
 #include "engine/work.h"
 
 /* Remembers one existing key in the transaction's log: its name and the data's revision, never its value. */
-int data_remember(Work *w, char **reterr) _must_check_;
+int data_remember(Work *w, Error **reterr) _must_check_;
 /* Checks that every voter still has the remembered key, if any. Returns -EUCLEAN, naming the voter that lacks it. */
-int data_check(Work *w, char **reterr) _must_check_;
+int data_check(Work *w, Error **reterr) _must_check_;

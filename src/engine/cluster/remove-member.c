@@ -12,7 +12,7 @@
 /* Returns 1 if the node is in the member list, as `ret`; else 0. A member at its address that this job did not add is
  * somebody else's, and stays; if it is the one that the job replaces in place, the node is not in the list. A learner
  * whose ID was never received is ours: the answer was lost. */
-static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char **reterr) {
+static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
         const Host *old = work_old_member(w);
@@ -34,14 +34,14 @@ static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, char 
                               advise(NULL, "dhetcd recover %s", w->job));
 }
 
-static int ask_to_remove(Work *w, const Host *voter, void *userdata, char **reterr) {
+static int ask_to_remove(Work *w, const Host *voter, void *userdata, Error **reterr) {
         const EtcdMember *m = userdata;
 
         return etcd_member_remove(w->etcd, voter->client_url, m->id, ETCD_TIMEOUT, reterr);
 }
 
 /* A leader whose client port does not work, as with an expired certificate, cannot be asked to hand over. */
-static int fail_as_leader(const Work *w, const Host *leader, char **reterr) {
+static int fail_as_leader(const Work *w, const Host *leader, Error **reterr) {
         size_t voters = 1, others_up = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
@@ -62,7 +62,7 @@ static int fail_as_leader(const Work *w, const Host *leader, char **reterr) {
 }
 
 /* Returns -EINPROGRESS if the member was the leader; the next attempt shows whether it has handed over. */
-static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
+static int remove_once(Work *w, Host *h, EtcdMember *m, Error **reterr) {
         Host *leader;
         int r;
 
@@ -82,11 +82,11 @@ static int remove_once(Work *w, Host *h, EtcdMember *m, char **reterr) {
         return r == -ENOENT ? 0 : r;
 }
 
-int cluster_remove_member(Work *w, Host *h, bool insist, char **reterr) {
+int cluster_remove_member(Work *w, Host *h, bool insist, Error **reterr) {
         uint64_t deadline = now_boot() + REMOVE_TIMEOUT;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 EtcdMember m;
                 int r = find_node(w, h, insist, &m, reterr);
 

@@ -5,4 +5,4 @@
 
 /* Removes the member that this job added, or last requested, at the address of `h`. If another member has that address,
  * returns -EPERM with `insist`, else 0. */
-int cluster_remove_member(Work *w, Host *h, bool insist, char **reterr) _must_check_;
+int cluster_remove_member(Work *w, Host *h, bool insist, Error **reterr) _must_check_;

@@ -24,7 +24,7 @@ typedef struct Voters {
 } Voters;
 
 /* Fails if the restart would cost the quorum only because a voter that the job counts on does not answer. */
-static int count_voters(Work *w, void *userdata, char **reterr) {
+static int count_voters(Work *w, void *userdata, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const Host *silent = NULL;
         Voters *v = userdata;
@@ -62,7 +62,7 @@ static int count_voters(Work *w, void *userdata, char **reterr) {
 }
 
 /* Adds a restart to the note "restarts" of the job's log, where the report finds it after the journal is rotated. */
-static int note_restart(Work *w, const char *step, const Host *h, size_t voters, bool outage, char **reterr) {
+static int note_restart(Work *w, const char *step, const Host *h, size_t voters, bool outage, Error **reterr) {
         const RestartNote restart = {
                 .host = h->address,
                 .step = step,
@@ -75,7 +75,7 @@ static int note_restart(Work *w, const char *step, const Host *h, size_t voters,
 }
 
 /* Completes the open entries of one host, or with NULL those of all. */
-static int note_rejoined(Work *w, const Host *h, char **reterr) {
+static int note_rejoined(Work *w, const Host *h, Error **reterr) {
         const JobNotes notes = NOTES(w, job_notes);
         _cleanup_free_ RestartNote *restarts = calloc(notes.n_restarts + 1, sizeof(RestartNote));
 
@@ -106,7 +106,7 @@ static bool can_elect_itself(Work *w, const Host *h, const Voters *voters) {
 }
 
 /* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
-static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
+static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, Error **reterr) {
         Voters voters = { .restarting = h };
         ManageUnitRequest request = { .verb = "restart" };
         char cluster[17], member[17];
@@ -162,7 +162,7 @@ static Host *successor_of(Work *w, const Host *leader) {
         return NULL;
 }
 
-int cluster_hand_over(Work *w, Host *leader, char **reterr) {
+int cluster_hand_over(Work *w, Host *leader, Error **reterr) {
         Host *next = successor_of(w, leader);
 
         if (!next)
@@ -172,11 +172,11 @@ int cluster_hand_over(Work *w, Host *leader, char **reterr) {
 }
 
 /* The member may have lost the lead by itself meanwhile, which is as good; or nobody leads for a moment. */
-static int take_lead_from(Work *w, Host *member, char **reterr) {
+static int take_lead_from(Work *w, Host *member, Error **reterr) {
         uint64_t deadline = now_boot() + LEADER_TIMEOUT;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 Host *leader = NULL;
                 int r = cluster_leader(w, &leader, &why);
 
@@ -193,7 +193,7 @@ static int take_lead_from(Work *w, Host *member, char **reterr) {
 }
 
 /* Another member may have become the leader since the order was chosen. */
-static int restart_follower(Work *w, const char *step, Host *h, HostWork stop_and_start, char **reterr) {
+static int restart_follower(Work *w, const char *step, Host *h, HostWork stop_and_start, Error **reterr) {
         int r;
 
         r = take_lead_from(w, h, reterr);
@@ -204,7 +204,7 @@ static int restart_follower(Work *w, const char *step, Host *h, HostWork stop_an
 }
 
 int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), HostWork stop_and_start,
-                         char **reterr) {
+                         Error **reterr) {
         Host *leader;
         int r;
 
@@ -225,11 +225,11 @@ int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, cons
         return restart_follower(w, step, leader, stop_and_start, reterr);
 }
 
-int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), char **reterr) {
+int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), Error **reterr) {
         return cluster_rolling_stop(w, step, wanted, /* stop_and_start= */ NULL, reterr);
 }
 
-static int restart_unit(Work *w, Host *h, char **reterr) {
+static int restart_unit(Work *w, Host *h, Error **reterr) {
         return host_unit_verb(h->client, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
 }
 
@@ -242,7 +242,7 @@ static bool has_open_restart(const Work *w, const char *step) {
         return false;
 }
 
-int cluster_note_outage(Work *w, char **reterr) {
+int cluster_note_outage(Work *w, Error **reterr) {
         const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
         int r;
 
@@ -258,11 +258,11 @@ int cluster_note_outage(Work *w, char **reterr) {
         return 0;
 }
 
-int cluster_note_running(Work *w, char **reterr) {
+int cluster_note_running(Work *w, Error **reterr) {
         return has_open_restart(w, /* step= */ NULL) ? note_rejoined(w, /* h= */ NULL, reterr) : 0;
 }
 
-int cluster_restart_together(Work *w, char **reterr) {
+int cluster_restart_together(Work *w, Error **reterr) {
         int r;
 
         r = cluster_note_outage(w, reterr);

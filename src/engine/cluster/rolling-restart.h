@@ -10,12 +10,12 @@ bool early_election_applies(const Work *w, const char *version);
 
 /* As cluster_rolling_restart(), with a function of the caller that stops one member and starts it again. */
 int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), HostWork stop_and_start,
-                         char **reterr) _must_check_;
+                         Error **reterr) _must_check_;
 
 /* Note in the job's record that the present step stops all members, and that every member that the job has stopped runs
  * again. A repeated call notes nothing. */
-int cluster_note_outage(Work *w, char **reterr) _must_check_;
-int cluster_note_running(Work *w, char **reterr) _must_check_;
+int cluster_note_outage(Work *w, Error **reterr) _must_check_;
+int cluster_note_running(Work *w, Error **reterr) _must_check_;
 
 /* Restarts all members at once, without asking etcd anything. A repeated call restarts only those that have failed. */
-int cluster_restart_together(Work *w, char **reterr) _must_check_;
+int cluster_restart_together(Work *w, Error **reterr) _must_check_;

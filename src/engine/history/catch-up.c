@@ -40,7 +40,7 @@ static bool is_to_stop(const CatchUp *c) {
 
 /* The calls are made in the name of a job that has ended, with the host's copy of its plan where there is one. */
 static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan, const char *coordinator, Work **ret,
-                     Host **ret_host, char **reterr) {
+                     Host **ret_host, Error **reterr) {
         const Work *base = c->exchange->work;
         _cleanup_(work_freep) Work *w = NULL;
         Host *host = NULL;
@@ -83,7 +83,7 @@ static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan
 
 /* A job's end is reported while the host still has the lock, so a crash can repeat the message but cannot lose it. */
 
-static int try_to_finish(Work *w, void *host, char **reterr) {
+static int try_to_finish(Work *w, void *host, Error **reterr) {
         return host_converge_forward(w, host, reterr);
 }
 
@@ -97,7 +97,7 @@ static void tell_of_finish(const CatchUp *c, const Work *w, const HistoryEntry *
 }
 
 /* The host is unlocked even if its member does not start, or no job could remove or replace that member. */
-static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, char **reterr) {
+static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, Error **reterr) {
         const EntryMark *changed = c->history->last.changed;
         int finished, r;
 
@@ -125,12 +125,12 @@ static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, c
         return finished;
 }
 
-static int drop_lock(const CatchUp *c, Work *w, Host *h, const char *outcome, char **reterr) {
+static int drop_lock(const CatchUp *c, Work *w, Host *h, const char *outcome, Error **reterr) {
         tell_of_job_end(c->history, w->job, c->self->address, "drops the lock of", NULL);
         return host_unlock(h->client, w->job, outcome, CALL_TIMEOUT, reterr);
 }
 
-static int undo_job(const CatchUp *c, Work *w, Host *h, char **reterr) {
+static int undo_job(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         int r;
 
         r = host_undo(h->client, w->job, w->config->step_timeout_usec, &h->kept_files, reterr);
@@ -152,7 +152,7 @@ static bool has_joined_by_hand(const CatchUp *c) {
         return list_has_identity(list, &c->facts.identity);
 }
 
-static int end_locking_job(CatchUp *c, char **reterr) {
+static int end_locking_job(CatchUp *c, Error **reterr) {
         const char *job = c->facts.lock.job;
         _cleanup_(recall_answer_done) RecallAnswer records = {};
         _cleanup_(history_entry_done) HistoryEntry entry = {};
@@ -272,7 +272,7 @@ static json_t *config_values(const CatchUp *c, Work *w) {
         return json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
 }
 
-static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+static int configure_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = config_values(c, w);
         int r;
@@ -296,7 +296,7 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
         return host_configure(h->client, w->job, c->step, &request, CALL_TIMEOUT, reterr);
 }
 
-static int stop_member(Work *w, Host *h, char **reterr) {
+static int stop_member(Work *w, Host *h, Error **reterr) {
         int r;
 
         r = member_retire(w, h, reterr);
@@ -310,7 +310,7 @@ static int stop_member(Work *w, Host *h, char **reterr) {
                             w->config->step_timeout_usec, reterr);
 }
 
-static int change_host(const CatchUp *c, Work *w, Host *h, char **reterr) {
+static int change_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         int r;
 
         if (is_to_stop(c)) {
@@ -337,7 +337,7 @@ static void tell_if_stopped(const CatchUp *c) {
                 tell_of_stop(c->history, c->self, &after, c->step);
 }
 
-static int carry_out_order(CatchUp *c, const char *job, char **reterr) {
+static int carry_out_order(CatchUp *c, const char *job, Error **reterr) {
         _cleanup_(recall_answer_done) RecallAnswer records = {};
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(work_freep) Work *w = NULL;
@@ -405,7 +405,7 @@ static bool has_stale_lock(const CatchUp *c) {
         return streq(c->facts.lock.job, c->peer->status.state.stale_lock);
 }
 
-int exchange_catch_up(Exchange *x, char **reterr) {
+int exchange_catch_up(Exchange *x, Error **reterr) {
         const Peer *p = x->peers;
         _cleanup_(catch_up_done) CatchUp c = { .exchange = x, .peer = p, .history = peer_goal(p) };
         const EntryHost unnamed = { .address = p->address };

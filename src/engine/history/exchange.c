@@ -156,7 +156,7 @@ static int exchange_await(Exchange *x) {
         return 0;
 }
 
-int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, char **reterr) {
+int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, Error **reterr) {
         _cleanup_(exchange_freep) Exchange *x = NULL;
         int r;
 

@@ -44,7 +44,7 @@ typedef struct Exchange {
 /* ---- peers.c: nothing is changed ---- */
 
 /* Asks this host. */
-int exchange_new(PlanLookup lookup, int cancel_fd, Exchange **ret, char **reterr) _must_check_;
+int exchange_new(PlanLookup lookup, int cancel_fd, Exchange **ret, Error **reterr) _must_check_;
 Exchange *exchange_free(Exchange *x);
 DEFINE_CLEANUP(Exchange *, exchange_free)
 
@@ -175,4 +175,4 @@ const char *peer_rivals_last(const Exchange *x, const Peer *p);
 int exchange_deliver(Exchange *x, bool quiet) _must_check_;
 
 /* A whole exchange for a job, which then waits until the hosts have caught up, or cannot. `ret` may be NULL. */
-int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, char **reterr) _must_check_;
+int exchange_for_job(Work *w, char *const *addresses, bool all, Exchange **ret, Error **reterr) _must_check_;

@@ -42,7 +42,7 @@ static void copies_done(Copies *copies) {
 }
 
 /* A job that an earlier release has begun may have hosts that keep no history. Their status stays empty. */
-static int read_copy(Work *w, Host *h, void *userdata, char **reterr) {
+static int read_copy(Work *w, Host *h, void *userdata, Error **reterr) {
         Copies *copies = userdata;
         Copy *copy = copies->items + (h - w->roster.hosts);
         int r;
@@ -81,7 +81,7 @@ static size_t count_named_members(const History *history, const Work *w) {
         return n;
 }
 
-static int read_copies(Work *w, Copies *copies, char **reterr) {
+static int read_copies(Work *w, Copies *copies, Error **reterr) {
         const History none = {}, *best = &none;
         int r;
 
@@ -126,7 +126,7 @@ static int read_copies(Work *w, Copies *copies, char **reterr) {
         return history_copy(best, best->n, &copies->next);
 }
 
-static int write_copy(Work *w, Host *h, void *userdata, char **reterr) {
+static int write_copy(Work *w, Host *h, void *userdata, Error **reterr) {
         Copies *copies = userdata;
         Copy *copy = copies->items + (h - w->roster.hosts);
         int r;
@@ -142,7 +142,7 @@ static int write_copy(Work *w, Host *h, void *userdata, char **reterr) {
         return 0;
 }
 
-static int write_copies(Work *w, Copies *copies, char **reterr) {
+static int write_copies(Work *w, Copies *copies, Error **reterr) {
         int r;
 
         r = write_copy(w, work_this_host(w), copies, reterr);
@@ -198,7 +198,7 @@ static int take_member_list(HistoryEntry *e, Work *w) {
         return entry_take_roster(e, &(RosterRecord){ .hosts = hosts, .n_hosts = n }, /* removed= */ false);
 }
 
-static int adopt_changes(Work *w, Copies *copies, char **reterr) {
+static int adopt_changes(Work *w, Copies *copies, Error **reterr) {
         const char *known_id = copies->next.last.etcd_cluster_id;
         _cleanup_(history_entry_done) HistoryEntry e = {
                 .kind = ENTRY_ADOPTION,
@@ -242,7 +242,7 @@ static bool has_nodes(const Work *w) {
         return false;
 }
 
-int history_join(Work *w, char **reterr) {
+int history_join(Work *w, Error **reterr) {
         _cleanup_(copies_done) Copies copies = {};
         int r;
 
@@ -277,7 +277,7 @@ static Requester copy_requester(Pool **pool, Requester from) {
         return (Requester){ pool_text(pool, from.user), pool_text(pool, from.unit) };
 }
 
-int entry_describe_job(const Work *w, const char *host, HistoryEntry *e, char **reterr) {
+int entry_describe_job(const Work *w, const char *host, HistoryEntry *e, Error **reterr) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord record = {};
         int r;
@@ -431,7 +431,7 @@ static int list_ended_jobs(const Work *w, HistoryEntry *e) {
 }
 
 /* `e` has the outcome. */
-static int complete_entry(Work *w, const Copies *copies, bool removed, HistoryEntry *e, char **reterr) {
+static int complete_entry(Work *w, const Copies *copies, bool removed, HistoryEntry *e, Error **reterr) {
         int r;
 
         e->cluster_id = cluster_id_of(w);
@@ -491,7 +491,7 @@ static bool adds_nothing(const HistoryEntry *e, const HistoryEntry *last) {
         return true;
 }
 
-static int record_entry(Work *w, Copies *copies, bool removed, HistoryEntry *e, char **reterr) {
+static int record_entry(Work *w, Copies *copies, bool removed, HistoryEntry *e, Error **reterr) {
         int r;
 
         r = read_copies(w, copies, reterr);
@@ -515,7 +515,7 @@ static int record_entry(Work *w, Copies *copies, bool removed, HistoryEntry *e, 
 }
 
 /* A host of an earlier release has the decision in its copy of the plan. */
-int history_tell_decision(Work *w, Host *h, char **reterr) {
+int history_tell_decision(Work *w, Host *h, Error **reterr) {
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(history_done) History own = {};
         _cleanup_(copy_done) Copy copy = {};
@@ -544,7 +544,7 @@ int history_tell_decision(Work *w, Host *h, char **reterr) {
                          CALL_TIMEOUT, reterr);
 }
 
-int history_decide(Work *w, char **reterr) {
+int history_decide(Work *w, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = { .outcome = "decided", .open = true };
         _cleanup_(copies_done) Copies copies = {};
 
@@ -561,7 +561,7 @@ static bool has_open_entry(const Work *w) {
         return history_load(HISTORY_PATH, &h, NULL) >= 0 && streq(h.last.job, w->job);
 }
 
-static int close_undone(Work *w, char **reterr) {
+static int close_undone(Work *w, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = { .outcome = "rolled-back", .back = true };
         _cleanup_(copies_done) Copies copies = { .wanted = is_at_end };
         _cleanup_free_ char *failure = verify_failure(w);
@@ -596,7 +596,7 @@ static bool has_failed(Work *w) {
         return missing || lost || found;
 }
 
-int history_close(Work *w, bool back, char **reterr) {
+int history_close(Work *w, bool back, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = {};
         _cleanup_(copies_done) Copies copies = {};
 

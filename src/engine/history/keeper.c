@@ -75,7 +75,7 @@ static void warn_of_peer(const Peer *p, const char *why) {
 static void catch_up(Exchange *x, Round *round) {
         Peer *p = x->peers;
         NoteHistoryRequest note = { .expect = history_last_id(peer_goal(p)) };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = exchange_catch_up(x, &why);
@@ -280,7 +280,7 @@ static void share_heard(Exchange *x, char *const *heard) {
                                                   NULL) < 0);
 }
 
-static int run_round(Exchange *x, Round *round, char **reterr) {
+static int run_round(Exchange *x, Round *round, Error **reterr) {
         _cleanup_strv_ char **heard = NULL, **served_without = NULL;
         Peer *own = x->peers;
         int r;
@@ -404,7 +404,7 @@ static void warn_of_waiting(Exchange *x) {
         warn_of_peer(x->peers, advise(PURPOSE("a job has gone on without it, but %s; see", cause), "dhetcd doctor"));
 }
 
-int history_keep(PlanLookup lookup, int cancel_fd, char **reterr) {
+int history_keep(PlanLookup lookup, int cancel_fd, Error **reterr) {
         uint64_t deadline = now_boot() + WATCH_TIMEOUT, pause = WATCH_INTERVAL, warn_at = now_boot() + RETURN_GRACE;
 
         while (now_boot() < deadline) {

@@ -144,7 +144,7 @@ static int add_peers(Exchange *x, char *const *addresses) {
         return 0;
 }
 
-int exchange_new(PlanLookup lookup, int cancel_fd, Exchange **ret, char **reterr) {
+int exchange_new(PlanLookup lookup, int cancel_fd, Exchange **ret, Error **reterr) {
         _cleanup_(exchange_freep) Exchange *x = calloc(1, sizeof(Exchange));
         const char *dir = getenv("RUNTIME_DIRECTORY");
         _cleanup_(history_done) History stored = {};

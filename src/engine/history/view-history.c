@@ -138,7 +138,7 @@ static int take_sides(Exchange *x, View *v) {
 }
 
 /* `outsiders` are asked beside the hosts of the view, and so are the members that they name. */
-static int gather_sides(Work *w, View *v, char *const *outsiders, bool ask_etcd, char **reterr) {
+static int gather_sides(Work *w, View *v, char *const *outsiders, bool ask_etcd, Error **reterr) {
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_strv_ char **addresses = NULL;
         int r;
@@ -181,7 +181,7 @@ static int gather_sides(Work *w, View *v, char *const *outsiders, bool ask_etcd,
         return take_sides(x, v);
 }
 
-int view_gather_sides(Work *w, View *v, char **reterr) {
+int view_gather_sides(Work *w, View *v, Error **reterr) {
         _cleanup_strv_ char **outsiders = NULL;
         bool other_cluster = false;
         int r;
@@ -195,7 +195,7 @@ int view_gather_sides(Work *w, View *v, char **reterr) {
         return gather_sides(w, v, outsiders, other_cluster || outsiders, reterr);
 }
 
-int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
+int view_align_hosts(Work *w, HostDetail detail, View *v, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
@@ -223,7 +223,7 @@ int view_align_hosts(Work *w, HostDetail detail, View *v, char **reterr) {
 }
 
 /* A dead member has to go before a renewal can be finished, so only a plain addition is refused. */
-int history_respect_unfinished(Work *w, bool warn, char **reterr) {
+int history_respect_unfinished(Work *w, bool warn, Error **reterr) {
         _cleanup_(history_done) History h = {};
         const JobKind *kind = w->request->kind;
         const Unfinished *u;

@@ -110,7 +110,7 @@ static void start_on_host(void *item) {
         const ProcessCall *call = item;
         const ProcessHost *host = call->hosts->items + call->index;
         Work *w = call->hosts->work;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = host_start_processes(host->client, w->job, &host->start, &why);
@@ -125,7 +125,7 @@ int process_hosts_start(ProcessHosts *hosts) {
 
 /* ---- before the job ---- */
 
-int processes_note_before(Work *w, char *const *addresses, char *const *outside, char **reterr) {
+int processes_note_before(Work *w, char *const *addresses, char *const *outside, Error **reterr) {
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
         DeephavenFacts *all;
         size_t n;
@@ -159,7 +159,7 @@ bool job_has_lost_processes(const Work *w) {
         return note && note->n_missing > 0;
 }
 
-int processes_note_roster(Work *w, char **reterr) {
+int processes_note_roster(Work *w, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {

@@ -31,10 +31,10 @@ int process_hosts_ask(ProcessHosts *hosts) _must_check_;
 int process_hosts_start(ProcessHosts *hosts) _must_check_;
 
 /* Notes what runs on these hosts now. `outside` are the other nodes of cluster.cnf, and may be NULL. */
-int processes_note_before(Work *w, char *const *addresses, char *const *outside, char **reterr) _must_check_;
+int processes_note_before(Work *w, char *const *addresses, char *const *outside, Error **reterr) _must_check_;
 
 /* The same for this host, and for the hosts of the roster that have answered the examination. */
-int processes_note_roster(Work *w, char **reterr) _must_check_;
+int processes_note_roster(Work *w, Error **reterr) _must_check_;
 
 /* Returns whether the job has ended without a process that ran before it. */
 bool job_has_lost_processes(const Work *w);

@@ -296,7 +296,7 @@ static int look_and_start(Conclusion *c, TxnState state) {
         return await_processes(c, RANK_OTHERS);
 }
 
-int processes_conclude(Work *w, TxnState state, char **reterr) {
+int processes_conclude(Work *w, TxnState state, Error **reterr) {
         _cleanup_(conclusion_done) Conclusion c = {};
         int r;
 

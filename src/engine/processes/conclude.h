@@ -7,4 +7,4 @@
 
 /* Waits a bounded time for the missing processes, after starting them if Plan.may_start_processes allows that. The
  * result is noted, and changes no outcome. Fails only with -ESHUTDOWN: then the next boot has to look. */
-int processes_conclude(Work *w, TxnState state, char **reterr) _must_check_;
+int processes_conclude(Work *w, TxnState state, Error **reterr) _must_check_;

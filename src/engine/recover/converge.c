@@ -8,7 +8,7 @@
 #include "engine/steps/steps.h"
 
 /* Returns 1 if the job has locked the host, else 0. */
-static int is_locked_by(Work *w, Host *h, const char *job, char **reterr) {
+static int is_locked_by(Work *w, Host *h, const char *job, Error **reterr) {
         _cleanup_(recall_answer_done) RecallAnswer records = {};
         int r;
 
@@ -18,7 +18,7 @@ static int is_locked_by(Work *w, Host *h, const char *job, char **reterr) {
         return job && streq(records.lock.job, job);
 }
 
-int host_converge_forward(Work *w, Host *h, char **reterr) {
+int host_converge_forward(Work *w, Host *h, Error **reterr) {
         const Plan *plan = w->plan;
         int r;
 
@@ -36,7 +36,7 @@ int host_converge_forward(Work *w, Host *h, char **reterr) {
         return 1;
 }
 
-int host_converge(Work *w, Host *h, bool forward, char **reterr) {
+int host_converge(Work *w, Host *h, bool forward, Error **reterr) {
         int r;
 
         if (forward)

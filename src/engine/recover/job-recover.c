@@ -50,7 +50,7 @@ static bool locks_other_hosts(const Work *w) {
 
 /* ---- what the dead worker knew ---- */
 
-static int load_roster(Work *w, char **reterr) {
+static int load_roster(Work *w, Error **reterr) {
         int r;
 
         if (w->roster.n_hosts > 0)
@@ -62,7 +62,7 @@ static int load_roster(Work *w, char **reterr) {
         return work_set_coordinator(w, reterr);
 }
 
-static int recall_hosts(Work *w, const char *without, char **reterr) {
+static int recall_hosts(Work *w, const char *without, Error **reterr) {
         if (others_were_asked(w) || NOTES(w, job_notes).takeover)
                 return lost_host_recall(w, without, reterr);
 
@@ -72,7 +72,7 @@ static int recall_hosts(Work *w, const char *without, char **reterr) {
         return 0;
 }
 
-static int recall(Work *w, bool needs_etcd, const char *without, char **reterr) {
+static int recall(Work *w, bool needs_etcd, const char *without, Error **reterr) {
         int r;
 
         r = load_roster(w, reterr);
@@ -103,8 +103,8 @@ static void announce(Work *w, TxnState state) {
 }
 
 /* Answers whose job it is. Returns 0 if this worker goes on; else as the engine. */
-static int claim_job(Work *w, const Recovery *how, Course course, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int claim_job(Work *w, const Recovery *how, Course course, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = recall(w, /* needs_etcd= */ course == COURSE_TRANSACTION, how->without, &why);
@@ -121,7 +121,7 @@ static int claim_job(Work *w, const Recovery *how, Course course, char **reterr)
         return takeover_prepare(w, &claim, reterr);
 }
 
-int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         Course course;
         int r;
@@ -151,7 +151,7 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
         return take_state(txn_recover(w->transaction, reterr), ret);
 }
 
-int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, char **reterr) {
+int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, Error **reterr) {
         int r;
 
         if (w->roster.n_hosts == 0)
@@ -169,7 +169,8 @@ int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret
 
 /* ---- rolling back what has succeeded ---- */
 
-static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const char *why, TxnState *ret, char **reterr) {
+static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const char *why, TxnState *ret,
+                         Error **reterr) {
         int r;
 
         work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
@@ -181,9 +182,9 @@ static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const ch
         return take_state(r == 0 ? TXN_REFUSED : r, ret);
 }
 
-int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) {
+int job_revert(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = txn_log_read(w->dir, &records, NULL, reterr);

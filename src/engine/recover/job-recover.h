@@ -15,11 +15,11 @@ typedef struct Recovery {
 } Recovery;
 
 /* Brings a job whose worker has died to an end, forward or back. */
-int job_recover(Work *w, const Recovery *how, TxnState *ret, char **reterr) _must_check_;
+int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) _must_check_;
 
 /* Rolls back a job that has succeeded. TXN_REFUSED where that would undo more than the job itself did. */
-int job_revert(Work *w, const Recovery *how, TxnState *ret, char **reterr) _must_check_;
+int job_revert(Work *w, const Recovery *how, TxnState *ret, Error **reterr) _must_check_;
 
 /* To be called when a worker is stuck, or with `fenced` when a host no longer heeds it. Returns 1 if another host
  * has gone on; this one then follows. Returns 0 and leaves *ret alone if none has. */
-int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, char **reterr) _must_check_;
+int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret, Error **reterr) _must_check_;

@@ -81,7 +81,7 @@ static bool is_member_now(const Work *w, const char *node, const HistoryEntry *l
 }
 
 static int advise_removal(const Work *w, const char *why, const HistoryEntry *last, const EtcdMembers *members,
-                          char **reterr) {
+                          Error **reterr) {
         _cleanup_free_ char *commands = NULL;
         _cleanup_strv_ char **nodes = NULL, **all = entry_members(last);
 
@@ -113,7 +113,7 @@ static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {
         return strv_length(of_a) == strv_length(of_b);
 }
 
-int later_job_refuse(const Work *w, char **reterr) {
+int later_job_refuse(const Work *w, Error **reterr) {
         _cleanup_(later_done) Later l = {};
         const HistoryEntry *last = &l.history.last;
         _cleanup_free_ char *why = NULL;
@@ -153,7 +153,7 @@ const char *later_job_remark(const Work *w, char ret[static LATER_JOB_SIZE]) {
         return ret;
 }
 
-int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, char **reterr) {
+int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, Error **reterr) {
         _cleanup_free_ char *text = format("%s%s", why, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }));
 
         return advise_removal(w, text, &(HistoryEntry){}, members, reterr);

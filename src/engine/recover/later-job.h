@@ -6,10 +6,10 @@
 #include "engine/work.h"
 
 /* Fails if the history shows that the job cannot be rolled back. The text names the job in the way, and a command. */
-int later_job_refuse(const Work *w, char **reterr) _must_check_;
+int later_job_refuse(const Work *w, Error **reterr) _must_check_;
 
 /* Always fails: the member list differs from the job's, as `why` says. */
-int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, char **reterr) _must_check_;
+int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, Error **reterr) _must_check_;
 
 /* Returns " (job ID, KIND, ran since)" for the last job that is still in effect, or "". */
 #define LATER_JOB_SIZE 192U

@@ -29,7 +29,7 @@ bool lost_host_is_listed(const Work *w, const Host *h) {
         return json_file_read(path, &list, NULL) >= 0 && json_has_string(list, h->address);
 }
 
-int lost_host_set_listed(Work *w, const Host *host, bool listed, char **reterr) {
+int lost_host_set_listed(Work *w, const Host *host, bool listed, Error **reterr) {
         _cleanup_strv_ char **list = NULL;
 
         if (lost_host_is_listed(w, host) == listed)
@@ -41,7 +41,7 @@ int lost_host_set_listed(Work *w, const Host *host, bool listed, char **reterr) 
         return NOTE(w, engine_notes, lost, list, reterr);
 }
 
-int lost_host_leave_out(Work *w, Host *h, const char *why, char **reterr) {
+int lost_host_leave_out(Work *w, Host *h, const char *why, Error **reterr) {
         int r;
 
         r = lost_host_set_listed(w, h, true, reterr);
@@ -63,7 +63,7 @@ static bool answers(Work *w, Host *h) {
         return !host_is_unreachable(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
 }
 
-int lost_host_recall(Work *w, const char *address, char **reterr) {
+int lost_host_recall(Work *w, const char *address, Error **reterr) {
         bool behind = work_was_begun(w, &step_finish, 0) || w->roster.decided; /* listed until lost_host_catch_up() */
         bool found = false;
 

@@ -24,7 +24,7 @@ static bool is_current_in_this_boot(const Work *w) {
         return streq(NOTES(w, engine_notes).current_boot, present_boot(boot));
 }
 
-int overtaken_note_boot(Work *w, char **reterr) {
+int overtaken_note_boot(Work *w, Error **reterr) {
         char boot[SD_ID128_STRING_MAX];
 
         if (is_current_in_this_boot(w))
@@ -34,13 +34,13 @@ int overtaken_note_boot(Work *w, char **reterr) {
 
 /* ---- the end ---- */
 
-int overtaken_end_succeeded(Work *w, const char *text, char **reterr) {
+int overtaken_end_succeeded(Work *w, const char *text, Error **reterr) {
         _cleanup_free_ char *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
 
         return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
 }
 
-int overtaken_end_followed(Work *w, const char *by, bool succeeded, char **reterr) {
+int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **reterr) {
         const TakeoverNote note = { .by = by, .outcome = succeeded ? "succeeded" : "rolled-back" };
         _cleanup_free_ char *text = format("%s took the job over and ended it: %s", by, note.outcome);
         int r;
@@ -60,7 +60,7 @@ int overtaken_end_followed(Work *w, const char *by, bool succeeded, char **reter
         return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
 }
 
-static int end_displaced(Work *w, const HistoryEntry *by, char **reterr) {
+static int end_displaced(Work *w, const HistoryEntry *by, Error **reterr) {
         _cleanup_free_ char *text = format("job %s (%s) of %s has ended it; there is nothing left to recover", by->job,
                                            SHORT(by->kind), by->host ?: "another host");
         int r;
@@ -72,7 +72,7 @@ static int end_displaced(Work *w, const HistoryEntry *by, char **reterr) {
         return txn_end(w->transaction, TXN_FAILED, text, reterr);
 }
 
-static int end_taken_over(Work *w, const History *history, const HistoryEntry *own, char **reterr) {
+static int end_taken_over(Work *w, const History *history, const HistoryEntry *own, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 host_set_promoted(h, !own->back);
 
@@ -85,7 +85,7 @@ static int end_taken_over(Work *w, const History *history, const HistoryEntry *o
         return overtaken_end_followed(w, own->host, !own->back, reterr);
 }
 
-static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, char **reterr) {
+static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, Error **reterr) {
         _cleanup_free_ char *text = format("it is not continued, because job %s (%s) has changed the cluster since; %s",
                                            last->job, SHORT(last->kind), advise("see", "dhetcd history"));
 
@@ -99,7 +99,7 @@ static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own
 }
 
 /* Returns 0 if the history has not gone on without the job. */
-static int end_by_history(Work *w, const Recovery *how, char **reterr) {
+static int end_by_history(Work *w, const Recovery *how, Error **reterr) {
         _cleanup_(history_status_done) HistoryStatus status = {};
         _cleanup_(history_entry_done) HistoryEntry own = {};
         _cleanup_(history_done) History history = {};
@@ -132,7 +132,7 @@ static int end_by_history(Work *w, const Recovery *how, char **reterr) {
 
 /* ---- a job that could make a second cluster ---- */
 
-static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, char **reterr) {
+static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, Error **reterr) {
         FOREACH_PEER (p, x)
                 if (!how->by_operator && peers_are_rivals(x->peers, p))
                         return fail(reterr, -EAGAIN, "%s has gone on as another cluster in the meantime. %s",
@@ -152,7 +152,7 @@ static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, cha
         return 0;
 }
 
-int overtaken_check(Work *w, const Recovery *how, bool ask, char **reterr) {
+int overtaken_check(Work *w, const Recovery *how, bool ask, Error **reterr) {
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_strv_ char **addresses = NULL;
         bool booted = NOTES(w, engine_notes).current_boot && !is_current_in_this_boot(w);

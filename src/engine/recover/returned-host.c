@@ -33,7 +33,7 @@ static bool has_closing_entry(const Work *w) {
         return history_load(HISTORY_PATH, &h, NULL) >= 0 && streq(h.last.job, w->job) && !h.last.open;
 }
 
-int lost_host_catch_up(Work *w, char **reterr) {
+int lost_host_catch_up(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 int r;
 

@@ -22,7 +22,7 @@
 #define EFFECTS_MAX 3U /* in one refusal */
 
 /* Marks the hosts that have changed since the job, and describes the first of them in *ret_changes. */
-static int find_changed_hosts(Work *w, View *v, char **ret_changes, char **reterr) {
+static int find_changed_hosts(Work *w, View *v, char **ret_changes, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_strv_ char **differences = NULL;
                 _cleanup_free_ char *list = NULL;
@@ -44,7 +44,7 @@ static int find_changed_hosts(Work *w, View *v, char **ret_changes, char **reter
         return 0;
 }
 
-static int gather_present(Work *w, View *v, char **reterr) {
+static int gather_present(Work *w, View *v, Error **reterr) {
         int r;
 
         view_set_job(v, w);
@@ -68,7 +68,7 @@ static int gather_present(Work *w, View *v, char **reterr) {
 }
 
 /* The findings' own commands are left out: they would mend a damage that is not there yet. */
-static int refuse_harm(const Work *w, const Findings *findings, char **reterr) {
+static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) {
         _cleanup_free_ char *joined = NULL, *removals = NULL;
         _cleanup_strv_ char **effects = NULL;
 
@@ -96,7 +96,7 @@ static int refuse_harm(const Work *w, const Findings *findings, char **reterr) {
 }
 
 /* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */
-static int check_after_undo(Work *w, View *v, json_t **ret_baseline, char **reterr) {
+static int check_after_undo(Work *w, View *v, json_t **ret_baseline, Error **reterr) {
         _cleanup_(findings_done) Findings present = {}, later = {};
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
@@ -129,16 +129,16 @@ static int check_after_undo(Work *w, View *v, json_t **ret_baseline, char **rete
 }
 
 /* A later job may have brought a CA that the addition did not know. */
-static int trust_present_authorities(Work *w, char **reterr) {
+static int trust_present_authorities(Work *w, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r = host_describe(work_this_host(w)->client, CALL_TIMEOUT, &facts, reterr);
 
         return r < 0 ? r : work_seed_trust(w, &facts, reterr);
 }
 
-static int check_members(Work *w, char **reterr) {
+static int check_members(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = trust_present_authorities(w, reterr);
@@ -160,7 +160,7 @@ static int check_members(Work *w, char **reterr) {
         return 0;
 }
 
-static int check_revertible(Work *w, bool force, char **reterr) {
+static int check_revertible(Work *w, bool force, Error **reterr) {
         _cleanup_json_ json_t *baseline = NULL;
         _cleanup_free_ char *changes = NULL;
         _cleanup_(view_done) View v = {};
@@ -193,12 +193,12 @@ static int check_revertible(Work *w, bool force, char **reterr) {
         return 0;
 }
 
-static int insist_on_release(Work *w, const TxnLimits *limits, char **reterr) {
+static int insist_on_release(Work *w, const TxnLimits *limits, Error **reterr) {
         uint64_t deadline = now_boot() + limits->recover_usec;
 
         work_no_cancel(w);
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = release_hosts(w, &why);
 
                 if (r >= 0)
@@ -213,8 +213,8 @@ static int insist_on_release(Work *w, const TxnLimits *limits, char **reterr) {
         }
 }
 
-int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, char **reterr) {
-        _cleanup_free_ char *release_error = NULL;
+int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, Error **reterr) {
+        _cleanup_free_ Error *release_error = NULL;
         int r = insist_on_release(w, limits, &release_error);
 
         if (r == -ESHUTDOWN || r == -ESTALE)
@@ -224,7 +224,7 @@ int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, cha
         return txn_refuse_revert(w->transaction, why, reterr);
 }
 
-int work_recover_revert_check(Work *w, const TxnLimits *limits, char **reterr) {
+int work_recover_revert_check(Work *w, const TxnLimits *limits, Error **reterr) {
         int r = work_end_revert_check(
                 w, limits, "the worker exited while it was checking whether the job can be rolled back", reterr);
 
@@ -232,7 +232,7 @@ int work_recover_revert_check(Work *w, const TxnLimits *limits, char **reterr) {
 }
 
 /* The rollback builds on the last entry, not on the one that the job built on. */
-static int lock_and_check(Work *w, bool force, char **reterr) {
+static int lock_and_check(Work *w, bool force, Error **reterr) {
         int r;
 
         r = work_set_entry(w, NULL);
@@ -255,7 +255,7 @@ static int lock_and_check(Work *w, bool force, char **reterr) {
         return check_revertible(w, force, reterr);
 }
 
-int work_check_revert(Work *w, bool force, char **reterr) {
+int work_check_revert(Work *w, bool force, Error **reterr) {
         int r;
 
         r = txn_begin_revert_check(w->transaction, reterr);

@@ -39,14 +39,14 @@ static const char *coordinator_of(const Work *w, const RecallAnswer *records) {
 }
 
 /* -EAGAIN where no host that knows the job answers. */
-static int ask_others(Work *w, Takeover *t, char **reterr) {
+static int ask_others(Work *w, Takeover *t, Error **reterr) {
         const char *own = work_this_host(w)->address;
         _cleanup_free_ char *silent = NULL;
         bool known = false;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_(recall_answer_done) RecallAnswer records = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 const char *outcome, *by;
                 int r;
 
@@ -84,7 +84,7 @@ int takeover_was_lost(Work *w) {
 }
 
 /* The other host has left no entry, as an earlier release does. Brings this host to its side, and ends the job. */
-static int end_here(Work *w, const Takeover *t, char **reterr) {
+static int end_here(Work *w, const Takeover *t, Error **reterr) {
         bool succeeded = streq(t->outcome, "succeeded");
         int r;
 
@@ -103,7 +103,7 @@ static int end_here(Work *w, const Takeover *t, char **reterr) {
         return overtaken_end_followed(w, t->by, succeeded, reterr);
 }
 
-static int follow_once(Work *w, const Recovery *how, char **reterr) {
+static int follow_once(Work *w, const Recovery *how, Error **reterr) {
         _cleanup_(followed_takeover_done) Takeover t = {};
         int r = 0, overtaken;
 
@@ -125,11 +125,11 @@ static int follow_once(Work *w, const Recovery *how, char **reterr) {
         return end_here(w, &t, reterr);
 }
 
-int takeover_follow(Work *w, const Recovery *how, char **reterr) {
+int takeover_follow(Work *w, const Recovery *how, Error **reterr) {
         uint64_t deadline = now_boot() + how->limits.recover_usec;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = follow_once(w, how, &why);
 
                 if (r >= 0 || r == -ENOMEM)

@@ -6,4 +6,4 @@
 
 /* If another host has gone on with the job, or without it: waits for its end there and follows. Returns 0 if
  * nobody did and the job is to be recovered; else its final TxnState, or a negative errno. */
-int takeover_follow(Work *w, const Recovery *how, char **reterr) _must_check_;
+int takeover_follow(Work *w, const Recovery *how, Error **reterr) _must_check_;

@@ -35,8 +35,8 @@ static bool former_member_answers(Work *w, const Host *h) {
 }
 
 /* Returns -EPERM if the job's former host is still alive. It is if its etcd answers, whatever ssh says. */
-static int check_unreachable(Work *w, Host *former, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int check_unreachable(Work *w, Host *former, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(recall_answer_done) RecallAnswer records = {};
         int r;
 
@@ -63,7 +63,7 @@ static Host *former_host(Work *w) {
 
 /* From here on no host heeds the former one, should it come back. Who knows nothing of the job was never changed by
  * it. */
-static int take_locks(Work *w, Evidence *ret, char **reterr) {
+static int take_locks(Work *w, Evidence *ret, Error **reterr) {
         const char *own = work_this_host(w)->address;
         _cleanup_strv_ char **lost = NULL; /* that one, and who has tried this before */
         bool any = false;
@@ -102,7 +102,7 @@ static size_t count_lost_members(const Work *w) {
 }
 
 /* The job had succeeded, perhaps without a member that is back by now. */
-static int release_after_success(Work *w, char **reterr) {
+static int release_after_success(Work *w, Error **reterr) {
         if (w->plan->finish_host)
                 FOREACH_HOST (h, w, HOSTS_PRESENT) {
                         int r = host_converge_forward(w, h, reterr);
@@ -114,7 +114,7 @@ static int release_after_success(Work *w, char **reterr) {
 }
 
 /* 1: it has ended. */
-static int take_over_once(Work *w, char **reterr) {
+static int take_over_once(Work *w, Error **reterr) {
         _cleanup_free_ char *why = format("its host %s is unreachable, and %s took it over", w->taken_over_from,
                                           work_this_host(w)->address);
         Host *former = former_host(w);
@@ -172,7 +172,7 @@ static int take_over_once(Work *w, char **reterr) {
 }
 
 /* The daemon adds the command that goes on from here. */
-static int stuck(Work *w, int error, const char *why, char **reterr) {
+static int stuck(Work *w, int error, const char *why, Error **reterr) {
         _cleanup_free_ char *advice = quorum_advice(w),
                             *text = format("%s%s%s%s",
                                            error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
@@ -182,11 +182,11 @@ static int stuck(Work *w, int error, const char *why, char **reterr) {
 }
 
 /* Loses no time where it will not help: -EPERM. */
-static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
+static int take_over(Work *w, const TxnLimits *limits, Error **reterr) {
         uint64_t deadline = now_boot() + limits->recover_usec;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = take_over_once(w, &why);
 
                 if (r > 0)
@@ -204,7 +204,7 @@ static int take_over(Work *w, const TxnLimits *limits, char **reterr) {
         }
 }
 
-int takeover_not_possible(Work *w, int error, const char *why, char **reterr) {
+int takeover_not_possible(Work *w, int error, const char *why, Error **reterr) {
         const TakeoverNote *note = NOTES(w, job_notes).takeover;
 
         if (note && note->from && !NOTES(w, engine_notes).fencing)
@@ -212,7 +212,7 @@ int takeover_not_possible(Work *w, int error, const char *why, char **reterr) {
         return fail(reterr, error, "%s", why);
 }
 
-int takeover_prepare(Work *w, const Recovery *how, char **reterr) {
+int takeover_prepare(Work *w, const Recovery *how, Error **reterr) {
         const TakeoverNote *note = NOTES(w, job_notes).takeover;
         const char *from = note ? note->from : NULL;
 

@@ -12,7 +12,7 @@
 #include "engine/steps/steps.h"
 #include "engine/steps/verify.h"
 
-int undo_host(Work *w, Host *h, char **reterr) {
+int undo_host(Work *w, Host *h, Error **reterr) {
         int r;
 
         if (h->hold == HOLD_NONE)
@@ -33,7 +33,7 @@ static bool is_undone(const Work *w, const Host *h) {
         return h->hold == HOLD_UNDONE;
 }
 
-static int release_undone(Work *w, Host *h, char **reterr) {
+static int release_undone(Work *w, Host *h, Error **reterr) {
         return host_unlock(h->client, w->job, "rolled-back", CALL_TIMEOUT, reterr);
 }
 
@@ -44,8 +44,8 @@ static int remove_package(const Work *w) {
         return path ? unlink_durable(path) : -ENOMEM;
 }
 
-int undo_hosts(Work *w, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int undo_hosts(Work *w, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int undone, r;
 
         if (w->etcd)
@@ -69,11 +69,11 @@ int undo_hosts(Work *w, char **reterr) {
         return remove_package(w);
 }
 
-static int release_host(Work *w, Host *h, char **reterr) {
+static int release_host(Work *w, Host *h, Error **reterr) {
         return h->hold != HOLD_NONE ? host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr) : 0;
 }
 
-int release_hosts(Work *w, char **reterr) {
+int release_hosts(Work *w, Error **reterr) {
         int r = on_hosts(w, NULL, release_host, reterr);
 
         return r < 0 ? r : remove_package(w);

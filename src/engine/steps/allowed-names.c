@@ -56,7 +56,7 @@ static bool restart_costs_quorum(const Work *w) {
         return alive <= voters / 2 + 1;
 }
 
-static int check_allowed_names(const Work *w, const Host *h, char *const *names, bool restarts, char **reterr) {
+static int check_allowed_names(const Work *w, const Host *h, char *const *names, bool restarts, Error **reterr) {
         const char *setting = json_get_string(h->facts.config.all_settings, "peer-transport-security.allowed-cn");
         _cleanup_json_ json_t *allowed = json_loads(setting ?: "[]", 0, NULL);
         _cleanup_strv_ char **refused = NULL;
@@ -91,11 +91,11 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
                               restarts ? " && systemctl restart dh-etcd" : ""));
 }
 
-int allowed_names_check(const Work *w, char *const *names, bool restarts, char **reterr) {
+int allowed_names_check(const Work *w, char *const *names, bool restarts, Error **reterr) {
         int result = 0;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = check_allowed_names(w, h, names, restarts, &why);
 
                 result = fail_also(reterr, result, r, why);

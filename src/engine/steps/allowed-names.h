@@ -10,4 +10,4 @@
 int allowed_names_add(char ***names, const Certificates *chain) _must_check_;
 
 /* Fails if a member would refuse one of the names. With `restarts`, the advised command also restarts that member. */
-int allowed_names_check(const Work *w, char *const *names, bool restarts, char **reterr) _must_check_;
+int allowed_names_check(const Work *w, char *const *names, bool restarts, Error **reterr) _must_check_;

@@ -49,7 +49,7 @@ static int on_progress(uint64_t done, uint64_t remaining, void *userdata) {
 
 /* Chooses a working voter whose data is not known to differ: one that is up to date before one that lags, and a
  * follower before the leader, which has the most to do. */
-static int find_source(Work *w, Host **ret, char **reterr) {
+static int find_source(Work *w, Host **ret, Error **reterr) {
         _cleanup_(view_done) View v = {};
         unsigned best = 0;
         int r;
@@ -93,7 +93,7 @@ static void saving_done(Saving *s) {
         etcd_status_done(&s->before);
 }
 
-static int save_data(Work *w, void *userdata, char **reterr) {
+static int save_data(Work *w, void *userdata, Error **reterr) {
         Pace pace = { w, now_boot(), now_boot() };
         Saving *s = userdata;
         int r;
@@ -124,7 +124,7 @@ static bool stands_alone(const Saving *s) {
         return streq(s->about.reason, BACKUP_NIGHTLY) || s->about.of_job;
 }
 
-static int choose_folder(const Work *w, Saving *s, char **reterr) {
+static int choose_folder(const Work *w, Saving *s, Error **reterr) {
         if (stands_alone(s))
                 return backup_store_begin(BACKUP_STORE(w->config), s->about.job, &s->folder, reterr);
         if (w->config->backup_directory)
@@ -135,7 +135,7 @@ static int choose_folder(const Work *w, Saving *s, char **reterr) {
 }
 
 /* A backup outside its job's folder has a link there. */
-static int link_from_job(const Work *w, const Saving *s, char **reterr) {
+static int link_from_job(const Work *w, const Saving *s, Error **reterr) {
         _cleanup_free_ char *link = format("%s/" BACKUP_SNAPSHOT, w->dir);
         int r;
 
@@ -152,7 +152,7 @@ static int link_from_job(const Work *w, const Saving *s, char **reterr) {
 
 /* etcd's data is worth keeping by itself, so a backup without the configuration fails no job. */
 static int save_configuration(Work *w, const Saving *s) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = configuration_save(w, s->folder, &s->about, s->before.cluster_id, &why);
@@ -165,7 +165,7 @@ static int save_configuration(Work *w, const Saving *s) {
         return 0;
 }
 
-static int fill_folder(Work *w, Saving *s, char **reterr) {
+static int fill_folder(Work *w, Saving *s, Error **reterr) {
         int r;
 
         s->path = pool_format(&s->pool, "%s/" BACKUP_SNAPSHOT, s->folder);
@@ -196,7 +196,7 @@ static int fill_folder(Work *w, Saving *s, char **reterr) {
         return backup_store_commit(BACKUP_STORE(w->config), s->about.job, reterr);
 }
 
-static int save_as(Work *w, const char *id, const char *reason, Saving *s, char **reterr) {
+static int save_as(Work *w, const char *id, const char *reason, Saving *s, Error **reterr) {
         char address[256];
         int r;
 
@@ -226,7 +226,7 @@ static int save_as(Work *w, const char *id, const char *reason, Saving *s, char 
         return 0;
 }
 
-int backup_save(Work *w, const char *reason, char **reterr) {
+int backup_save(Work *w, const char *reason, Error **reterr) {
         _cleanup_(saving_done) Saving s = {};
         int r;
 
@@ -249,7 +249,7 @@ int backup_save(Work *w, const char *reason, char **reterr) {
         return NOTE(w, job_notes, backup, &backup, reterr);
 }
 
-static int backup_apply(void *world, char **reterr) {
+static int backup_apply(void *world, Error **reterr) {
         Work *w = world;
 
         return backup_save(w, w->request->kind->leaves_out ? BACKUP_REPLACED : BACKUP_JOB, reterr);
@@ -271,7 +271,7 @@ const Step step_backup = {
 };
 
 /* The job's own ID is for its later backup. */
-static int first_backup_apply(void *world, char **reterr) {
+static int first_backup_apply(void *world, Error **reterr) {
         _cleanup_(saving_done) Saving s = {};
         char id[JOB_ID_DIGITS + 1];
         Work *w = world;

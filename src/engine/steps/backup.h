@@ -4,4 +4,4 @@
 #include "engine/work.h"
 
 /* Does the work of step_backup, for one of the reasons of protocol/catalog.h. */
-int backup_save(Work *w, const char *reason, char **reterr) _must_check_;
+int backup_save(Work *w, const char *reason, Error **reterr) _must_check_;

@@ -12,7 +12,7 @@ static int by_name(const void *a, const void *b) {
         return strverscmp(((const ViewMember *) a)->name, ((const ViewMember *) b)->name);
 }
 
-static int plan_member(Work *w, const ViewMember *m, char **reterr) {
+static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
         Host *h;
 
         if (m->learner || !m->endpoint)
@@ -25,7 +25,7 @@ static int plan_member(Work *w, const ViewMember *m, char **reterr) {
                              &h);
 }
 
-int choose_all_members(Work *w, Examined *x, char **reterr) {
+int choose_all_members(Work *w, Examined *x, Error **reterr) {
         const View *v = &x->view;
         size_t n = v->cluster.n_members;
         _cleanup_free_ ViewMember *sorted = calloc(n, sizeof(ViewMember));
@@ -44,7 +44,7 @@ int choose_all_members(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-int choose_this_host(Work *w, const HostFacts *own, char **reterr) {
+int choose_this_host(Work *w, const HostFacts *own, Error **reterr) {
         if (!work_this_host(w)) {
                 Host *h;
                 int r = work_add_this_host(w, own, &h, reterr);
@@ -63,7 +63,7 @@ unsigned node_number_of(const char *name) {
         return dash && sscanf(dash + 1, "%2u%n", &number, &end) == 1 && dash[1 + end] == '\0' ? number : 0;
 }
 
-int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[static ADDRESS_MAX], char **reterr) {
+int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[static ADDRESS_MAX], Error **reterr) {
         uint16_t port;
 
         if (m->learner)
@@ -95,7 +95,7 @@ int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[stat
         return 0;
 }
 
-int choose_member(Work *w, const EtcdMember *m, char **reterr) {
+int choose_member(Work *w, const EtcdMember *m, Error **reterr) {
         _cleanup_free_ char *endpoint = NULL;
         char address[ADDRESS_MAX];
         Host *h;

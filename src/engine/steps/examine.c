@@ -32,7 +32,7 @@ static bool has_flag(const Work *w, ExamineFlags flags) {
 
 /* ---- this host ---- */
 
-static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) {
+static int own_is_locked(Work *w, void *userdata, char **ret_by, Error **reterr) {
         HostFacts *own = userdata;
         int r;
 
@@ -47,7 +47,7 @@ static int own_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) 
 }
 
 /* A rescue asks no other host later on. Any other job compares the histories once it has the hosts' facts. */
-static int align_this_host(Work *w, Examined *x, char **reterr) {
+static int align_this_host(Work *w, Examined *x, Error **reterr) {
         _cleanup_(history_state_done) HistoryState state = {};
         bool alone = has_flag(w, EXAMINE_THIS_HOST);
 
@@ -57,7 +57,7 @@ static int align_this_host(Work *w, Examined *x, char **reterr) {
         return exchange_for_job(w, NULL, /* all= */ alone, NULL, reterr);
 }
 
-static int gather_this_host(Work *w, Examined *x, char **reterr) {
+static int gather_this_host(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = other_job_wait(w, own_is_locked, &x->own, reterr);
@@ -71,7 +71,7 @@ static int gather_this_host(Work *w, Examined *x, char **reterr) {
 
 /* ---- the members ---- */
 
-int examine_open_etcd(Work *w, Examined *x, char **reterr) {
+int examine_open_etcd(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = work_seed_trust(w, &x->own, reterr);
@@ -83,7 +83,7 @@ int examine_open_etcd(Work *w, Examined *x, char **reterr) {
         return work_open_etcd(w, reterr);
 }
 
-int examine_list_members(Work *w, Examined *x, char **reterr) {
+int examine_list_members(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = examine_open_etcd(w, x, reterr);
@@ -94,7 +94,7 @@ int examine_list_members(Work *w, Examined *x, char **reterr) {
 }
 
 /* A copy of a member's machine has the keys and the root client of the original cluster. */
-static int refuse_on_copy(Work *w, Examined *x, char **reterr) {
+static int refuse_on_copy(Work *w, Examined *x, Error **reterr) {
         const EtcdMembers *list = x->view.cluster.list;
         const MemberIdentity *data = &x->own.identity;
         const Host *own = work_this_host(w), *original;
@@ -127,7 +127,7 @@ static int refuse_on_copy(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-static int connect_hosts(Work *w, Examined *x, char **reterr) {
+static int connect_hosts(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (has_flag(w, EXAMINE_THIS_HOST))
@@ -142,7 +142,7 @@ static int connect_hosts(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-static int gather_members(Work *w, Examined *x, char **reterr) {
+static int gather_members(Work *w, Examined *x, Error **reterr) {
         int r;
 
         view_set_job(&x->view, w);
@@ -164,7 +164,7 @@ static int gather_members(Work *w, Examined *x, char **reterr) {
 
 /* ---- the hosts ---- */
 
-int examine_require_hosts(Work *w, Examined *x, char **reterr) {
+int examine_require_hosts(Work *w, Examined *x, Error **reterr) {
         FOREACH_VIEW_HOST (h, &x->view)
                 if (h->error)
                         return fail(reterr, h->error_code, "%s", h->error);
@@ -172,7 +172,7 @@ int examine_require_hosts(Work *w, Examined *x, char **reterr) {
 }
 
 /* A member that stays knows the cluster best, and this host's before any other. */
-static int find_cluster_id(Work *w, Examined *x, char **reterr) {
+static int find_cluster_id(Work *w, Examined *x, Error **reterr) {
         const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
         const char *id = NULL;
         int r;
@@ -194,7 +194,7 @@ static int find_cluster_id(Work *w, Examined *x, char **reterr) {
                     first ? first->address : "this host", DH_ETCD_LATEST);
 }
 
-static int gather_hosts(Work *w, Examined *x, char **reterr) {
+static int gather_hosts(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (has_flag(w, EXAMINE_THIS_HOST))
@@ -219,14 +219,14 @@ static int gather_hosts(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-int examine_refuse_early(Work *w, Examined *x, char **reterr) {
+int examine_refuse_early(Work *w, Examined *x, Error **reterr) {
         if (has_flag(w, EXAMINE_ALL_FINDINGS))
                 return 0;
         return judge_refusals(w, &x->view, w->plan->examination->moment, reterr);
 }
 
 /* These take the longest, so whatever else refuses the job does so first. */
-static int gather_data_and_survey(Work *w, Examined *x, char **reterr) {
+static int gather_data_and_survey(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (has_flag(w, EXAMINE_MENDS))
@@ -245,12 +245,12 @@ static int gather_data_and_survey(Work *w, Examined *x, char **reterr) {
         return view_gather_survey(w, w->plan->examination->survey, &x->view);
 }
 
-int examine_judge(Work *w, Examined *x, char **reterr) {
+int examine_judge(Work *w, Examined *x, Error **reterr) {
         return judge(w, &x->view, w->plan->examination->moment, reterr);
 }
 
 /* The job's orders name this cluster. Without a member list, the data of a member or the history may tell its ID. */
-static int identify_cluster(Work *w, Examined *x, char **reterr) {
+static int identify_cluster(Work *w, Examined *x, Error **reterr) {
         _cleanup_(history_done) History history = {};
         uint64_t id = x->view.cluster.list ? x->view.cluster.list->cluster_id : 0;
 
@@ -266,7 +266,7 @@ static int identify_cluster(Work *w, Examined *x, char **reterr) {
 
 /* ---- the whole ---- */
 
-int examine_run(Work *w, char **reterr) {
+int examine_run(Work *w, Error **reterr) {
         const Examination *kind = w->plan->examination;
         const ExamineStage stages[] = {
                 align_this_host,
@@ -304,7 +304,7 @@ int examine_run(Work *w, char **reterr) {
         return 0;
 }
 
-int examine_and_announce(Work *w, char **reterr) {
+int examine_and_announce(Work *w, Error **reterr) {
         int r;
 
         r = examine_run(w, reterr);
@@ -321,7 +321,7 @@ int examine_and_announce(Work *w, char **reterr) {
         return 0;
 }
 
-int examine_apply(void *world, char **reterr) {
+int examine_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 

@@ -12,7 +12,7 @@ typedef struct Examined {
         View view;
 } Examined;
 
-typedef int (*ExamineStage)(Work *w, Examined *x, char **reterr);
+typedef int (*ExamineStage)(Work *w, Examined *x, Error **reterr);
 
 /* Without any flag everything is examined. */
 typedef enum ExamineFlags {
@@ -42,20 +42,20 @@ typedef struct Examination {
 } Examination;
 
 /* Runs the plan's examination. The roster must be empty. */
-int examine_run(Work *w, char **reterr) _must_check_;
+int examine_run(Work *w, Error **reterr) _must_check_;
 
 /* The same, and warns of what the job will do. */
-int examine_and_announce(Work *w, char **reterr) _must_check_;
+int examine_and_announce(Work *w, Error **reterr) _must_check_;
 
 /* The step: does that, notes the baseline, and saves the roster. */
-int examine_apply(void *world, char **reterr) _must_check_;
+int examine_apply(void *world, Error **reterr) _must_check_;
 
 /* ---- for the stages ---- */
 
-int examine_open_etcd(Work *w, Examined *x, char **reterr) _must_check_;
-int examine_list_members(Work *w, Examined *x, char **reterr) _must_check_;  /* opens etcd, and needs a quorum */
-int examine_require_hosts(Work *w, Examined *x, char **reterr) _must_check_; /* fails if one does not answer */
-int examine_judge(Work *w, Examined *x, char **reterr) _must_check_;
+int examine_open_etcd(Work *w, Examined *x, Error **reterr) _must_check_;
+int examine_list_members(Work *w, Examined *x, Error **reterr) _must_check_;  /* opens etcd, and needs a quorum */
+int examine_require_hosts(Work *w, Examined *x, Error **reterr) _must_check_; /* fails if one does not answer */
+int examine_judge(Work *w, Examined *x, Error **reterr) _must_check_;
 
 /* Refuses the job by the view as far as it is gathered, so that a cause is reported without its consequences. */
-int examine_refuse_early(Work *w, Examined *x, char **reterr) _must_check_;
+int examine_refuse_early(Work *w, Examined *x, Error **reterr) _must_check_;

@@ -85,7 +85,7 @@ int finish_request(Work *w, const Host *h, json_t **ret) {
         return *ret ? 0 : -ENOMEM;
 }
 
-int finish_host(Work *w, Host *h, const char *trial, char **reterr) {
+int finish_host(Work *w, Host *h, const char *trial, Error **reterr) {
         _cleanup_(finish_done) Finish f = {};
         int r;
 
@@ -95,7 +95,7 @@ int finish_host(Work *w, Host *h, const char *trial, char **reterr) {
         return host_configure(h->client, w->job, trial ?: step_finish.name, &f.request, CALL_TIMEOUT, reterr);
 }
 
-static int apply_to_host(Work *w, Host *h, char **reterr) {
+static int apply_to_host(Work *w, Host *h, Error **reterr) {
         return finish_host(w, h, /* trial= */ NULL, reterr);
 }
 
@@ -104,7 +104,7 @@ static bool lacks_certificates(const Work *w, const Host *h) {
         return h->number > 0 && !host_leaves(h) && !h->facts.tls;
 }
 
-static int finish_apply(void *world, char **reterr) {
+static int finish_apply(void *world, Error **reterr) {
         int r;
 
         r = on_hosts(world, lacks_certificates, describe_host, reterr);

@@ -5,7 +5,7 @@
 
 /* Configures a host once the members have changed. With `trial`, the name of an earlier step, only checks that it
  * could. Safe to call from on_hosts(). */
-int finish_host(Work *w, Host *h, const char *trial, char **reterr) _must_check_;
+int finish_host(Work *w, Host *h, const char *trial, Error **reterr) _must_check_;
 
 /* Returns the request that finish_host() sends to Configure, for a job that adds or removes. It holds the members'
  * certificates as their facts have them now; no other thread may refresh those meanwhile. Caller frees. */

@@ -11,7 +11,7 @@ typedef struct Gate {
         SurveyFlags flags;
 } Gate;
 
-static int try_gate(Work *w, void *userdata, char **reterr) {
+static int try_gate(Work *w, void *userdata, Error **reterr) {
         const Gate *gate = userdata;
         _cleanup_(view_done) View v = {};
         int r;
@@ -36,7 +36,7 @@ static int try_gate(Work *w, void *userdata, char **reterr) {
         return judge(w, &v, gate->moment, reterr);
 }
 
-int gate_pass(Work *w, Moment moment, SurveyFlags survey, char **reterr) {
+int gate_pass(Work *w, Moment moment, SurveyFlags survey, Error **reterr) {
         const Retry retry = { .timeout = GATE_TIMEOUT, .interval = USEC_PER_SEC, .announce = true };
 
         return work_retry(w, &retry, try_gate, &(Gate){ moment, survey }, reterr);

@@ -5,4 +5,4 @@
 #include "engine/judge.h"
 
 /* Runs the table of checks while the job can still go back. Fails if a finding that stops the job lasts. */
-int gate_pass(Work *w, Moment moment, SurveyFlags survey, char **reterr) _must_check_;
+int gate_pass(Work *w, Moment moment, SurveyFlags survey, Error **reterr) _must_check_;

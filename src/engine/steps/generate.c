@@ -19,7 +19,7 @@ static char *generated_path(const Work *w) {
 }
 
 /* 1: where it has a config.yaml for one member by name, it has one for each. */
-static int has_every_config(const PackageInfo *package, char **reterr) {
+static int has_every_config(const PackageInfo *package, Error **reterr) {
         const char *missing = NULL;
         bool any = false;
 
@@ -44,7 +44,7 @@ static char **all_nodes(const Work *w) {
 
 /* 1: the package has all of them, in our order, and the cluster's ID. The names in it count the nodes from 1; a new one
  * gets ours when it is unpacked. */
-static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
+static int package_covers(Work *w, const PackageInfo *package, Error **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
 
         if (!nodes)
@@ -64,7 +64,7 @@ static int package_covers(Work *w, const PackageInfo *package, char **reterr) {
         return has_every_config(package, reterr);
 }
 
-static int call_generator(Work *w, char **reterr) {
+static int call_generator(Work *w, Error **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
@@ -103,7 +103,7 @@ static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) 
                    h->address);
 }
 
-static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, char **reterr) {
+static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, Error **reterr) {
         _cleanup_strv_ char **names = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
@@ -116,7 +116,7 @@ static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, char *
 }
 
 /* The worker trusts what the package's clients trust: the new nodes, and the members. */
-static int trust_package(Work *w, const char *path, char **reterr) {
+static int trust_package(Work *w, const char *path, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls tls = {};
         int r;
 
@@ -137,7 +137,7 @@ static int trust_package(Work *w, const char *path, char **reterr) {
         return distribute_plan(w, reterr); /* whoever takes the job over must trust them as well */
 }
 
-static int generate_apply(void *world, char **reterr) {
+static int generate_apply(void *world, Error **reterr) {
         Work *w = world;
         _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
         _cleanup_(package_info_freep) PackageInfo *package = NULL;
@@ -186,7 +186,7 @@ const Step step_generate = {
         .apply = generate_apply,
 };
 
-int deliver_package(Work *w, Host *h, char **reterr) {
+int deliver_package(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *path = work_package_path(w), *data = NULL;
         char digest[DIGEST_HEX_SIZE];
         size_t size;

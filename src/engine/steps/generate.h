@@ -7,7 +7,7 @@
 #include "engine/work.h"
 
 /* Sends the job's package to a host. */
-int deliver_package(Work *w, Host *h, char **reterr) _must_check_;
+int deliver_package(Work *w, Host *h, Error **reterr) _must_check_;
 
 /* The certificates that a member lacks to accept the package's peers and clients. */
 typedef struct Lacking {

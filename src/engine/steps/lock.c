@@ -18,7 +18,7 @@
 #define EXAMINATIONS_MAX 3U /* dhetcd's other jobs wait for this one by then */
 #define MEMBERS_CHANGED "the members have changed since they were checked"
 
-static int check_holder(Work *w, Host *h, char **reterr) {
+static int check_holder(Work *w, Host *h, Error **reterr) {
         _cleanup_(recall_answer_done) RecallAnswer records = {};
 
         if (host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL) < 0)
@@ -26,7 +26,7 @@ static int check_holder(Work *w, Host *h, char **reterr) {
         return other_job_can_end(h->address, records.lock.job, records.lock.coordinator, reterr);
 }
 
-static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, char **reterr) {
+static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Error **reterr) {
         const LockRequest request = {
                 .plan = plan,
                 .instead_of = w->plan->stale_lock ? w->plan->stale_lock(w, h) : w->request->ends_job,
@@ -35,7 +35,7 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, ch
 
         h->hold = HOLD_LOCKED;
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = lock_for_job(w, h, request, &why);
@@ -59,7 +59,7 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, ch
 }
 
 /* A side without entries of its own would take the other side's history, and the split would be forgotten. */
-static int check_one_side(const Work *w, char **reterr) {
+static int check_one_side(const Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 STRV_FOREACH (address, h->facts.history.state.rivals) {
                         const Host *rival = work_find_host(w, *address);
@@ -72,7 +72,7 @@ static int check_one_side(const Work *w, char **reterr) {
         return 0;
 }
 
-int lock_hosts(Work *w, uint64_t timeout, char **reterr) {
+int lock_hosts(Work *w, uint64_t timeout, Error **reterr) {
         uint64_t deadline = now_boot() + timeout;
         _cleanup_json_ json_t *plan = NULL;
         int r;
@@ -114,7 +114,7 @@ static bool is_same_member(const EtcdMember *a, const EtcdMember *b) {
 }
 
 /* Returns 1 if the member list is still the one that was examined, else 0. */
-static int is_as_examined(Work *w, void *userdata, char **reterr) {
+static int is_as_examined(Work *w, void *userdata, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *examined = w->roster.examined;
         int r;
@@ -132,7 +132,7 @@ static int is_as_examined(Work *w, void *userdata, char **reterr) {
         return members->n == examined->n;
 }
 
-static int make_new_roster(Work *w, const Roster *old, char **reterr) {
+static int make_new_roster(Work *w, const Roster *old, Error **reterr) {
         int r;
 
         r = examine_run(w, reterr);
@@ -160,7 +160,7 @@ static int make_new_roster(Work *w, const Roster *old, char **reterr) {
 }
 
 /* The hosts of the old roster stay locked. If the examination fails that roster is kept, for their release. */
-static int examine_again(Work *w, char **reterr) {
+static int examine_again(Work *w, Error **reterr) {
         Roster old = w->roster;
         int r;
 
@@ -176,7 +176,7 @@ static int examine_again(Work *w, char **reterr) {
         return 0;
 }
 
-static int begin_with_locks(Work *w, char **reterr) {
+static int begin_with_locks(Work *w, Error **reterr) {
         int r;
 
         r = history_join(w, reterr);
@@ -201,7 +201,7 @@ static int begin_with_locks(Work *w, char **reterr) {
         return on_hosts(w, NULL, snapshot_host, reterr);
 }
 
-int lock_apply(void *world, char **reterr) {
+int lock_apply(void *world, Error **reterr) {
         Work *w = world;
         bool repeatable = w->plan->examination->flags & EXAMINE_REPEATABLE;
         uint64_t timeout = repeatable ? w->request->wait_timeout : 0;

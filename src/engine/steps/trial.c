@@ -38,7 +38,7 @@ static void trials_done(Trials *t) {
         strv_free(t->without_login);
 }
 
-static int try_member(Work *w, Host *h, void *userdata, char **reterr) {
+static int try_member(Work *w, Host *h, void *userdata, Error **reterr) {
         const Trials *t = userdata;
         bool thorough = !t->kind->start_only && !w->request->force;
         uint64_t bytes = t->kind->staged_bytes;
@@ -98,7 +98,7 @@ static bool is_inconclusive(const TrialAnswer *answer) {
         return answer->error == -ETIME || answer->error == -ETIMEDOUT || answer->error == -EINTR;
 }
 
-static int refuse_unknown(const Host *h, const TrialAnswer *answer, char **reterr) {
+static int refuse_unknown(const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_free_ char *why = text_limit(answer->why ?: "no reason is known", WHY_SIZE_MAX, /* printable= */ true);
 
         if (!why)
@@ -110,7 +110,7 @@ static int refuse_unknown(const Host *h, const TrialAnswer *answer, char **reter
                     h->address, why);
 }
 
-static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, char **reterr) {
+static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_free_ char *general = general_advice(h, answer), *own = NULL, *text = NULL;
         _cleanup_strv_ char **sentences = NULL;
 
@@ -156,7 +156,7 @@ static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *
         return 0;
 }
 
-static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, char **reterr) {
+static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
         _cleanup_free_ char *fault = NULL, *rejection = NULL;
         int r;
@@ -187,7 +187,7 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
                     advise_option(w->request, NULL, "force", "If this failure does not matter"));
 }
 
-static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, char **reterr) {
+static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
         if (is_inconclusive(answer))
                 return refuse_unknown(h, answer, reterr);
         if (!answer->started || answer->error != 0)
@@ -212,7 +212,7 @@ static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAn
 
 /* ---- all members ---- */
 
-static int find_logins(Trials *t, const json_t *present, char **reterr) {
+static int find_logins(Trials *t, const json_t *present, Error **reterr) {
         const char *folder;
         json_t *login;
 
@@ -231,7 +231,7 @@ static int find_logins(Trials *t, const json_t *present, char **reterr) {
         return 0;
 }
 
-int trial_pass(Work *w, const Trial *trial, char **reterr) {
+int trial_pass(Work *w, const Trial *trial, Error **reterr) {
         _cleanup_(trials_done) Trials t = { .kind = trial, .n = w->roster.n_hosts };
         _cleanup_json_ json_t *present = client_logins_read();
         int r, result = 0;
@@ -249,7 +249,7 @@ int trial_pass(Work *w, const Trial *trial, char **reterr) {
                 return r;
 
         for (size_t i = 0; i < t.n; i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 if (!t.answers[i].pool)
                         continue;

@@ -30,7 +30,7 @@ typedef struct Trial {
 } Trial;
 
 /* Fails with etcd's words and the next command. With the option "force", client folders and peers are not tried. */
-int trial_pass(Work *w, const Trial *trial, char **reterr) _must_check_;
+int trial_pass(Work *w, const Trial *trial, Error **reterr) _must_check_;
 
 /* For Plan.is_refusal, where nothing that is in use is changed before the trial. */
 bool trial_has_failed(const Work *w);

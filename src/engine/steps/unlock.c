@@ -17,7 +17,7 @@
 /* ---- for the report ---- */
 
 /* The addresses of the plan's hosts that are members now. */
-static int note_members(Work *w, char **reterr) {
+static int note_members(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_strv_ char **list = NULL;
         int r;
@@ -34,7 +34,7 @@ static int note_members(Work *w, char **reterr) {
         return NOTE(w, job_notes, members, list, reterr);
 }
 
-static int ask_changes(Work *w, Host *h, char **reterr) {
+static int ask_changes(Work *w, Host *h, Error **reterr) {
         /* The step takes no snapshot of a host that has left the cluster. */
         if (!work_changes(&step_unlock, h)) {
                 int r = snapshot_host(w, h, reterr);
@@ -45,7 +45,7 @@ static int ask_changes(Work *w, Host *h, char **reterr) {
 }
 
 /* { ADDRESS: as host_changes() has it } */
-static int write_changes_file(Work *w, const char *path, char **reterr) {
+static int write_changes_file(Work *w, const char *path, Error **reterr) {
         _cleanup_json_ json_t *changes = json_object();
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
@@ -54,7 +54,7 @@ static int write_changes_file(Work *w, const char *path, char **reterr) {
         return json_file_write(path, changes, reterr);
 }
 
-static int note_result(Work *w, char **reterr) {
+static int note_result(Work *w, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" DHETCD_CHANGES_FILE, w->dir);
         int r, k;
 
@@ -71,14 +71,14 @@ static int note_result(Work *w, char **reterr) {
 /* ---- the step ---- */
 
 /* Comes before the snapshot, which has to show each host as the job leaves it. */
-static int unlock_check(void *world, char **reterr) {
+static int unlock_check(void *world, Error **reterr) {
         int r = lost_host_catch_up(world, reterr);
 
         return r < 0 ? r : 1;
 }
 
-static int unlock_apply(void *world, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int unlock_apply(void *world, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Work *w = world;
         int r;
 

@@ -14,7 +14,7 @@
 #include "engine/recover/lost-host.h"
 #include "engine/retry.h"
 
-static int gather_outcome(Work *w, SurveyFlags survey, View *v, char **reterr) {
+static int gather_outcome(Work *w, SurveyFlags survey, View *v, Error **reterr) {
         int r;
 
         view_set_job(v, w);
@@ -44,12 +44,12 @@ static int gather_outcome(Work *w, SurveyFlags survey, View *v, char **reterr) {
 }
 
 /* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
-static int find_lasting(Work *w, const Verification *how, char **ret_found, char **reterr) {
+static int find_lasting(Work *w, const Verification *how, char **ret_found, Error **reterr) {
         uint64_t deadline = 0;
 
         for (;;) {
                 _cleanup_(view_done) View v = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = gather_outcome(w, how->survey, &v, reterr);
@@ -78,7 +78,7 @@ static int find_lasting(Work *w, const Verification *how, char **ret_found, char
         }
 }
 
-int verify_apply(void *world, char **reterr) {
+int verify_apply(void *world, Error **reterr) {
         Work *w = world;
         const Verification *how = w->plan->verification;
         _cleanup_free_ char *found = NULL;
@@ -112,7 +112,7 @@ int verify_apply(void *world, char **reterr) {
         return how->after(w, reterr);
 }
 
-static int find_lasting_after_rollback(Work *w, void *ret_found, char **reterr) {
+static int find_lasting_after_rollback(Work *w, void *ret_found, Error **reterr) {
         int r;
 
         r = work_open_etcd(w, reterr); /* the root client has its old files again */
@@ -122,9 +122,10 @@ static int find_lasting_after_rollback(Work *w, void *ret_found, char **reterr) 
         return find_lasting(w, &(Verification){ .moment = MOMENT_SHRUNK }, ret_found, reterr);
 }
 
-int verify_rollback(Work *w, char **reterr) {
+int verify_rollback(Work *w, Error **reterr) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL, .announce = true };
-        _cleanup_free_ char *found = NULL, *why = NULL;
+        _cleanup_free_ char *found = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         /* A node that has taken the job over has just lost its root client. */

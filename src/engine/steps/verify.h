@@ -11,15 +11,15 @@
 typedef struct Verification {
         Moment moment;
         SurveyFlags survey;
-        int (*before)(Work *w, char **reterr); /* waits for the cluster that the job has made */
-        int (*after)(Work *w, char **reterr);
+        int (*before)(Work *w, Error **reterr); /* waits for the cluster that the job has made */
+        int (*after)(Work *w, Error **reterr);
 } Verification;
 
 /* The step. Fails, to be tried again, where the job cannot be completed yet. */
-int verify_apply(void *world, char **reterr) _must_check_;
+int verify_apply(void *world, Error **reterr) _must_check_;
 
 /* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
-int verify_rollback(Work *w, char **reterr) _must_check_;
+int verify_rollback(Work *w, Error **reterr) _must_check_;
 
 /* Returns a sentence on the findings that have lasted, or on what the job has given up; else NULL. Caller frees. */
 char *verify_failure(const Work *w);

@@ -44,7 +44,7 @@ void free_secret_text(char **text) {
         free(*text);
 }
 
-int read_pem_copy(const char *copy, char **ret, char **reterr) {
+int read_pem_copy(const char *copy, char **ret, Error **reterr) {
         int r;
 
         r = read_file(copy, PEM_SIZE_MAX, /* follow= */ false, ret, NULL);
@@ -78,7 +78,7 @@ static char *certificates_in(const char *text) {
 }
 
 /* Finds a file in the copies without following it: it is a link for a while. */
-static int copy_of(const Stage *s, const char *path, char **ret, char **reterr) {
+static int copy_of(const Stage *s, const char *path, char **ret, Error **reterr) {
         const char *name = strrchr(path, '/');
         _cleanup_free_ char *dir = strndup(path, (size_t) (name - path)), *copy = NULL;
         int r;
@@ -97,7 +97,7 @@ static int copy_of(const Stage *s, const char *path, char **ret, char **reterr) 
 }
 
 int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, Pool **pool, KeyPair *ret,
-                  char **reterr) {
+                  Error **reterr) {
         const char *cert_path = cert_copy + strlen(s->copies), *key_path = key_copy + strlen(s->copies);
         _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
         _cleanup_free_ char *old = NULL, *found = NULL;
@@ -126,7 +126,7 @@ int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, P
         return ret->cert && ret->key && ret->old ? 0 : -ENOMEM;
 }
 
-int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **pool, char **reterr) {
+int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **pool, Error **reterr) {
         _cleanup_free_ char *chain = certificates_in(cert);
 
         if (!chain || !belong_together(chain, key))
@@ -205,7 +205,7 @@ static int change_files(const Line *line, const KeyPair *pair, const char *cert,
 }
 
 /* The owner of a folder above may have put other files there. A new key goes only to whoever has the old one. */
-static int change_pair(const Line *line, const Stage *s, const KeyPair *pair, char **reterr) {
+static int change_pair(const Line *line, const Stage *s, const KeyPair *pair, Error **reterr) {
         const char *expected = line->number > SWAP ? pair->new_cert : pair->old;
         _cleanup_(free_secret_text) char *present = NULL;
         _cleanup_free_ char *cert = NULL, *key = NULL;
@@ -231,7 +231,7 @@ static int change_pair(const Line *line, const Stage *s, const KeyPair *pair, ch
         return 0;
 }
 
-static int change_pairs(const Call *c, const Stage *s, char **reterr) {
+static int change_pairs(const Call *c, const Stage *s, Error **reterr) {
         const Line *line = c->userdata;
 
         for (size_t i = 0; i < line->n_pairs; i++) {
@@ -251,7 +251,7 @@ static char *snapshot_of_line(const Call *c, unsigned line, const char *suffix) 
         return step ? call_snapshot(c, step) : NULL;
 }
 
-static int run_line(const Call *c, const KeyPair *pairs, size_t n_pairs, unsigned line, char **reterr) {
+static int run_line(const Call *c, const KeyPair *pairs, size_t n_pairs, unsigned line, Error **reterr) {
         _cleanup_free_ char *step = format("%s-%u", c->step, line), *before_link = snapshot_of_line(c, LINK, "");
         const Line userdata = { .number = line, .pairs = pairs, .n_pairs = n_pairs, .before_link = before_link };
         Call one = *c;
@@ -264,7 +264,7 @@ static int run_line(const Call *c, const KeyPair *pairs, size_t n_pairs, unsigne
         return stage_run(&one, change_pairs, STAGE_REPLACE, reterr);
 }
 
-int key_pairs_swap(const Call *c, const KeyPair *pairs, size_t n_pairs, char **reterr) {
+int key_pairs_swap(const Call *c, const KeyPair *pairs, size_t n_pairs, Error **reterr) {
         unsigned first = JOIN;
 
         if (n_pairs == 0)

@@ -38,7 +38,7 @@ static char *renewal_path(const Call *c) {
         return format("%s/" PACKAGE_FOLDER "/renewal.json", c->dir);
 }
 
-int renewal_find(const Call *c, Renewal *ret, char **reterr) {
+int renewal_find(const Call *c, Renewal *ret, Error **reterr) {
         _cleanup_free_ char *path = renewal_path(c);
 
         if (!path)
@@ -48,7 +48,7 @@ int renewal_find(const Call *c, Renewal *ret, char **reterr) {
 
 /* ---- the member ---- */
 
-static int point_to_copy(const Stage *s, char **path, char **reterr) {
+static int point_to_copy(const Stage *s, char **path, Error **reterr) {
         char *copy;
         int r;
 
@@ -64,7 +64,7 @@ static int point_to_copy(const Stage *s, char **path, char **reterr) {
         return 0;
 }
 
-static int point_to_copies(const Stage *s, ConfigYaml *c, char **reterr) {
+static int point_to_copies(const Stage *s, ConfigYaml *c, Error **reterr) {
         char **paths[] = { &c->client.cert_file, &c->client.key_file, &c->client.trusted_ca_file,
                            &c->peer.cert_file,   &c->peer.key_file,   &c->peer.trusted_ca_file };
 
@@ -81,7 +81,7 @@ static int point_to_copies(const Stage *s, ConfigYaml *c, char **reterr) {
 }
 
 /* Reads the copy of config.yaml. The paths of its certificates and keys become those of their copies. */
-static int read_staged_config(const Stage *s, ConfigYaml **ret, char **reterr) {
+static int read_staged_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -98,7 +98,7 @@ static int read_staged_config(const Stage *s, ConfigYaml **ret, char **reterr) {
 
 /* *ret stays empty for a port with auto-tls. */
 static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port, Pool **pool, KeyPair *ret,
-                     char **reterr) {
+                     Error **reterr) {
         bool trusted =
                 streq(port->cert_file, c->peer.trusted_ca_file) || streq(port->cert_file, c->client.trusted_ca_file);
         int r;
@@ -114,7 +114,7 @@ static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port,
         return 0;
 }
 
-static int complete_port(KeyPair *pair, const ConfigTls *port, Pool **pool, char **reterr) {
+static int complete_port(KeyPair *pair, const ConfigTls *port, Pool **pool, Error **reterr) {
         _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
         _cleanup_certificates_ Certificates chain = {};
         time_t soon = time(NULL) + CLOCK_MARGIN_SECONDS;
@@ -152,7 +152,7 @@ static bool is_same(const KeyPair *a, const KeyPair *b) {
                streq(a->new_key, b->new_key);
 }
 
-static int add_member_pairs(Renewal *renewal, const KeyPair *client, const KeyPair *peer, char **reterr) {
+static int add_member_pairs(Renewal *renewal, const KeyPair *client, const KeyPair *peer, Error **reterr) {
         if (!client->cert)
                 return fail(reterr, -ENOKEY, "%s names no cert-file and key-file for clients", DH_ETCD_CONFIG);
 
@@ -169,7 +169,7 @@ static int add_member_pairs(Renewal *renewal, const KeyPair *client, const KeyPa
         return 0;
 }
 
-static int check_authorities(const ClientFolders *folders, const KeyPair *pair, char **reterr) {
+static int check_authorities(const ClientFolders *folders, const KeyPair *pair, Error **reterr) {
         _cleanup_certificates_ Certificates old = {}, new = {};
         int r;
 
@@ -194,7 +194,7 @@ static int check_authorities(const ClientFolders *folders, const KeyPair *pair, 
         return 0;
 }
 
-static int unpack_server(const Call *c, const Stage *s, char **reterr) {
+static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
         static const char program[] = DH_CONFIG_PACKAGER;
         const char *const argv[] = { program, "etcd", "unpackage-server", c->request.renew.number, NULL };
         _cleanup_free_ char *package = call_package_path(c);
@@ -206,7 +206,7 @@ static int unpack_server(const Call *c, const Stage *s, char **reterr) {
 }
 
 static int prepare_member(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
-                          char **reterr) {
+                          Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *old = NULL, *new = NULL;
         KeyPair client = {}, peer = {};
         Pool **pool = &renewal->pool;
@@ -366,7 +366,7 @@ static int prepare_folder(const Call *c, const Stage *s, const PackageArchive *p
 }
 
 static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *folders, Renewal *renewal,
-                           char **reterr) {
+                           Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_free_ char *path = call_package_path(c);
@@ -397,7 +397,7 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
 }
 
 /* A client's certificate is among the pairs only if a member's CA has issued it, so its names may be shown. */
-static int list_losses(Renewal *renewal, char **reterr) {
+static int list_losses(Renewal *renewal, Error **reterr) {
         size_t n = renewal->n_member + renewal->n_clients;
         char **losses = pool_calloc(&renewal->pool, n + 1, sizeof(char *));
 
@@ -426,7 +426,7 @@ static int list_losses(Renewal *renewal, char **reterr) {
         return 0;
 }
 
-int renewal_prepare(const Call *c, const Stage *s, char **reterr) {
+int renewal_prepare(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_(renewal_done) Renewal renewal = {};
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_free_ char *path = renewal_path(c);

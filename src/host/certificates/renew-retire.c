@@ -76,7 +76,7 @@ static int retirement_of(const Membership *old, const Membership *new, TrustRole
         return membership_trust_edit(new, role, &ret->new);
 }
 
-static int retire_for_clients(const Stage *s, const Retirement *retirement, char **reterr) {
+static int retire_for_clients(const Stage *s, const Retirement *retirement, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         int r;
 
@@ -96,7 +96,7 @@ static int retire_for_clients(const Stage *s, const Retirement *retirement, char
         return 0;
 }
 
-static int retire_for_peers(const Stage *s, const Retirement *retirement, char **reterr) {
+static int retire_for_peers(const Stage *s, const Retirement *retirement, Error **reterr) {
         _cleanup_free_ char *path = NULL, *peers = NULL, *users = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(free_secret_text) char *text = NULL;
@@ -120,7 +120,7 @@ static int retire_for_peers(const Stage *s, const Retirement *retirement, char *
         return 0;
 }
 
-int renewal_retire(const Call *c, const Stage *s, char **reterr) {
+int renewal_retire(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_(retirement_done) Retirement servers = {}, peers = {};
         _cleanup_(membership_done) Membership old = {}, new = {};
         _cleanup_(renewal_done) Renewal renewal = {};

@@ -23,8 +23,8 @@ typedef struct Renewal {
 } Renewal;
 DECLARE_RECORD(Renewal, renewal);
 
-int renewal_find(const Call *c, Renewal *ret, char **reterr) _must_check_;
+int renewal_find(const Call *c, Renewal *ret, Error **reterr) _must_check_;
 
 /* Both are a StageWork. */
-int renewal_prepare(const Call *c, const Stage *s, char **reterr) _must_check_;
-int renewal_retire(const Call *c, const Stage *s, char **reterr) _must_check_;
+int renewal_prepare(const Call *c, const Stage *s, Error **reterr) _must_check_;
+int renewal_retire(const Call *c, const Stage *s, Error **reterr) _must_check_;

@@ -52,7 +52,7 @@ static int trust_from_package(Update *u) {
         return certificates_add_all(known ? &u->trust.offers : &u->trust.add, &u->tls.servers);
 }
 
-static int update_prepare(const Call *c, const ConfigureRequest *request, Update *u, char **reterr) {
+static int update_prepare(const Call *c, const ConfigureRequest *request, Update *u, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -149,7 +149,7 @@ static int edit_folder(const Update *u, const ClientFolder *f, FolderEdit *ret) 
         return 0;
 }
 
-static int write_edited(const Call *c, const Update *u, const ClientFile *f, const char *text, char **reterr) {
+static int write_edited(const Call *c, const Update *u, const ClientFile *f, const char *text, Error **reterr) {
         if (!text || streq(text, f->text))
                 return 0;
         if (f->copy)
@@ -163,7 +163,7 @@ static int write_edited(const Call *c, const Update *u, const ClientFile *f, con
         return 0;
 }
 
-static int update_folder(const Call *c, const Update *u, const ClientFolder *f, char **reterr) {
+static int update_folder(const Call *c, const Update *u, const ClientFolder *f, Error **reterr) {
         _cleanup_(folder_edit_done) FolderEdit edit = {};
         int r;
 
@@ -183,7 +183,7 @@ static int update_folder(const Call *c, const Update *u, const ClientFolder *f, 
 /* ---- the authority ---- */
 
 static int check_authority(const ClientFolders *folders, const Membership *m, const PackageTls *package,
-                           char **reterr) {
+                           Error **reterr) {
         for (size_t i = 0; i < folders->n; i++) {
                 const ClientFile *authority = &folders->items[i].authority;
                 const char *invalid = NULL;
@@ -209,7 +209,7 @@ static int check_authority(const ClientFolders *folders, const Membership *m, co
         return 0;
 }
 
-int clients_check_authority(const Stage *s, const Membership *m, const PackageTls *package, char **reterr) {
+int clients_check_authority(const Stage *s, const Membership *m, const PackageTls *package, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         int r;
 
@@ -221,7 +221,7 @@ int clients_check_authority(const Stage *s, const Membership *m, const PackageTl
 
 /* ---- the package ---- */
 
-static int replace_package(const Call *c, Update *u, const char *own, char **reterr) {
+static int replace_package(const Call *c, Update *u, const char *own, Error **reterr) {
         _cleanup_free_ char *delivered = call_package_path(c), *data = NULL, *present = NULL;
         size_t size, present_size = 0;
         int r;
@@ -248,7 +248,7 @@ static int replace_package(const Call *c, Update *u, const char *own, char **ret
         return 0;
 }
 
-static int edit_package(const Update *u, const char *own, char **reterr) {
+static int edit_package(const Update *u, const char *own, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         int r;
 
@@ -262,7 +262,7 @@ static int edit_package(const Update *u, const char *own, char **reterr) {
 }
 
 /* A removal or a rescue does not fail for a package that was broken before, only for a host that cannot write. */
-static int leave_package(const Call *c, const Update *u, int error, char **reterr) {
+static int leave_package(const Call *c, const Update *u, int error, Error **reterr) {
         if (error == -ENOMEM || error == -ENOSPC || error == -EIO)
                 return fail(reterr, error, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-error));
         if (!u->check)
@@ -274,7 +274,7 @@ static int leave_package(const Call *c, const Update *u, int error, char **reter
 }
 
 /* A host without a package gets none. */
-static int update_package(const Call *c, const Stage *s, Update *u, char **reterr) {
+static int update_package(const Call *c, const Stage *s, Update *u, Error **reterr) {
         _cleanup_free_ char *staged = NULL, *own = NULL;
         int r;
 
@@ -303,7 +303,7 @@ static int update_package(const Call *c, const Stage *s, Update *u, char **reter
 
 /* ---- all of it ---- */
 
-int clients_update(const Call *c, const Stage *s, const ConfigureRequest *request, char **reterr) {
+int clients_update(const Call *c, const Stage *s, const ConfigureRequest *request, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_(update_done) Update u = {};
         int r;
@@ -338,7 +338,7 @@ static int set_text(json_t *object, const char *key, const char *text) {
         return value && json_object_set_new(object, key, value) < 0 ? -ENOMEM : 0;
 }
 
-int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *request, json_t **ret, char **reterr) {
+int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *request, json_t **ret, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *all = json_object();
         _cleanup_(update_done) Update u = {};

@@ -59,7 +59,7 @@ static int list_members_files(const Stage *s, char ***ret) {
 }
 
 /* What clients trust must not become what the member trusts, so no link into the member's files is written through. */
-static int find_target(const Stage *s, char *const *of_member, const char *path, char **ret, char **reterr) {
+static int find_target(const Stage *s, char *const *of_member, const char *path, char **ret, Error **reterr) {
         _cleanup_free_ char *copy = NULL;
         int r;
 
@@ -105,7 +105,7 @@ static int read_client_file(const Reader *reader, const char *folder, const char
 }
 
 /* A directory that is not there, or is none, has no names. */
-static int list_names(const Reader *reader, const char *path, char ***ret, char **reterr) {
+static int list_names(const Reader *reader, const char *path, char ***ret, Error **reterr) {
         _cleanup_free_ char *copy = NULL;
         _cleanup_close_ int fd = -EBADF;
         int r;
@@ -121,7 +121,7 @@ static int list_names(const Reader *reader, const char *path, char ***ret, char 
         return 0;
 }
 
-static int read_cacerts(const Reader *reader, ClientFolder *f, char **reterr) {
+static int read_cacerts(const Reader *reader, ClientFolder *f, Error **reterr) {
         _cleanup_free_ char *path = format("%s/%s", DH_CLIENT_DIR, f->name);
         _cleanup_strv_ char **names = NULL;
         bool named = false;
@@ -154,7 +154,7 @@ static int read_cacerts(const Reader *reader, ClientFolder *f, char **reterr) {
         return 0;
 }
 
-int client_folders_read(const Stage *s, ClientFolders *ret, char **reterr) {
+int client_folders_read(const Stage *s, ClientFolders *ret, Error **reterr) {
         _cleanup_(reader_done) Reader reader = { .stage = s };
         _cleanup_strv_ char **names = NULL;
         int r;
@@ -190,7 +190,7 @@ int client_folders_read(const Stage *s, ClientFolders *ret, char **reterr) {
         return 0;
 }
 
-int client_file_write(const ClientFile *f, const char *text, char **reterr) {
+int client_file_write(const ClientFile *f, const char *text, Error **reterr) {
         _cleanup_free_ char *present = NULL;
         int r;
 
@@ -232,7 +232,8 @@ void client_folders_add_obstacles(char ***list) {
         STRV_FOREACH (name, names)
                 for (size_t i = 0; i < ELEMENTSOF(files) && found < OBSTACLES_MAX && **name != '.'; i++) {
                         _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, *name, files[i]);
-                        _cleanup_free_ char *target = NULL, *why = NULL;
+                        _cleanup_free_ char *target = NULL;
+                        _cleanup_free_ Error *why = NULL;
                         struct stat st;
                         int r;
 

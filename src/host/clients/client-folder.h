@@ -28,11 +28,11 @@ typedef struct ClientFolders {
 } ClientFolders;
 
 /* Reads the folders from the copies, or without a stage from the host; then no file can be edited. */
-int client_folders_read(const Stage *s, ClientFolders *ret, char **reterr) _must_check_;
+int client_folders_read(const Stage *s, ClientFolders *ret, Error **reterr) _must_check_;
 void client_folders_done(ClientFolders *folders);
 
 /* Replaces the content of the copy, if it differs. */
-int client_file_write(const ClientFile *f, const char *text, char **reterr) _must_check_;
+int client_file_write(const ClientFile *f, const char *text, Error **reterr) _must_check_;
 
 /* Appends a sentence for each link in a client folder whose target a job would have to edit, and cannot. */
 void client_folders_add_obstacles(char ***list);

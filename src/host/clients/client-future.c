@@ -17,7 +17,7 @@ static char *future_path(const Call *c) {
         return format("%s/" PACKAGE_FOLDER "/future", c->dir);
 }
 
-static int keep_copies(const Call *c, const Stage *s, char **reterr) {
+static int keep_copies(const Call *c, const Stage *s, Error **reterr) {
         _cleanup_free_ char *future = future_path(c), *copies = realpath(s->copies, NULL), *unfinished = NULL,
                             *inside = NULL;
         int r;
@@ -43,7 +43,7 @@ static int keep_copies(const Call *c, const Stage *s, char **reterr) {
 }
 
 /* Client folders may share files through links. A link into etcd's own configuration is left to follow that. */
-static int reset_link_targets(const Stage *s, char **reterr) {
+static int reset_link_targets(const Stage *s, Error **reterr) {
         _cleanup_free_ char *clients = NULL, *etcd = NULL;
         _cleanup_(globfree) glob_t found = {};
 
@@ -66,7 +66,7 @@ static int reset_link_targets(const Stage *s, char **reterr) {
         return 0;
 }
 
-int clients_reset(const Stage *s, char **reterr) {
+int clients_reset(const Stage *s, Error **reterr) {
         int r;
 
         r = stage_reset(s, DH_CLIENT_DIR, reterr);
@@ -76,7 +76,7 @@ int clients_reset(const Stage *s, char **reterr) {
         return reset_link_targets(s, reterr);
 }
 
-int clients_future_keep(const Call *c, const Stage *s, char **reterr) {
+int clients_future_keep(const Call *c, const Stage *s, Error **reterr) {
         int r;
 
         r = keep_copies(c, s, reterr);
@@ -90,7 +90,7 @@ int clients_future_keep(const Call *c, const Stage *s, char **reterr) {
         return stage_reset(s, DH_PACKAGE, reterr);
 }
 
-int clients_future_open(const Call *c, Stage *ret, char **reterr) {
+int clients_future_open(const Call *c, Stage *ret, Error **reterr) {
         int r;
 
         ret->copies = future_path(c);

@@ -50,7 +50,7 @@ static int copy_of_parent(const Stage *s, const char *path, char **ret) {
 }
 
 /* Keeps the file's entry in its folder, and if that is a link its target too. */
-static int keep_file(const Stage *s, const ClientFile *f, KeptClients *kept, char **reterr) {
+static int keep_file(const Stage *s, const ClientFile *f, KeptClients *kept, Error **reterr) {
         _cleanup_free_ char *folder = NULL, *entry = NULL;
         int r;
 
@@ -68,7 +68,7 @@ static int keep_file(const Stage *s, const ClientFile *f, KeptClients *kept, cha
         return 0;
 }
 
-int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, char **reterr) {
+int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         int r;
 
@@ -115,7 +115,7 @@ static int put_back(const KeptFile *f) {
         return replace_file_durable(f->at, f->text, strlen(f->text));
 }
 
-int clients_put_back(const Stage *s, const KeptClients *kept, char **reterr) {
+int clients_put_back(const Stage *s, const KeptClients *kept, Error **reterr) {
         for (const KeptFile *f = kept->files; f < kept->files + kept->n; f++) {
                 _cleanup_free_ char *folder = strndup(f->at, (size_t) (strrchr(f->at, '/') - f->at)), *real = NULL;
                 int r;

@@ -20,6 +20,6 @@ typedef struct KeptClients {
         size_t n;
 } KeptClients;
 
-int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, char **reterr) _must_check_;
-int clients_put_back(const Stage *s, const KeptClients *kept, char **reterr) _must_check_;
+int clients_keep(const Stage *s, const Membership *m, KeptClients *ret, Error **reterr) _must_check_;
+int clients_put_back(const Stage *s, const KeptClients *kept, Error **reterr) _must_check_;
 void kept_clients_done(KeptClients *kept);

@@ -6,7 +6,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 
-static int read_config(const Stage *s, ConfigYaml **ret, char **reterr) {
+static int read_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -16,7 +16,8 @@ static int read_config(const Stage *s, ConfigYaml **ret, char **reterr) {
         return config_yaml_read(path, ret, reterr);
 }
 
-static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit, TrustChanges *changes, char **reterr) {
+static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit, TrustChanges *changes,
+                        Error **reterr) {
         _cleanup_free_ char *copy = NULL, *text = NULL, *edited = NULL;
         size_t size;
         int r;
@@ -44,7 +45,7 @@ static int edit_trusted(const Stage *s, const char *path, const TrustEdit *edit,
         return 0;
 }
 
-static int edit_both(const Stage *s, const TrustEdit *peers, const TrustEdit *users, char **reterr) {
+static int edit_both(const Stage *s, const TrustEdit *peers, const TrustEdit *users, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         TrustChanges changes;
         int r;
@@ -58,7 +59,7 @@ static int edit_both(const Stage *s, const TrustEdit *peers, const TrustEdit *us
         return edit_trusted(s, config->client.trusted_ca_file, users, &changes, reterr);
 }
 
-int member_trust_add(const Stage *s, const char *peers, const char *users, char **reterr) {
+int member_trust_add(const Stage *s, const char *peers, const char *users, Error **reterr) {
         _cleanup_(trust_edit_done) TrustEdit for_peers = {}, for_users = {};
         int r;
 
@@ -71,7 +72,7 @@ int member_trust_add(const Stage *s, const char *peers, const char *users, char 
         return edit_both(s, &for_peers, &for_users, reterr);
 }
 
-int member_trust_members(const Stage *s, const Membership *m, char **reterr) {
+int member_trust_members(const Stage *s, const Membership *m, Error **reterr) {
         _cleanup_(trust_edit_done) TrustEdit for_peers = {}, for_users = {};
         int r;
 
@@ -85,7 +86,7 @@ int member_trust_members(const Stage *s, const Membership *m, char **reterr) {
         return edit_both(s, &for_peers, &for_users, reterr);
 }
 
-int member_trust_drop(const Call *c, const Stage *s, const Membership *m, char **reterr) {
+int member_trust_drop(const Call *c, const Stage *s, const Membership *m, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(trust_edit_done) TrustEdit edit = { .drop_only = true };
         _cleanup_free_ char *peers = NULL, *users = NULL;

@@ -45,7 +45,7 @@ static bool first_line_is(const char *text, const char *value) {
         return strcspn(text, "\r\n") == strlen(value) && strncmp(text, value, strlen(value)) == 0;
 }
 
-static int replace_first_line(const FolderFile *f, const char *value, char **reterr) {
+static int replace_first_line(const FolderFile *f, const char *value, Error **reterr) {
         _cleanup_free_ char *text = format("%s%s", value, f->text + f->line);
         int r;
 
@@ -58,7 +58,7 @@ static int replace_first_line(const FolderFile *f, const char *value, char **ret
         return 0;
 }
 
-static int set_password(const Stage *s, const char *folder, ClientLogin login, char **reterr) {
+static int set_password(const Stage *s, const char *folder, ClientLogin login, Error **reterr) {
         _cleanup_(folder_file_done) FolderFile user = {}, password = {};
 
         if (!login.user || !login.password)
@@ -70,7 +70,7 @@ static int set_password(const Stage *s, const char *folder, ClientLogin login, c
 }
 
 /* It is not documented which ID the file holds, nor how it is spelled. */
-static int set_cluster_id(const Stage *s, const char *folder, const ConfigureRequest *request, char **reterr) {
+static int set_cluster_id(const Stage *s, const char *folder, const ConfigureRequest *request, Error **reterr) {
         uint64_t from = strtoull(request->etcd_cluster_id.from ?: "0", NULL, 16),
                  to = strtoull(request->etcd_cluster_id.to ?: "0", NULL, 16);
         static const char *const spellings[] = { "%" PRIx64, "%" PRIu64, "%" PRId64 };
@@ -119,7 +119,7 @@ static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
 }
 
 /* A package that is missing or broken stays so; the doctor reports it. */
-static int set_packaged_passwords(const Stage *s, const json_t *passwords, char **reterr) {
+static int set_packaged_passwords(const Stage *s, const json_t *passwords, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_free_ char *path = NULL;
         bool changed = false;
@@ -137,7 +137,7 @@ static int set_packaged_passwords(const Stage *s, const json_t *passwords, char 
         return changed ? package_store(path, p, reterr) : 0;
 }
 
-int restore_clients(const ConfigureRequest *request, const Stage *s, char **reterr) {
+int restore_clients(const ConfigureRequest *request, const Stage *s, Error **reterr) {
         const json_t *passwords = request->passwords;
         _cleanup_strv_ char **folders = NULL;
         _cleanup_free_ char *clients = NULL;

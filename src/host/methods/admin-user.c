@@ -87,7 +87,7 @@ static bool has_ids(const Reading *reading) {
 }
 
 /* With a `user`, only the ids are looked up. With `hidden`, the unit may read all but secrets and these paths. */
-static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Reading *ret, char **reterr) {
+static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Reading *ret, Error **reterr) {
         static const char reader[] = DHETCD_LIBEXEC_DIR "/read-users", file[] = DH_USERS_FILE;
         const char *const argv[] = { "/bin/bash", "--noprofile", "--norc", reader, file, user, NULL };
         _cleanup_(etc_frame_done) EtcFrame etc = {};
@@ -131,7 +131,7 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
         return 0;
 }
 
-static int take_reading(const Reading *reading, AdminUser *ret, char **reterr) {
+static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) {
         if (!user_is_plausible(reading->name))
                 return fail(reterr, -ENODATA,
                             "%s does not set DH_ADMIN_USER to a valid user name. dhetcd reads it in a sandbox, without "
@@ -148,7 +148,7 @@ static int take_reading(const Reading *reading, AdminUser *ret, char **reterr) {
 /* ---- files that are closed to other accounts ---- */
 
 /* Lists the secrets that this host's settings and links put elsewhere than units/unreadable.conf expects. */
-static int list_secrets(char ***ret, char **reterr) {
+static int list_secrets(char ***ret, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_strv_ char **secrets = NULL;
         DataPlace data;
@@ -185,7 +185,7 @@ static int list_secrets(char ***ret, char **reterr) {
         return 0;
 }
 
-static int run_reader_with_rights(sd_bus *bus, Reading *ret, char **reterr) {
+static int run_reader_with_rights(sd_bus *bus, Reading *ret, Error **reterr) {
         _cleanup_strv_ char **secrets = NULL;
         int r;
 
@@ -196,8 +196,8 @@ static int run_reader_with_rights(sd_bus *bus, Reading *ret, char **reterr) {
         return run_reader(bus, NULL, secrets, ret, reterr);
 }
 
-static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Reading second, ids;
         int r;
 
@@ -233,8 +233,8 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, c
 
 /* ---- all of it ---- */
 
-int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Reading first;
         int r;
 
@@ -260,7 +260,7 @@ int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, c
         return take_reading(&first, ret, reterr);
 }
 
-int admin_user_run(const Call *c, json_t **ret, char **reterr) {
+int admin_user_run(const Call *c, json_t **ret, Error **reterr) {
         ServiceAccount etcd;
         const AdminUserAnswer answer = {
                 .user = c->admin.name,

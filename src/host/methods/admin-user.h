@@ -17,4 +17,4 @@ typedef struct AdminUser {
 
 void admin_user_done(AdminUser *a);
 /* `known` is what this host has answered to AdminUser a moment ago; where it is NULL, dh_users is sourced. */
-int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, char **reterr) _must_check_;
+int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, Error **reterr) _must_check_;

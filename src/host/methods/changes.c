@@ -45,7 +45,7 @@ static int hide_secrets(json_t *change) {
 }
 
 /* For users who may read this host's configuration: passwords, keys and certificates are only reported as changed. */
-int changes_run(const Call *c, json_t **ret, char **reterr) {
+int changes_run(const Call *c, json_t **ret, Error **reterr) {
         static const char *const shown[] = { "config.yaml", "endpoints", DH_ETCD_UNIT, NULL };
         _cleanup_free_ char *first = NULL, *last = call_snapshot(c, c->step);
         _cleanup_json_ json_t *changes = NULL;

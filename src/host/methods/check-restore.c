@@ -5,7 +5,7 @@
 #include "disk/restore-program.h"
 #include "host/method.h"
 
-int check_restore_run(const Call *c, json_t **ret, char **reterr) {
+int check_restore_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *program = NULL;
         int r;
 

@@ -19,7 +19,7 @@ static int add_difference(char ***list, const char *what, const char *was, const
         return strv_append(list, text);
 }
 
-static int add_unit_differences(const Call *c, const SnapshotNote *note, char ***list, char **reterr) {
+static int add_unit_differences(const Call *c, const SnapshotNote *note, char ***list, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
@@ -34,7 +34,7 @@ static int add_unit_differences(const Call *c, const SnapshotNote *note, char **
         return add_difference(list, "the unit file of " DH_ETCD_UNIT, note->enabled, unit.unit_file_state);
 }
 
-int compare_run(const Call *c, json_t **ret, char **reterr) {
+int compare_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *path = call_snapshot(c, c->step);
         _cleanup_(snapshot_note_done) SnapshotNote note = {};
         _cleanup_strv_ char **differences = NULL;

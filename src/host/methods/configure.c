@@ -8,7 +8,7 @@
 #include "host/edit-config.h"
 #include "host/restore.h"
 
-static int configure(const Call *c, const Stage *s, char **reterr) {
+static int configure(const Call *c, const Stage *s, Error **reterr) {
         const ConfigureRequest *q = &c->request.configure;
         const char *peers = q->peer_trust ?: q->trust, *users = q->client_trust ?: q->trust;
         int r;
@@ -31,7 +31,7 @@ static int configure(const Call *c, const Stage *s, char **reterr) {
 }
 
 /* Returns how many files have changed. */
-static int change_files(const Call *c, char **reterr) {
+static int change_files(const Call *c, Error **reterr) {
         const ConfigureRequest *q = &c->request.configure;
         int made, edited, r;
 
@@ -51,7 +51,7 @@ static int change_files(const Call *c, char **reterr) {
         return made + edited;
 }
 
-int configure_run(const Call *c, json_t **ret, char **reterr) {
+int configure_run(const Call *c, json_t **ret, Error **reterr) {
         int changed = 0, r;
 
         if (c->request.configure.check)

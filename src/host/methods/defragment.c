@@ -40,7 +40,7 @@ static void defrag_done(Defrag *d) {
         free(d->user);
 }
 
-static int defrag_prepare(const Call *c, Defrag *d, char **reterr) {
+static int defrag_prepare(const Call *c, Defrag *d, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
@@ -64,7 +64,7 @@ static int defrag_prepare(const Call *c, Defrag *d, char **reterr) {
         return d->user ? 0 : -ENOMEM;
 }
 
-static int run_defrag_unit(const Call *c, const Defrag *d, bool check, char **reterr) {
+static int run_defrag_unit(const Call *c, const Defrag *d, bool check, Error **reterr) {
         static const char helper[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         const char *const argv[] = { helper, "defrag", check ? "check" : "run", d->data.path, d->program, NULL };
         _cleanup_free_ char *unit = format(DEFRAG_UNIT, c->job, c->step),
@@ -94,7 +94,7 @@ static int run_defrag_unit(const Call *c, const Defrag *d, bool check, char **re
         return 0;
 }
 
-static int remove_copy(const Call *c, const char *step, const void *record, char **reterr) {
+static int remove_copy(const Call *c, const char *step, const void *record, Error **reterr) {
         const DefragNote *note = record;
         _cleanup_free_ char *unit = format(DEFRAG_UNIT, c->job, step);
         const char *path = note->path;
@@ -116,12 +116,12 @@ static int remove_copy(const Call *c, const char *step, const void *record, char
         return 0;
 }
 
-int defrag_forget(const Call *c, char **reterr) {
+int defrag_forget(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, remove_copy, reterr);
 }
 
 /* The database is whole at every instant, so a boot may start the member without waiting for the job's host. */
-static int stop_and_defragment(const Call *c, const Defrag *d, char **reterr) {
+static int stop_and_defragment(const Call *c, const Defrag *d, Error **reterr) {
         int r;
 
         r = member_stop(c, BLOCK_UNTIL_BOOT, reterr);
@@ -134,9 +134,9 @@ static int stop_and_defragment(const Call *c, const Defrag *d, char **reterr) {
         return r;
 }
 
-int defragment_run(const Call *c, json_t **ret, char **reterr) {
+int defragment_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(defrag_done) Defrag d = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r, started;
 
         r = defrag_prepare(c, &d, reterr);

@@ -82,7 +82,7 @@ static void ask_kernel(DeephavenFacts *facts) {
 }
 
 /* Only the status has the process IDs. The summary is the vendor's own check, so every dh_monit has that. */
-static int list_processes(const Call *c, DeephavenFacts *facts, char **reterr) {
+static int list_processes(const Call *c, DeephavenFacts *facts, Error **reterr) {
         static const char *const verbs[] = { "status", "summary" };
         _cleanup_(admin_user_done) AdminUser admin = {};
         int r;
@@ -111,9 +111,10 @@ static int list_processes(const Call *c, DeephavenFacts *facts, char **reterr) {
         return 0;
 }
 
-int describe_deephaven_run(const Call *c, json_t **ret, char **reterr) {
+int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
-        _cleanup_free_ char *version = realpath(DH_LATEST, NULL), *why = NULL;
+        _cleanup_free_ char *version = realpath(DH_LATEST, NULL);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(installer_run_done) InstallerRun run = {};
 
         facts.version = pool_text(&facts.pool, version);

@@ -124,7 +124,7 @@ static int64_t free_bytes(const char *path) {
 /* ---- the vendor's files ---- */
 
 static void add_scripts(HostFacts *facts) {
-        _cleanup_free_ char *refused = NULL;
+        _cleanup_free_ Error *refused = NULL;
 
         facts->vendor_scripts = pool_take_json(
                 &facts->pool,
@@ -252,7 +252,8 @@ static bool is_beside_state(const char *path) {
 static void add_data_directory(HostFacts *facts, const ConfigYaml *c) {
         const char *path = c ? c->data_dir : NULL;
         DataDirectoryState state = DATA_DIRECTORY_ABSENT;
-        _cleanup_free_ char *real = NULL, *refused = NULL, *data = NULL;
+        _cleanup_free_ char *real = NULL, *data = NULL;
+        _cleanup_free_ Error *refused = NULL;
         Content content = {};
         bool known = !facts->config_error; /* otherwise data-dir may be anywhere */
 
@@ -320,7 +321,7 @@ static MemberIdentity read_identity(const ConfigYaml *c) {
 
 static void add_config(HostFacts *facts, const UnitState *unit) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = config_yaml_read(DH_ETCD_CONFIG, &c, &why);
 
         facts->has_config = r >= 0;
@@ -548,7 +549,7 @@ static void add_account(HostFacts *facts, const UnitState *u) {
         facts->unit.user_changed = etcd_runs_as_other_account(u, &etcd);
 }
 
-int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
+int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         _cleanup_strv_ char **addresses = host_addresses(), **dependents = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
@@ -580,7 +581,7 @@ int describe_this_host(const Call *c, HostFacts *ret, char **reterr) {
         return add_history(ret);
 }
 
-int describe_run(const Call *c, json_t **ret, char **reterr) {
+int describe_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
 

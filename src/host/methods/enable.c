@@ -50,7 +50,7 @@ static char *find_unreadable(const Call *c) {
         return list ? strv_join(list, "; ") : NULL;
 }
 
-static int explain_failure(const Call *c, uint64_t begun, int error, const char *why, char **reterr) {
+static int explain_failure(const Call *c, uint64_t begun, int error, const char *why, Error **reterr) {
         _cleanup_free_ char *unreadable = find_unreadable(c), *of_etcd = join_failure_text(begun);
 
         if (unreadable)
@@ -62,7 +62,7 @@ static int explain_failure(const Call *c, uint64_t begun, int error, const char 
 
 /* etcd 3.4 reports that it is ready before it reads its key, and exits a moment later. An ACL may let etcd read a file
  * that its mode forbids, so the unit's state decides. */
-static int check_readable(const Call *c, char **reterr) {
+static int check_readable(const Call *c, Error **reterr) {
         _cleanup_(unit_state_done) UnitState before = {}, after = {};
         _cleanup_free_ char *unreadable = find_unreadable(c);
         int r;
@@ -84,7 +84,7 @@ static int check_readable(const Call *c, char **reterr) {
         return fail(reterr, -EACCES, "%s; %s exited after its start", unreadable, DH_ETCD_UNIT);
 }
 
-static int run_with_restart(const Call *c, const Script *script, TransferWatch *watch, char **reterr) {
+static int run_with_restart(const Call *c, const Script *script, TransferWatch *watch, Error **reterr) {
         _cleanup_(learner_restart_done) LearnerRestart restart = {};
         int r;
 
@@ -102,7 +102,7 @@ static int run_with_restart(const Call *c, const Script *script, TransferWatch *
 }
 
 /* The folder may be another account's, so only an open file of the guessed account with no other name is changed. */
-static int give_secret(const char *path, uid_t guessed, uid_t etcd, char **reterr) {
+static int give_secret(const char *path, uid_t guessed, uid_t etcd, Error **reterr) {
         _cleanup_free_ char *top = realpath(DH_ETCD_LATEST, NULL), *real = realpath(path, NULL);
         _cleanup_close_ int folder = -EBADF, fd = -EBADF;
         struct stat st;
@@ -125,7 +125,7 @@ static int give_secret(const char *path, uid_t guessed, uid_t etcd, char **reter
 
 /* The files of the members' settings, such as the key of auth-token, were copied before the unit named etcd's account.
  * This gives them to that account. */
-static int give_secrets(uid_t guessed, uid_t etcd, char **reterr) {
+static int give_secrets(uid_t guessed, uid_t etcd, Error **reterr) {
         _cleanup_json_ json_t *settings = NULL, *paths = NULL;
         _cleanup_free_ char *text = NULL;
         const char *id;
@@ -154,7 +154,7 @@ static int give_secrets(uid_t guessed, uid_t etcd, char **reterr) {
 }
 
 /* The data directory was made before there was a unit. Returns 1 if it has been given to another account now. */
-static int correct_data_owner(const Call *c, const DataPlace *data, char **reterr) {
+static int correct_data_owner(const Call *c, const DataPlace *data, Error **reterr) {
         _cleanup_free_ char *scratch = data_directory_scratch(data->parent, c->job);
         _cleanup_(unit_state_done) UnitState unit = {};
         ServiceAccount etcd;
@@ -188,10 +188,10 @@ static int correct_data_owner(const Call *c, const DataPlace *data, char **reter
         return 1;
 }
 
-static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
+static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
         static const char *const argv[] = { DH_ENABLE_SYSTEMD, NULL };
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint64_t begun = now_real();
         int corrected, r;
 
@@ -212,7 +212,7 @@ static int run_script(const Call *c, TransferWatch *watch, char **reterr) {
         return transfer_wait(watch, reterr);
 }
 
-int enable_run(const Call *c, json_t **ret, char **reterr) {
+int enable_run(const Call *c, json_t **ret, Error **reterr) {
         uint64_t stall_timeout = (uint64_t) c->request.enable.stall_timeout ?: call_timeout(c);
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, SCRIPT);
         _cleanup_(transfer_watch_done) TransferWatch watch = {};

@@ -285,7 +285,7 @@ static void add_ignored_settings(HostFacts *facts, const ConfigYaml *yaml) {
         facts->ignored_settings = pool_texts(&facts->pool, all);
 }
 
-int examine_run(const Call *c, json_t **ret, char **reterr) {
+int examine_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
         /* The facts point into this list. */

@@ -21,7 +21,7 @@
 
 /* etcd's snapshot as a cluster of this member alone. The IDs of a cluster and its members come from their peer URLs and
  * the token: with the old token, old members that come back could take it for their own, and overwrite what it has. */
-static int restore_snapshot(const Call *c, const char *data, const char *snapshot, char **reterr) {
+static int restore_snapshot(const Call *c, const char *data, const char *snapshot, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *program = NULL, *cluster = NULL, *token = NULL;
         ServiceAccount etcd;
@@ -56,7 +56,7 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
 }
 
 /* With the snapshot that this host's job "snapshot" saved, or with a copy of what this step has moved aside. */
-int fill_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+int fill_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *tag = format("%s.%s", c->job, c->step), *movable = NULL, *aside = NULL, *snapshot = NULL;
         const char *saved_by = c->request.fill_data_directory.snapshot;
         _cleanup_(unit_state_done) UnitState unit = {};

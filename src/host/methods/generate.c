@@ -20,7 +20,7 @@
 
 #define SERVERS_MAX 64U
 
-static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
+static int generate_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         char *const *servers = c->request.generate.servers;
         const char *argv[SERVERS_MAX + 8] = { DH_CONFIG_GENERATOR, "--self-signed", "--servers" };
         size_t n = 3;
@@ -44,7 +44,7 @@ static int generate_in_stage(const Call *c, const Stage *stage, char **reterr) {
 }
 
 /* Root vouches for the certificates of CAFile=. */
-static int read_vouched(Certificates *ret, char **reterr) {
+static int read_vouched(Certificates *ret, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *text = NULL;
         int r;
@@ -61,7 +61,7 @@ static int read_vouched(Certificates *ret, char **reterr) {
 }
 
 /* Peers with auto-tls have certificates that nobody can verify. */
-static int check_peers_match(const PackageTls *tls, const Membership *m, char **reterr) {
+static int check_peers_match(const PackageTls *tls, const Membership *m, Error **reterr) {
         for (const Node *node = m->nodes; node < m->nodes + m->n_nodes; node++) {
                 const PackageNode *packed = node->joins ? package_tls_find(tls, node->address) : NULL;
 
@@ -77,7 +77,7 @@ static int check_peers_match(const PackageTls *tls, const Membership *m, char **
 }
 
 static int check_certificates(const Stage *stage, const char *package, const json_t *scan, const Membership *m,
-                              char **reterr) {
+                              Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         _cleanup_certificates_ Certificates vouched = {};
         _cleanup_(package_tls_done) PackageTls tls = {};
@@ -112,7 +112,7 @@ static int check_certificates(const Stage *stage, const char *package, const jso
         return package_check_authority(p, &tls, m, reterr);
 }
 
-static int complete_package(const Stage *stage, const json_t *scan, const Membership *m, char **ret, char **reterr) {
+static int complete_package(const Stage *stage, const json_t *scan, const Membership *m, char **ret, Error **reterr) {
         _cleanup_free_ char *clients = NULL;
         int r;
 
@@ -129,7 +129,7 @@ static int complete_package(const Stage *stage, const json_t *scan, const Member
 }
 
 /* What the worker, and every other host, gets of it. */
-static int keep_package(const Call *c, const char *made, char **reterr) {
+static int keep_package(const Call *c, const char *made, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir), *path = call_package_path(c);
         int r;
 
@@ -143,8 +143,9 @@ static int keep_package(const Call *c, const char *made, char **reterr) {
         return package_copy(made, path, 0600, reterr);
 }
 
-static int make_package(const Call *c, const Stage *stage, char **reterr) {
-        _cleanup_free_ char *package = NULL, *clients = NULL, *why = NULL;
+static int make_package(const Call *c, const Stage *stage, Error **reterr) {
+        _cleanup_free_ char *package = NULL, *clients = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_json_ json_t *scan = NULL;
         int r;
@@ -167,7 +168,7 @@ static int make_package(const Call *c, const Stage *stage, char **reterr) {
         return keep_package(c, package, reterr);
 }
 
-int generate_run(const Call *c, json_t **ret, char **reterr) {
+int generate_run(const Call *c, json_t **ret, Error **reterr) {
         int r = stage_run(c, make_package, STAGE_KEEP, reterr);
 
         return r < 0 ? r : 0;

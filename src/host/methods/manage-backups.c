@@ -38,7 +38,7 @@ static bool may_hold_data(const char *dir) {
 }
 
 /* Beside its WAL, etcd needs room for a second database when it is defragmented or receives the leader's. */
-static int check_room_for_copy(const char *dir, uint64_t bytes, char **reterr) {
+static int check_room_for_copy(const char *dir, uint64_t bytes, Error **reterr) {
         uint64_t reserve = may_hold_data(dir) ? WAL_RESERVE + bytes + MARGIN : MARGIN, available;
         struct statvfs fs;
 
@@ -55,7 +55,7 @@ static int check_room_for_copy(const char *dir, uint64_t bytes, char **reterr) {
 }
 
 /* dhetcdd can write only below its state directory, so every copy arrives there. */
-static int expect_copy(const BackupStore *s, const StoredBackup *b, char **reterr) {
+static int expect_copy(const BackupStore *s, const StoredBackup *b, Error **reterr) {
         _cleanup_free_ char *folder = NULL;
         int r;
 
@@ -72,7 +72,7 @@ static int expect_copy(const BackupStore *s, const StoredBackup *b, char **reter
         return backup_store_begin(BACKUP_STORE_IN_STATE, b->about.job, &folder, reterr);
 }
 
-static int settle_file(const char *arrival, const char *folder, const char *name, char **reterr) {
+static int settle_file(const char *arrival, const char *folder, const char *name, Error **reterr) {
         _cleanup_free_ char *from = format("%s/%s", arrival, name), *to = format("%s/%s", folder, name);
         _cleanup_close_ int fd = -EBADF;
         struct stat st;
@@ -93,7 +93,7 @@ static int settle_file(const char *arrival, const char *folder, const char *name
         return 0;
 }
 
-static int complete_copy(const char *arrival, const char *folder, const StoredBackup *b, char **reterr) {
+static int complete_copy(const char *arrival, const char *folder, const StoredBackup *b, Error **reterr) {
         _cleanup_free_ char *snapshot = format("%s/" BACKUP_SNAPSHOT, folder);
         _cleanup_(backup_freep) Backup *copy = NULL;
         int r;
@@ -124,7 +124,7 @@ static int complete_copy(const char *arrival, const char *folder, const StoredBa
         return backup_store_describe(snapshot, &b->about, reterr);
 }
 
-static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b, char **reterr) {
+static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b, Error **reterr) {
         _cleanup_free_ char *arrival = backup_store_partial(BACKUP_STORE_IN_STATE, c->job), *elsewhere = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup present;
@@ -161,7 +161,7 @@ static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b,
         return 0;
 }
 
-static int prune_backups(const Call *c, const Config *config, char **reterr) {
+static int prune_backups(const Call *c, const Config *config, Error **reterr) {
         const Retention keep = {
                 .days = config->keep_backups,
                 .weeks = config->backup_keep_weeks,
@@ -182,7 +182,7 @@ static int prune_backups(const Call *c, const Config *config, char **reterr) {
 }
 
 /* Repeats the call in a unit that may write the directory. */
-static int run_with_directory(const Call *c, const char *directory, json_t **ret, char **reterr) {
+static int run_with_directory(const Call *c, const char *directory, json_t **ret, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-host";
         _cleanup_free_ char *unit = format("dhetcd-host-%s-backups-%d.service", c->job, (int) getpid()),
                             *optional = format("-%s", directory), *request = NULL;
@@ -229,7 +229,7 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
         return method_answer(result, ret, reterr);
 }
 
-int manage_backups_run(const Call *c, json_t **ret, char **reterr) {
+int manage_backups_run(const Call *c, json_t **ret, Error **reterr) {
         const ManageBackupsRequest *request = &c->request.manage_backups;
         _cleanup_(config_freep) Config *config = NULL;
         bool in_unit = c->request.call.host;

@@ -15,7 +15,7 @@
 #define ELECTION_START_TIMEOUT (10 * USEC_PER_SEC)
 
 /* Starts "dhetcd-worker elect" without waiting for it. systemd stops it however the unit of this call ends. */
-static int start_election_unit(const Call *c, char **reterr) {
+static int start_election_unit(const Call *c, Error **reterr) {
         static const char program[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         const char *const argv[] = { program, "elect", c->request.manage_unit.alone.cluster,
                                      c->request.manage_unit.alone.member, NULL };
@@ -57,7 +57,7 @@ static void report_election_failure(const Call *c) {
                    error_text(failure, -ENOMEM));
 }
 
-static int run_verb(const Call *c, const char *verb, char **reterr) {
+static int run_verb(const Call *c, const char *verb, Error **reterr) {
         if (streq(verb, "start"))
                 return member_start(c, reterr);
         if (streq(verb, "stop"))
@@ -69,9 +69,9 @@ static int run_verb(const Call *c, const char *verb, char **reterr) {
         return fail(reterr, -EINVAL, "'%s' is not one of start, stop, restart, enable, disable", SHORT(verb ?: ""));
 }
 
-int manage_unit_run(const Call *c, json_t **ret, char **reterr) {
+int manage_unit_run(const Call *c, json_t **ret, Error **reterr) {
         bool alone = c->request.manage_unit.alone.cluster;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = alone ? start_election_unit(c, &why) : 0;
 
         if (r < 0)

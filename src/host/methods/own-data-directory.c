@@ -74,7 +74,7 @@ static int change_owner(int fd, const char *path, const struct stat *st, void *u
 }
 
 /* Changes the owner of the parent directory, but only if that is one of the vendor's directories. */
-static int give_parent(const char *parent, uid_t uid, gid_t gid, char **reterr) {
+static int give_parent(const char *parent, uid_t uid, gid_t gid, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         int r;
 
@@ -104,7 +104,7 @@ DEFINE_RECORD(OwnersNote, owners_note,
 
 static const NoteKind note_kind = { "owners", owners_note_type };
 
-static int note_owners(const Call *c, const DataPlace *p, json_t *entries, char **reterr) {
+static int note_owners(const Call *c, const DataPlace *p, json_t *entries, Error **reterr) {
         _cleanup_json_ json_t *ids = NULL;
         struct stat st;
 
@@ -118,7 +118,7 @@ static int note_owners(const Call *c, const DataPlace *p, json_t *entries, char 
         return call_note(c, &note_kind, &(OwnersNote){ p->path, p->parent, ids, entries }, reterr);
 }
 
-int data_directory_give(const Call *c, const char *path, const ServiceAccount *etcd, bool noted, char **reterr) {
+int data_directory_give(const Call *c, const char *path, const ServiceAccount *etcd, bool noted, Error **reterr) {
         _cleanup_json_ json_t *entries = json_object();
         Owners o = { .call = c, .uid = etcd->uid, .entries = entries, .noted = noted };
         DataPlace p;
@@ -157,7 +157,7 @@ int data_directory_give(const Call *c, const char *path, const ServiceAccount *e
         return 0;
 }
 
-int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+int own_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         ServiceAccount etcd;
         DataPlace p;
@@ -185,7 +185,7 @@ int own_data_directory_run(const Call *c, json_t **ret, char **reterr) {
 
 /* ---- and back ---- */
 
-static int restore(const Call *c, const char *step, const void *record, char **reterr) {
+static int restore(const Call *c, const char *step, const void *record, Error **reterr) {
         const OwnersNote *note = record;
         Owners o = { .call = c, .entries = (json_t *) note->owners, .back = true };
         const json_t *ids = note->parent_owner;
@@ -197,6 +197,6 @@ static int restore(const Call *c, const char *step, const void *record, char **r
         return r < 0 ? r : 1;
 }
 
-int owners_restore(const Call *c, char **reterr) {
+int owners_restore(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, restore, reterr);
 }

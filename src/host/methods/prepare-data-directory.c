@@ -20,7 +20,7 @@
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
-static int own(const Call *c, const char *path, uid_t uid, mode_t mode, char **reterr) {
+static int own(const Call *c, const char *path, uid_t uid, mode_t mode, Error **reterr) {
         struct stat st;
 
         return data_place_set_owner(path, uid, c->admin.gid, stat(path, &st) < 0 ? mode : (st.st_mode & 07777) | 0700,
@@ -28,7 +28,7 @@ static int own(const Call *c, const char *path, uid_t uid, mode_t mode, char **r
 }
 
 /* Only "dhetcd abandon" gives up a side of a split, whatever the job's host has seen of it. */
-static int refuse_side_of_split(const char *path, char **reterr) {
+static int refuse_side_of_split(const char *path, Error **reterr) {
         _cleanup_(history_state_done) HistoryState state = {};
         int r;
 
@@ -45,7 +45,7 @@ static int refuse_side_of_split(const char *path, char **reterr) {
         return 0;
 }
 
-int prepare_data_directory_run(const Call *c, json_t **ret, char **reterr) {
+int prepare_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *tag = format("%s.%s", c->job, c->step);
         _cleanup_(unit_state_done) UnitState unit = {};
         DataDirectoryState state;

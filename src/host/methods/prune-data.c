@@ -9,7 +9,7 @@
 #include "disk/set-aside.h"
 #include "host/method.h"
 
-int prune_data_run(const Call *c, json_t **ret, char **reterr) {
+int prune_data_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
 

@@ -6,7 +6,7 @@
 #include "basic/json-file.h"
 #include "host/certificates/key-pair.h"
 
-static int prepare(const Call *c, json_t **ret, char **reterr) {
+static int prepare(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(renewal_done) Renewal renewal = {};
         int r;
 
@@ -22,7 +22,7 @@ static int prepare(const Call *c, json_t **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-static int swap(const Call *c, const char *whose, char **reterr) {
+static int swap(const Call *c, const char *whose, Error **reterr) {
         _cleanup_(renewal_done) Renewal renewal = {};
         bool of_member = streq(whose, "member");
         size_t n;
@@ -43,7 +43,7 @@ static int swap(const Call *c, const char *whose, char **reterr) {
         return 0;
 }
 
-static int retire(const Call *c, char **reterr) {
+static int retire(const Call *c, Error **reterr) {
         int r;
 
         r = stage_run(c, renewal_retire, STAGE_REPLACE, reterr);
@@ -57,7 +57,7 @@ static int retire(const Call *c, char **reterr) {
         return 0;
 }
 
-int renew_run(const Call *c, json_t **ret, char **reterr) {
+int renew_run(const Call *c, json_t **ret, Error **reterr) {
         const char *phase = c->request.renew.phase;
 
         if (streq(phase, "prepare"))

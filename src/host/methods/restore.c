@@ -39,7 +39,7 @@ static const NoteKind note_kind = { "swap", swap_note_type };
 
 /* ---- staging ---- */
 
-static int make_command(const Call *c, const Backup *b, char ***ret, char **reterr) {
+static int make_command(const Call *c, const Backup *b, char ***ret, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *program = NULL;
         int r;
@@ -65,8 +65,8 @@ static int make_command(const Call *c, const Backup *b, char ***ret, char **rete
                                        ret);
 }
 
-static int stage_data(const Call *c, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int stage_data(const Call *c, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir),
                             *tag = format("%s.%s", c->job, c->step);
         _cleanup_(backup_freep) Backup *b = NULL;
@@ -109,11 +109,11 @@ static int stage_data(const Call *c, char **reterr) {
 
 /* ---- swapping ---- */
 
-static int block_member(const Call *c, char **reterr) {
+static int block_member(const Call *c, Error **reterr) {
         return member_block(c, BLOCK_ACROSS_BOOTS, reterr);
 }
 
-static int swap_staged(const Call *c, const char *step, const void *record, char **reterr) {
+static int swap_staged(const Call *c, const char *step, const void *record, Error **reterr) {
         const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
         const char *path = note->path;
@@ -132,7 +132,7 @@ static int swap_staged(const Call *c, const char *step, const void *record, char
         return 1;
 }
 
-static int swap_data(const Call *c, char **reterr) {
+static int swap_data(const Call *c, Error **reterr) {
         int r;
 
         r = member_stop(c, BLOCK_ACROSS_BOOTS, reterr);
@@ -146,7 +146,7 @@ static int swap_data(const Call *c, char **reterr) {
         return r;
 }
 
-static int undo_swap(const Call *c, const char *step, const void *record, char **reterr) {
+static int undo_swap(const Call *c, const char *step, const void *record, Error **reterr) {
         const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
         const char *path = note->path;
@@ -162,11 +162,11 @@ static int undo_swap(const Call *c, const char *step, const void *record, char *
         return data_swap_undo(path, tag, note->keep_used, reterr);
 }
 
-static int is_noted(const Call *c, const char *step, const void *record, char **reterr) {
+static int is_noted(const Call *c, const char *step, const void *record, Error **reterr) {
         return 1;
 }
 
-int restore_undo(const Call *c, char **reterr) {
+int restore_undo(const Call *c, Error **reterr) {
         if (history_has_decision(c->job) && call_each_note(c, &note_kind, is_noted, NULL) != 0)
                 return fail(reterr, -EPERM, "job %s is past its point of no return on this host", c->job);
         return call_each_note(c, &note_kind, undo_swap, reterr);
@@ -174,7 +174,7 @@ int restore_undo(const Call *c, char **reterr) {
 
 /* ---- after the point of no return ---- */
 
-static int finish_swap(const Call *c, const char *step, const void *record, char **reterr) {
+static int finish_swap(const Call *c, const char *step, const void *record, Error **reterr) {
         const SwapNote *note = record;
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
         const char *path = note->path;
@@ -184,11 +184,11 @@ static int finish_swap(const Call *c, const char *step, const void *record, char
         return data_swap_finish(path, tag, reterr);
 }
 
-static int finish_data(const Call *c, char **reterr) {
+static int finish_data(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, finish_swap, reterr);
 }
 
-static int start_member(const Call *c, char **reterr) {
+static int start_member(const Call *c, Error **reterr) {
         _cleanup_(portable_plan_done) PortablePlan kept = {};
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
@@ -210,10 +210,10 @@ static int start_member(const Call *c, char **reterr) {
         return member_start(c, reterr);
 }
 
-int restore_run(const Call *c, json_t **ret, char **reterr) {
+int restore_run(const Call *c, json_t **ret, Error **reterr) {
         static const struct {
                 const char *name;
-                int (*run)(const Call *c, char **reterr);
+                int (*run)(const Call *c, Error **reterr);
         } actions[] = {
                 { "stage", stage_data },   { "block", block_member },     { "swap", swap_data },
                 { "start", start_member }, { "unblock", member_unblock }, { "finish", finish_data },

@@ -13,7 +13,7 @@
 
 /* sshd checks a key only at the login. The host's own programs close their connections within moments, except for the
  * one that carries this call. */
-static int check_connections(const Call *c, const Sshd *sshd, const char *from, char **reterr) {
+static int check_connections(const Call *c, const Sshd *sshd, const char *from, Error **reterr) {
         size_t own = streq(c->request.call.by, c->request.revoke_key.address);
 
         for (unsigned i = 0; i < CLOSE_TRIES; i++) {
@@ -32,7 +32,7 @@ static int check_connections(const Call *c, const Sshd *sshd, const char *from, 
 }
 
 /* `removed` is NULL if the file had no line for the host. */
-static int check_revoked(const Call *c, const LoginKey *removed, char **reterr) {
+static int check_revoked(const Call *c, const LoginKey *removed, Error **reterr) {
         const char *address = c->request.revoke_key.address;
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_(sshd_done) Sshd sshd = {};
@@ -57,7 +57,7 @@ static int check_revoked(const Call *c, const LoginKey *removed, char **reterr) 
         return check_connections(c, &sshd, removed && *removed->from ? removed->from : address, reterr);
 }
 
-static int remove_key(const Call *c, LoginKeys *ret_before, char **reterr) {
+static int remove_key(const Call *c, LoginKeys *ret_before, Error **reterr) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         const char *address = c->request.revoke_key.address;
         int r;
@@ -79,7 +79,7 @@ static int remove_key(const Call *c, LoginKeys *ret_before, char **reterr) {
         return 0;
 }
 
-int revoke_key_run(const Call *c, json_t **ret, char **reterr) {
+int revoke_key_run(const Call *c, json_t **ret, Error **reterr) {
         const char *address = c->request.revoke_key.address;
         _cleanup_(login_keys_done) LoginKeys before = {};
         const LoginKey *removed;

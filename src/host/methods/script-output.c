@@ -30,7 +30,7 @@ static uint64_t end_of_call(const MethodFiles *files) {
 }
 
 /* The journal may get the last lines after systemd has seen the end of the script. */
-static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size_t *ret_earlier, char **reterr) {
+static int read_script_lines(const char *unit, uint64_t ended, char ***ret, size_t *ret_earlier, Error **reterr) {
         int r;
 
         for (unsigned i = 0; i < LATE_LINES_ROUNDS; i++) {
@@ -65,7 +65,7 @@ static int make_answer(const Call *c, const char *unit, char *const *lines, size
         return *ret ? 0 : -ENOMEM;
 }
 
-int script_output_run(const Call *c, json_t **ret, char **reterr) {
+int script_output_run(const Call *c, json_t **ret, Error **reterr) {
         const char *script = c->request.script_output.script ?: "";
         const char *method = streq(script, "generate")                ? "Generate"
                              : streq(script, "enable")                ? "Enable"

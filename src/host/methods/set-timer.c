@@ -21,7 +21,7 @@ static const char *advise_on_date(const char *on) {
         return advise("try", "systemd-analyze calendar '%s'", on);
 }
 
-static int check_timer_date(const Call *c, const char *timer, const char *on, char **reterr) {
+static int check_timer_date(const Call *c, const char *timer, const char *on, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         uint64_t next = 0;
         int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", timer, &path);
@@ -36,9 +36,9 @@ static int check_timer_date(const Call *c, const char *timer, const char *on, ch
                        : 0;
 }
 
-static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, char **reterr) {
+static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, Error **reterr) {
         const char *on = schedule->on;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = add_timer_write(ADD_TIMERS_DIR, node, schedule, reterr);
 
         if (r >= 0)
@@ -52,7 +52,7 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
         return check_timer_date(c, timer, on, reterr);
 }
 
-static int remove_timer(const Call *c, const char *node, const char *timer, char **reterr) {
+static int remove_timer(const Call *c, const char *node, const char *timer, Error **reterr) {
         int r;
 
         /* A timer that could not be stopped is harmless, since it has no date after the reload. */
@@ -68,7 +68,7 @@ static bool shares_node(const ScheduleEntry *entry, char *const *nodes) {
         return false;
 }
 
-static int remove_spent(const Call *c, const ScheduleList *all, char *const *nodes, char **reterr) {
+static int remove_spent(const Call *c, const ScheduleList *all, char *const *nodes, Error **reterr) {
         FOREACH_ITEM (entry, all, items) {
                 _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]);
                 int r;
@@ -88,7 +88,7 @@ static int remove_spent(const Call *c, const ScheduleList *all, char *const *nod
 }
 
 /* A node may be in only one schedule. An earlier schedule is removed if its date has passed. */
-static int make_room(const Call *c, char *const *nodes, char **reterr) {
+static int make_room(const Call *c, char *const *nodes, Error **reterr) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
         int r;
 
@@ -131,7 +131,7 @@ static void log_schedule(const char *node, const char *timer, const Schedule *sc
                   who ?: "?");
 }
 
-int set_timer_run(const Call *c, json_t **ret, char **reterr) {
+int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         const Schedule *schedule = c->request.set_timer.schedule;
         const char *node = c->request.set_timer.node;
         _cleanup_close_ int lock = open(ADD_TIMERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -60,7 +60,7 @@ static int open_as(const ServiceAccount *a, char *path) {
         return next < 0 ? -errno : next;
 }
 
-int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret, size_t *ret_size, char **reterr) {
+int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret, size_t *ret_size, Error **reterr) {
         static const ServiceAccount root;
         const ServiceAccount *account = root_owned_check(DH_ETCD_CONFIG, NULL) >= 0 ? &root : etcd;
         _cleanup_free_ char *real = NULL;
@@ -92,7 +92,7 @@ int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret,
         return 0;
 }
 
-static int read_settings(const char *text, size_t size, json_t **ret_values, json_t **ret_paths, char **reterr) {
+static int read_settings(const char *text, size_t size, json_t **ret_values, json_t **ret_paths, Error **reterr) {
         char hostname[256] = "";
         int r;
 
@@ -111,7 +111,7 @@ static int read_settings(const char *text, size_t size, json_t **ret_values, jso
 /* ---- the fact ---- */
 
 /* A file that cannot be read is reported in *reterr, and the summary is made all the same. */
-static int summarize(const ServiceAccount *etcd, const char *text, size_t size, json_t **ret, char **reterr) {
+static int summarize(const ServiceAccount *etcd, const char *text, size_t size, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *values = NULL, *paths = NULL;
         const char *id;
         json_t *path;
@@ -146,7 +146,7 @@ static int summarize(const ServiceAccount *etcd, const char *text, size_t size, 
 }
 
 void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *config_text, size_t size) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         json_t *summary = NULL;
         ServiceAccount etcd;
         int r;
@@ -159,7 +159,7 @@ void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *con
 
 /* ---- the method ---- */
 
-int settings_run(const Call *c, json_t **ret, char **reterr) {
+int settings_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *values = NULL, *paths = NULL, *files = json_object();
         _cleanup_free_ char *text = NULL;
         const char *id;
@@ -177,7 +177,8 @@ int settings_run(const Call *c, json_t **ret, char **reterr) {
                 return r;
 
         json_object_foreach (paths, id, path) {
-                _cleanup_free_ char *data = NULL, *encoded = NULL, *why = NULL;
+                _cleanup_free_ char *data = NULL, *encoded = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 r = settings_file_read(has_etcd ? &etcd : NULL, json_string_value(path), &data, &size, &why);
                 if (r < 0 && config_setting_is_trust(id)) /* a new node seldom needs it */

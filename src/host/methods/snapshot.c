@@ -36,7 +36,7 @@ const char *snapshot_run_state(const UnitState *unit) {
 
 /* An undo stops what did not run: a unit that is only being restarted, or that a boot has not started yet, is waited
  * for. */
-static int read_stable_unit(const Call *c, UnitState *ret, char **reterr) {
+static int read_stable_unit(const Call *c, UnitState *ret, Error **reterr) {
         uint64_t deadline = now_boot() + STABLE_TIMEOUT;
 
         for (;;) {
@@ -73,7 +73,7 @@ static char *make_note(const Call *c, const UnitState *unit) {
         return note ? json_to_text(note, JSON_COMPACT) : NULL;
 }
 
-int snapshot_run(const Call *c, json_t **ret, char **reterr) {
+int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *path = call_snapshot(c, c->step), *note = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_strv_ char **roots = NULL;
@@ -100,7 +100,7 @@ int snapshot_run(const Call *c, json_t **ret, char **reterr) {
 
 /* ---- reading ---- */
 
-int first_snapshot(const Call *c, char **ret, char **reterr) {
+int first_snapshot(const Call *c, char **ret, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **all = NULL;
         int r = dir ? snapshot_list(dir, /* made= */ false, &all, reterr) : -ENOMEM;
@@ -111,7 +111,7 @@ int first_snapshot(const Call *c, char **ret, char **reterr) {
         return *ret ? 0 : -ENOMEM;
 }
 
-int read_snapshot_note(const char *path, SnapshotNote *ret, char **reterr) {
+int read_snapshot_note(const char *path, SnapshotNote *ret, Error **reterr) {
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ char *text = NULL;
         char digest[DIGEST_HEX_SIZE];

@@ -7,7 +7,7 @@
 
 /* Path of the first snapshot that the job took here: what its undo brings back. -ENOENT where there is none, and so
  * nothing was changed. Caller frees. */
-int first_snapshot(const Call *c, char **ret, char **reterr) _must_check_;
+int first_snapshot(const Call *c, char **ret, Error **reterr) _must_check_;
 
 /* What is stored with a snapshot beside the files. */
 typedef struct SnapshotNote {
@@ -19,4 +19,4 @@ typedef struct SnapshotNote {
 DECLARE_RECORD(SnapshotNote, snapshot_note);
 
 const char *snapshot_run_state(const UnitState *unit); /* "active" or "inactive" */
-int read_snapshot_note(const char *path, SnapshotNote *ret, char **reterr) _must_check_;
+int read_snapshot_note(const char *path, SnapshotNote *ret, Error **reterr) _must_check_;

@@ -8,7 +8,7 @@
 #include "protocol/deephaven-facts.h"
 
 /* The vendor does not document that "dh_monit up" starts the unit, without which nothing is supervised. */
-static int start_all(const Call *c, const AdminUser *admin, char **reterr) {
+static int start_all(const Call *c, const AdminUser *admin, Error **reterr) {
         int r;
 
         r = monit_start_unit(c, admin, reterr);
@@ -18,7 +18,7 @@ static int start_all(const Call *c, const AdminUser *admin, char **reterr) {
         return monit_tell(c, admin, "up", /* name= */ NULL, reterr);
 }
 
-int start_processes_run(const Call *c, json_t **ret, char **reterr) {
+int start_processes_run(const Call *c, json_t **ret, Error **reterr) {
         const StartProcessesRequest *request = &c->request.start_processes;
         _cleanup_(admin_user_done) AdminUser admin = {};
         int r, result = 0;
@@ -38,7 +38,7 @@ int start_processes_run(const Call *c, json_t **ret, char **reterr) {
                 return start_all(c, &admin, reterr);
 
         STRV_FOREACH (name, request->names) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 r = monit_tell(c, &admin, "start", *name, &why);
                 result = fail_also(reterr, result, r, why);

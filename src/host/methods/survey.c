@@ -20,7 +20,7 @@
 #define UNIT_TIMEOUT (SURVEY_USEC + 10 * USEC_PER_SEC)
 
 /* Returns the files that Configure or Undo would give the client folders. Caller frees. */
-static int find_future_files(const Call *c, const Stage *kept, json_t **ret, char **reterr) {
+static int find_future_files(const Call *c, const Stage *kept, json_t **ret, Error **reterr) {
         _cleanup_(configure_request_done) ConfigureRequest configure = {};
         const SurveyRequest *request = &c->request.survey;
         int r;
@@ -40,7 +40,7 @@ static int find_future_files(const Call *c, const Stage *kept, json_t **ret, cha
 }
 
 /* Returns the request for dhetcd-survey as text. Caller frees. */
-static int make_input(const Call *c, const Stage *kept, char **ret, char **reterr) {
+static int make_input(const Call *c, const Stage *kept, char **ret, Error **reterr) {
         _cleanup_json_ json_t *future = NULL, *json = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
         SurveyRequest request = c->request.survey;
@@ -73,7 +73,7 @@ static int make_input(const Call *c, const Stage *kept, char **ret, char **reter
 }
 
 /* `kept` has the copies that it sees in place of the host's files, or is NULL. */
-static int run_survey(const Call *c, const Stage *kept, const char *input, char *ret, char **reterr) {
+static int run_survey(const Call *c, const Stage *kept, const char *input, char *ret, Error **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", NULL };
         Command command = {
                 "survey", "Checking clients and peers", argv, UNIT_TIMEOUT, .network = true, .input = input
@@ -88,7 +88,7 @@ static int run_survey(const Call *c, const Stage *kept, const char *input, char 
 }
 
 /* dhetcd-survey can write nowhere, so this process times the syncs, while that unit runs. */
-static int start_syncs(const char *path, DataSyncs *syncs, char **reterr) {
+static int start_syncs(const char *path, DataSyncs *syncs, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         int r;
 
@@ -114,8 +114,9 @@ static int add_syncs(DataSyncs *syncs, int started, char **why, json_t *answer) 
         return json_object_update_missing(answer, json) < 0 ? -ENOMEM : 0;
 }
 
-int survey_run(const Call *c, json_t **ret, char **reterr) {
-        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL, *syncs_error = NULL;
+int survey_run(const Call *c, json_t **ret, Error **reterr) {
+        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
+        _cleanup_free_ Error *syncs_error = NULL;
         _cleanup_(data_syncs_done) DataSyncs syncs = DATA_SYNCS_NONE;
         _cleanup_(stage_done) Stage future = {};
         const Stage *kept;

@@ -110,14 +110,14 @@ int connect_all(char *const *urls, unsigned n) {
 
 /* ---- the method ---- */
 
-int try_connect_run(const Call *c, json_t **ret, char **reterr) {
+int try_connect_run(const Call *c, json_t **ret, Error **reterr) {
         const char *argv[2 + URLS_MAX + 1] = { DHETCD_LIBEXEC_DIR "/dhetcd-host", "connect" };
         const Command command = { "connect", "Checking which hosts are reachable", argv, UNIT_TIMEOUT,
                                   .network = true };
         char *const *urls = c->request.try_connect.urls;
         char text[OUTPUT_SIZE_MAX], address[ADDRESS_MAX], *rest = NULL;
         _cleanup_strv_ char **results = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint16_t port;
         int r;
 

@@ -6,7 +6,7 @@
 #include "protocol/catalog.h"
 #include "remote/manager-call.h"
 
-int try_logins_run(const Call *c, json_t **ret, char **reterr) {
+int try_logins_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(catalog_done) Catalog catalog = {};
         int r;
 

@@ -33,7 +33,7 @@ static bool has_data(const Call *c) {
 
 /* ---- the data ---- */
 
-static int open_source(const Call *c, const DataPlace *place, char **reterr) {
+static int open_source(const Call *c, const DataPlace *place, Error **reterr) {
         const char *step = c->request.try_member.staged_by;
         _cleanup_free_ char *tag = NULL;
 
@@ -50,7 +50,7 @@ static int open_source(const Call *c, const DataPlace *place, char **reterr) {
 }
 
 /* The copy gets the owner and the mode of the real data directory. */
-static int copy_data(const Call *c, const char *scratch, char **reterr) {
+static int copy_data(const Call *c, const char *scratch, Error **reterr) {
         _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir);
         _cleanup_close_ int source = -EBADF;
         DataPlace place;
@@ -89,7 +89,7 @@ static int copy_data(const Call *c, const char *scratch, char **reterr) {
 /* ---- the settings ---- */
 
 static int set_config(const Call *c, const char *text, size_t size, const ConfigYaml *config, TrialInput *input,
-                      char **reterr) {
+                      Error **reterr) {
         _cleanup_free_ char *urls = strdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
         _cleanup_json_ json_t *outputs = json_pack("[s]", "stderr");
         _cleanup_strv_ char **entries = NULL;
@@ -129,7 +129,7 @@ static int set_config(const Call *c, const char *text, size_t size, const Config
 }
 
 /* A reinstalled host has no unit yet. */
-static int set_account(const Call *c, const UnitState *unit, TrialInput *input, char **reterr) {
+static int set_account(const Call *c, const UnitState *unit, TrialInput *input, Error **reterr) {
         const char *name = unit->program ? strrchr(unit->program, '/') : NULL;
         ServiceAccount etcd;
         int r;
@@ -170,7 +170,7 @@ static bool find_url(const char *urls, const Certificates *chain, char ret_host[
         return false;
 }
 
-static int set_credentials(TrialInput *input, char **reterr) {
+static int set_credentials(TrialInput *input, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *cert = NULL, *key = NULL;
         int r;
@@ -193,7 +193,7 @@ static int set_credentials(TrialInput *input, char **reterr) {
 /* The private network has no name server. So the root client connects where etcd listens, and expects a name by which
  * the job will call the member. */
 static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialInput *input, const char **ret_untried,
-                           char **reterr) {
+                           Error **reterr) {
         char host[HOST_MAX];
         uint16_t port;
         int r;
@@ -220,7 +220,7 @@ static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialIn
         return input->trust && input->client_url ? 0 : -ENOMEM;
 }
 
-static int set_ports(const ConfigYaml *config, TrialInput *input, const char **ret_untried, char **reterr) {
+static int set_ports(const ConfigYaml *config, TrialInput *input, const char **ret_untried, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         char host[HOST_MAX];
         uint16_t port;
@@ -244,7 +244,7 @@ static int set_ports(const ConfigYaml *config, TrialInput *input, const char **r
 
 /* ---- the unit ---- */
 
-static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch, TrialAnswer *ret, char **reterr) {
+static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch, TrialAnswer *ret, Error **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", "trial", NULL };
         _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method),
                             *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
@@ -280,7 +280,7 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
         return trial_answer_read(answer, ret, reterr);
 }
 
-int try_member_run(const Call *c, json_t **ret, char **reterr) {
+int try_member_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(trial_input_done)
                 TrialInput input = { .request = c->request.try_member, .timeout = call_timeout(c) / 2 };
         _cleanup_free_ char *scratch = format("%s/" SCRATCH_FOLDER, c->dir), *text = NULL;

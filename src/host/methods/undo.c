@@ -28,7 +28,7 @@
 #define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 
 /* etcd must not run, nor be listed as failed, where it did not run before; nor run while its data is moved. */
-static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, char **reterr) {
+static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
@@ -46,7 +46,7 @@ static int stop_etcd(const Call *c, bool was_active, bool data_was_moved, char *
 }
 
 /* What each step has made, the newest first. The number of files changed. */
-static int undo_files(const Call *c, char ***all_kept, char **reterr) {
+static int undo_files(const Call *c, char ***all_kept, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **made = NULL, **kept = NULL;
         int r, changed = 0;
@@ -92,7 +92,7 @@ static bool needs_reload(const Call *c, const char *digest_before) {
 /* A boot at any moment finds etcd enabled only with the right data: a member's data is back before its files, and the
  * files of a node that was none before its data. */
 static int undo_files_and_data(const Call *c, const Places *places, bool was_active, bool data_was_moved, char ***kept,
-                               char **reterr) {
+                               Error **reterr) {
         int r = 0, changed = 0;
 
         if (data_was_moved && was_active)
@@ -106,7 +106,7 @@ static int undo_files_and_data(const Call *c, const Places *places, bool was_act
         return r < 0 ? r : changed || r > 0;
 }
 
-static int undo_all(const Call *c, const SnapshotNote *before, bool data_was_moved, char ***kept, char **reterr) {
+static int undo_all(const Call *c, const SnapshotNote *before, bool data_was_moved, char ***kept, Error **reterr) {
         bool was_active = streq(before->active, "active"), changed;
         char unit_files[DIGEST_HEX_SIZE] = "";
         int r;
@@ -141,7 +141,7 @@ static int undo_all(const Call *c, const SnapshotNote *before, bool data_was_mov
 }
 
 /* The proof of it. Files are proved where they are restored: one that somebody else has changed stays as it is. */
-static int check_restored(const Call *c, const SnapshotNote *before, bool data_was_moved, char **reterr) {
+static int check_restored(const Call *c, const SnapshotNote *before, bool data_was_moved, Error **reterr) {
         bool ran = streq(before->active, "active");
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_strv_ char **differences = NULL;
@@ -177,7 +177,7 @@ static bool is_rehearsal(const Call *c) {
 
 /* A rehearsal touches etcd only on a host whose data directory it has prepared. Elsewhere an operator may start or stop
  * a member meanwhile, which must last. */
-static int undo_files_only(const Call *c, char ***kept, char **reterr) {
+static int undo_files_only(const Call *c, char ***kept, Error **reterr) {
         int changed, r;
 
         changed = undo_files(c, kept, reterr);
@@ -201,7 +201,7 @@ static void add_changes_of_others(const Call *c, const char *first, char ***kept
 }
 
 /* 1: something was changed. */
-static int undo_since(const Call *c, const char *first, char ***kept, char **reterr) {
+static int undo_since(const Call *c, const char *first, char ***kept, Error **reterr) {
         _cleanup_(snapshot_note_done) SnapshotNote before = {};
         int moved, swapped, changed, r;
 
@@ -233,7 +233,7 @@ static int undo_since(const Call *c, const char *first, char ***kept, char **ret
         return changed > 0 || swapped > 0;
 }
 
-int undo_run(const Call *c, json_t **ret, char **reterr) {
+int undo_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *first = NULL;
         _cleanup_strv_ char **kept = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;

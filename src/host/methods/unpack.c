@@ -19,7 +19,7 @@
 #include "host/settings.h"
 #include "protocol/method-files.h"
 
-static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, char **reterr) {
+static int run_packager(const Call *c, const Stage *stage, const char *action, const char *number, Error **reterr) {
         _cleanup_free_ char *package = call_package_path(c);
         static const char program[] = DH_CONFIG_PACKAGER;
         const char *const argv[] = { program, "etcd", action, number, NULL };
@@ -30,7 +30,7 @@ static int run_packager(const Call *c, const Stage *stage, const char *action, c
 }
 
 /* Whether etcd may read these files is not known yet: the script that enables it may give them to etcd. */
-static int check_files_of_config(const Stage *s, const ConfigYaml *config, char **reterr) {
+static int check_files_of_config(const Stage *s, const ConfigYaml *config, Error **reterr) {
         const char *const paths[] = { config->client.cert_file, config->client.key_file, config->client.trusted_ca_file,
                                       config->peer.cert_file,   config->peer.key_file,   config->peer.trusted_ca_file };
 
@@ -50,7 +50,7 @@ static int check_files_of_config(const Stage *s, const ConfigYaml *config, char 
         return 0;
 }
 
-static int check_etcd_files(const Stage *s, char **reterr) {
+static int check_etcd_files(const Stage *s, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *path = NULL;
         int r;
@@ -66,7 +66,7 @@ static int check_etcd_files(const Stage *s, char **reterr) {
         return check_files_of_config(s, config, reterr);
 }
 
-static int check_unpacked(const Stage *s, const char *package, char **reterr) {
+static int check_unpacked(const Stage *s, const char *package, Error **reterr) {
         _cleanup_free_ char *clients = NULL, *text = NULL;
         _cleanup_strv_ char **list = NULL;
         int r;
@@ -87,11 +87,12 @@ static int check_unpacked(const Stage *s, const char *package, char **reterr) {
         return text ? fail(reterr, -EUCLEAN, "%s", text) : -ENOMEM;
 }
 
-static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
+static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         _cleanup_(package_info_freep) PackageInfo *info = NULL;
         _cleanup_(membership_done) Membership membership = {};
         _cleanup_(kept_clients_done) KeptClients kept = {};
-        _cleanup_free_ char *package = call_package_path(c), *why = NULL;
+        _cleanup_free_ char *package = call_package_path(c);
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!package)
@@ -132,7 +133,7 @@ static int unpack_in_stage(const Call *c, const Stage *stage, char **reterr) {
         return c->request.unpack.rehearsal ? clients_future_keep(c, stage, reterr) : 0;
 }
 
-int unpack_run(const Call *c, json_t **ret, char **reterr) {
+int unpack_run(const Call *c, json_t **ret, Error **reterr) {
         int r = stage_run(c, unpack_in_stage, STAGE_REPLACE, reterr);
 
         if (r > 0)

@@ -111,7 +111,7 @@ static bool is_asking(const Dialog *d) {
         return terminal_is_read(d) || shows_prompt(d);
 }
 
-static int type_answer(const Dialog *d, const char *answer, char **reterr) {
+static int type_answer(const Dialog *d, const char *answer, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         struct termios modes;
         int r;
@@ -165,7 +165,7 @@ static void withdraw_eof(Dialog *d) {
 
 static void reply_to_question(Dialog *d) {
         const char *answer = answers_find(d->answers, d->line);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r = -ENOENT;
 
         d->repeats = answer == d->last_answer ? d->repeats + 1 : 0;

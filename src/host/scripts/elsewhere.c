@@ -39,7 +39,7 @@ static char *folder_of(const char *path) {
         return strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
 }
 
-static int resolve_to_first_missing(const char *path, char **ret, char **reterr) {
+static int resolve_to_first_missing(const char *path, char **ret, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         int r;
 
@@ -87,7 +87,7 @@ static bool overlaps(const char *real, const char *other) {
 }
 
 /* Refuses a path with etcd's or dhetcd's data, whose writes would count as the script's and be undone. */
-static int check_is_no_data(const char *real, const Config *config, char **reterr) {
+static int check_is_no_data(const char *real, const Config *config, Error **reterr) {
         const char *const places[] = { DH_ETCD_DATA_ROOT, DH_ETCD_DATA_PARENT, DHETCD_STATE_DIR,
                                        config->data_directory };
         DataPlace own;
@@ -102,7 +102,7 @@ static int check_is_no_data(const char *real, const Config *config, char **reter
         return 0;
 }
 
-int elsewhere_add(char ***paths, const char *path, const Config *config, char **reterr) {
+int elsewhere_add(char ***paths, const char *path, const Config *config, Error **reterr) {
         _cleanup_free_ char *real = NULL;
         int r;
 
@@ -180,7 +180,7 @@ static char *snapshot_path(const Call *c, const char *step) {
         return format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, step, note_kind.name);
 }
 
-int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) {
+int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reterr) {
         _cleanup_free_ char *path = snapshot_path(c, c->step), *made = NULL;
         const ElsewhereNote note = { .paths = paths, .units = units };
         char digest[DIGEST_HEX_SIZE];
@@ -237,7 +237,7 @@ static bool is_root_of_script(const char *root, const WriteTrace *trace) {
         return is_named_like_unit(root) || (dir_is_empty(root) < 0 && !strstr(root, "/systemd/system/"));
 }
 
-int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, char **reterr) {
+int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, Error **reterr) {
         _cleanup_free_ char *log = elsewhere_write_log(c, step);
         _cleanup_strv_ char **own = NULL, **sudo_logs = NULL;
         _cleanup_(write_trace_done) WriteTrace trace = {};
@@ -266,7 +266,7 @@ int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char
 }
 
 /* What changes after this moment is somebody else's, and survives the undo. */
-static int record_result(const Call *c, const char *step, const void *record, char **reterr) {
+static int record_result(const Call *c, const char *step, const void *record, Error **reterr) {
         const ElsewhereNote *note = record;
         _cleanup_free_ char *path = snapshot_path(c, step);
         _cleanup_strv_ char **roots = NULL, **own = NULL;
@@ -295,12 +295,12 @@ static int record_result(const Call *c, const char *step, const void *record, ch
         return call_forget_note(c, step, &note_kind, reterr);
 }
 
-int elsewhere_end(const Call *c, char **reterr) {
+int elsewhere_end(const Call *c, Error **reterr) {
         return call_each_note(c, &note_kind, record_result, reterr);
 }
 
 /* Each run of a script has its own snapshot, and the undo goes through them backwards. */
-int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char **ret_snapshot, char **reterr) {
+int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char **ret_snapshot, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" SNAPSHOTS_FOLDER "/%s.%" PRIu64, c->dir, c->step, now_real());
         char digest[DIGEST_HEX_SIZE];
         int r;
@@ -322,7 +322,7 @@ int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char
         return snapshot_copy(*ret_snapshot, copies, reterr);
 }
 
-int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, char **reterr) {
+int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, Error **reterr) {
         _cleanup_strv_ char **kept = NULL;
         int r;
 

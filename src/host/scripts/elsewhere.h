@@ -10,7 +10,7 @@
 #include "host/method.h"
 
 /* Adds a path to the list, without links. Where a folder on the way is missing, that folder is added instead. */
-int elsewhere_add(char ***paths, const char *path, const Config *config, char **reterr) _must_check_;
+int elsewhere_add(char ***paths, const char *path, const Config *config, Error **reterr) _must_check_;
 
 /* Adds the unit files that have etcd in their name, beside those that the step's own snapshot has. */
 int elsewhere_add_units(char ***paths) _must_check_;
@@ -19,18 +19,18 @@ int elsewhere_add_units(char ***paths) _must_check_;
 int elsewhere_folders(char *const *paths, char ***folders) _must_check_;
 
 /* Takes the snapshot before a script runs. With `units`, new unit files of that kind count as the script's, too. */
-int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) _must_check_;
+int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reterr) _must_check_;
 
 /* Returns the path of the log that write-trace.h keeps for the scripts of a step. Caller frees. */
 char *elsewhere_write_log(const Call *c, const char *step);
 
 /* Lists the paths that the step has changed in place, and nobody else. Caller frees. */
-int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, char **reterr) _must_check_;
+int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, Error **reterr) _must_check_;
 
 /* Records what the script has made of the paths, also for an earlier one that was interrupted. */
-int elsewhere_end(const Call *c, char **reterr) _must_check_;
+int elsewhere_end(const Call *c, Error **reterr) _must_check_;
 
 /* The first takes a snapshot of the folders and copies it for a script. The second applies the script's changes. */
 int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char **ret_snapshot,
-                   char **reterr) _must_check_;
-int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, char **reterr) _must_check_;
+                   Error **reterr) _must_check_;
+int elsewhere_replace(const Call *c, const char *snapshot, const char *copies, Error **reterr) _must_check_;

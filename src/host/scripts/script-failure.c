@@ -167,7 +167,7 @@ static char *advise_on_output(const Config *config, const char *unit, const char
 }
 
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
-                           const char *result, int status, char **reterr) {
+                           const char *result, int status, Error **reterr) {
         _cleanup_free_ char *advice = NULL;
 
         if (status == SCRIPT_EXIT_NAMESPACE)

@@ -14,7 +14,7 @@
 
 /* Sets *reterr, and returns -EREMOTEIO. `result` and `status` are those of the script's unit. */
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
-                           const char *result, int status, char **reterr);
+                           const char *result, int status, Error **reterr);
 
 /* Makes the last lines of a script's unit the evidence of a message. */
 void script_attach_lines(const char *message, const char *program, const char *unit);

@@ -44,7 +44,8 @@ static char *data_root_device(void) {
 }
 
 int script_exec(const char *live_device, char *const *argv) {
-        _cleanup_free_ char *device = data_root_device(), *write_log = copy_or_null(getenv(WRITE_LOG)), *why = NULL;
+        _cleanup_free_ char *device = data_root_device(), *write_log = copy_or_null(getenv(WRITE_LOG));
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
@@ -113,7 +114,7 @@ static void surroundings_done(Surroundings *around) {
 }
 
 static int run_in_sandbox(const Call *c, const Script *s, const char *unit, const Surroundings *around,
-                          char **ret_result, char **reterr) {
+                          char **ret_result, Error **reterr) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
                             *folders = data_folders_describe();
@@ -181,7 +182,7 @@ static int split(const char *paths, char *const *sudo_logs, char ***ret) {
 }
 
 /* The copies of CopyPaths= are discarded with the others. An earlier script of the same call may have made some. */
-static int make_more_copies(const Config *config, Surroundings *around, char **reterr) {
+static int make_more_copies(const Config *config, Surroundings *around, Error **reterr) {
         _cleanup_strv_ char **missing = NULL;
         int r;
 
@@ -200,7 +201,7 @@ static int make_more_copies(const Config *config, Surroundings *around, char **r
         return missing ? snapshot_copy_now(missing, around->copies, reterr) : 0;
 }
 
-static int find_writable(const Script *s, const Config *config, Surroundings *around, char **reterr) {
+static int find_writable(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
         _cleanup_strv_ char **paths = NULL;
         int r;
 
@@ -236,7 +237,7 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
 }
 
 /* The folder is like the /tmp in which the vendor's page has the scripts run. On the host only root can reach it. */
-static int make_work_folder(const Script *s, const char *path, char **reterr) {
+static int make_work_folder(const Script *s, const char *path, Error **reterr) {
         _cleanup_free_ char *package = format("%s/" PACKAGE_NAME, path);
         int r;
 
@@ -249,7 +250,7 @@ static int make_work_folder(const Script *s, const char *path, char **reterr) {
         return s->package ? package_copy(s->package, package, 0644, reterr) : 0;
 }
 
-static int copy_folders(const Call *c, Surroundings *around, char **reterr) {
+static int copy_folders(const Call *c, Surroundings *around, Error **reterr) {
         _cleanup_strv_ char **others = NULL;
 
         STRV_FOREACH (path, around->elsewhere)
@@ -290,7 +291,7 @@ static int allow_sudo_logs(Surroundings *around) {
 }
 
 /* All scripts of a step have one log. */
-static int open_write_log(const Call *c, Surroundings *around, char **reterr) {
+static int open_write_log(const Call *c, Surroundings *around, Error **reterr) {
         _cleanup_free_ char *log = elsewhere_write_log(c, c->step), *notes = format("%s/" NOTES_FOLDER, c->dir);
         int r;
 
@@ -314,7 +315,7 @@ static int open_write_log(const Call *c, Surroundings *around, char **reterr) {
         return strv_append(&around->writable, log);
 }
 
-static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, char **reterr) {
+static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, Error **reterr) {
         int r;
 
         around->work = format("%s/" WORK_FOLDER, c->dir);
@@ -368,7 +369,7 @@ void script_add_evidence(const char *message) {
 }
 
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
-                     const char *why, char **reterr) {
+                     const char *why, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         const char *result;
         int r;
@@ -396,8 +397,9 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
 }
 
 static int run_unit(const Call *c, const Script *s, const Config *config, const char *unit, const Surroundings *around,
-                    char **reterr) {
-        _cleanup_free_ char *result = NULL, *why = NULL;
+                    Error **reterr) {
+        _cleanup_free_ char *result = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = run_in_sandbox(c, s, unit, around, &result, &why);
@@ -416,7 +418,7 @@ static int run_unit(const Call *c, const Script *s, const Config *config, const 
         return r;
 }
 
-int script_run(const Call *c, const Script *s, char **reterr) {
+int script_run(const Call *c, const Script *s, Error **reterr) {
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, s->name);
         _cleanup_(surroundings_done) Surroundings around = {};
         _cleanup_(config_freep) Config *config = NULL;

@@ -17,7 +17,7 @@ typedef struct Script {
 } Script;
 
 /* Runs the script. Returns 0 if it succeeded. */
-int script_run(const Call *c, const Script *s, char **reterr) _must_check_;
+int script_run(const Call *c, const Script *s, Error **reterr) _must_check_;
 
 /* If this process has run a script, its last lines become the evidence of the message. A script that reports success
  * may still be the cause of a failure. */

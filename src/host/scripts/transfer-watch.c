@@ -25,7 +25,7 @@ static char *drop_in_path(const Call *c) {
 }
 
 /* A reload applies the new timeout to the start that is under way. */
-static int suspend_timeout(const Call *c, char **reterr) {
+static int suspend_timeout(const Call *c, Error **reterr) {
         static const char text[] = "# While dhetcd waits for this new member's data.\n"
                                    "[Service]\nTimeoutStartSec=infinity\n";
         _cleanup_free_ char *path = drop_in_path(c);
@@ -45,7 +45,7 @@ static int suspend_timeout(const Call *c, char **reterr) {
         return unit_run_reload(c->bus, RELOAD_TIMEOUT, reterr);
 }
 
-int transfer_restore_timeout(const Call *c, char **reterr) {
+int transfer_restore_timeout(const Call *c, Error **reterr) {
         _cleanup_free_ char *path = drop_in_path(c);
 
         if (!path)
@@ -91,7 +91,7 @@ static void measure(TransferWatch *w) {
 }
 
 static void note_long_transfer(TransferWatch *w) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         w->is_long = true;
@@ -126,7 +126,7 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
-int transfer_watch_begin(const Call *c, const char *unit, uint64_t stall_timeout, TransferWatch *w, char **reterr) {
+int transfer_watch_begin(const Call *c, const char *unit, uint64_t stall_timeout, TransferWatch *w, Error **reterr) {
         int r;
 
         *w = (TransferWatch){ .call = c, .unit = unit, .stall_timeout = stall_timeout };
@@ -152,9 +152,9 @@ bool transfer_goes_on(const TransferWatch *w) {
         return streq(unit.active_state, "activating") && streq(unit.sub_state, "start");
 }
 
-int transfer_wait(TransferWatch *w, char **reterr) {
+int transfer_wait(TransferWatch *w, Error **reterr) {
         uint64_t spent = now_boot() - w->begun, limit = call_timeout(w->call);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char span[32];
         int r;
 

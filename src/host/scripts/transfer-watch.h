@@ -28,14 +28,14 @@ typedef struct TransferWatch {
 
 /* Watches whenever the call waits for a unit. Strings are borrowed. */
 int transfer_watch_begin(const Call *c, const char *unit, uint64_t stall_timeout, TransferWatch *w,
-                         char **reterr) _must_check_;
+                         Error **reterr) _must_check_;
 void transfer_watch_done(TransferWatch *w);
 
 /* Returns whether dh-etcd is still starting, and has been getting its data for long. */
 bool transfer_goes_on(const TransferWatch *w);
 
 /* Waits for the end of that start. Fails if etcd does not become ready, or no more data arrives. */
-int transfer_wait(TransferWatch *w, char **reterr) _must_check_;
+int transfer_wait(TransferWatch *w, Error **reterr) _must_check_;
 
 /* Gives dh-etcd its own start timeout back, if a watch of this job has taken it away. */
-int transfer_restore_timeout(const Call *c, char **reterr) _must_check_;
+int transfer_restore_timeout(const Call *c, Error **reterr) _must_check_;

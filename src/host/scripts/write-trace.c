@@ -148,7 +148,7 @@ static char last_mark(const char *record, const char *end) {
         return mark;
 }
 
-int write_trace_read(const char *log, WriteTrace *ret, char **reterr) {
+int write_trace_read(const char *log, WriteTrace *ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;

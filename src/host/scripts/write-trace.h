@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 
+#include "basic/error.h"
 #include "basic/cleanup.h"
 
 #define WRITE_TRACE_REFUSED "dhetcd: The sandbox has refused a write to "
@@ -24,4 +25,4 @@ typedef struct WriteTrace {
 void write_trace_done(WriteTrace *t);
 
 /* A log that does not exist is that of a script that was not traced. */
-int write_trace_read(const char *log, WriteTrace *ret, char **reterr) _must_check_;
+int write_trace_read(const char *log, WriteTrace *ret, Error **reterr) _must_check_;

@@ -38,7 +38,7 @@ DEFINE_RECORD(AbandonNotes, abandon_notes,
         FIELD(forgets));
 /* clang-format on */
 
-static int ask_all(Work *w, const char *address, Exchange **ret, char **reterr) {
+static int ask_all(Work *w, const char *address, Exchange **ret, Error **reterr) {
         size_t asked;
         int r;
 
@@ -78,7 +78,7 @@ static Peer *find_keeper(Exchange *x, const Peer *named) {
         return NULL;
 }
 
-static int refuse_without_split(const Peer *named, char **reterr) {
+static int refuse_without_split(const Peer *named, Error **reterr) {
         char *const *rivals = named->status.state.rivals;
 
         if (!peer_answers(named))
@@ -114,7 +114,7 @@ static bool is_listed(const Peer *keeper, const char *address) {
         return peer_knows_member(keeper, address);
 }
 
-static int check_keeper(Peer *keeper, char **reterr) {
+static int check_keeper(Peer *keeper, Error **reterr) {
         int r;
 
         if (keeper->old)
@@ -147,7 +147,7 @@ static MemberIdentity identity_of(const Peer *p, const Peer *named, const Peer *
         return (MemberIdentity){ .cluster_id = cluster_id };
 }
 
-static int note_going_member(Work *w, const Peer *p, const MemberIdentity identity, char **reterr) {
+static int note_going_member(Work *w, const Peer *p, const MemberIdentity identity, Error **reterr) {
         const EntryHost member = { .address = p->address, .identity = identity };
 
         if (!peer_answers(p))
@@ -155,7 +155,7 @@ static int note_going_member(Work *w, const Peer *p, const MemberIdentity identi
         return NOTE_APPEND(w, abandon_notes, members, &member, reterr);
 }
 
-static int plan_to_forget(Work *w, Exchange *x, const Peer *named, char **reterr) {
+static int plan_to_forget(Work *w, Exchange *x, const Peer *named, Error **reterr) {
         Peer *keeper = exchange_find(x, x->peers->source->address);
         const EntryHost *host = entry_find_host(&keeper->history.last, named->address);
         int r;
@@ -184,7 +184,7 @@ static int plan_to_forget(Work *w, Exchange *x, const Peer *named, char **reterr
         return NOTE(w, abandon_notes, keeper, keeper->address, reterr);
 }
 
-static int find_sides_apply(void *world, char **reterr) {
+static int find_sides_apply(void *world, Error **reterr) {
         _cleanup_strv_ char **going = NULL, **listed = NULL;
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_free_ char *names = NULL;
@@ -244,7 +244,7 @@ static int find_sides_apply(void *world, char **reterr) {
 
 /* ---- the decision ---- */
 
-static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, char **reterr) {
+static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, Error **reterr) {
         const char *address = NOTES(w, abandon_notes).keeper;
         Peer *keeper;
         int r;
@@ -264,7 +264,7 @@ static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, char **reterr)
         return 0;
 }
 
-static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEntry *e, char **reterr) {
+static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEntry *e, Error **reterr) {
         const AbandonNotes notes = NOTES(w, abandon_notes);
         int r;
 
@@ -308,7 +308,7 @@ static int make_entry(Work *w, const Exchange *x, const Peer *keeper, HistoryEnt
         return entry_end(e, &keeper->history);
 }
 
-static int decide_apply(void *world, char **reterr) {
+static int decide_apply(void *world, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = {};
         _cleanup_(exchange_freep) Exchange *x = NULL;
         _cleanup_(history_done) History next = {};
@@ -339,7 +339,7 @@ static int decide_apply(void *world, char **reterr) {
                                   reterr);
 }
 
-static int decide_happened(void *world, char **reterr) {
+static int decide_happened(void *world, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = {};
         _cleanup_(exchange_freep) Exchange *x = NULL;
         Work *w = world;
@@ -355,7 +355,7 @@ static int decide_happened(void *world, char **reterr) {
 
 /* ---- afterwards ---- */
 
-static int check_stopped(const Peer *p, char **reterr) {
+static int check_stopped(const Peer *p, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
 
@@ -380,7 +380,7 @@ typedef struct Start {
         char *why;
 } Start;
 
-static int start_if_exited(Start *s, char **reterr) {
+static int start_if_exited(Start *s, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         HostClient *host = s->peer->client;
         const Work *w = s->work;
@@ -492,7 +492,7 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         }
 }
 
-static int report_tasks(Work *w, char *const *by_hand, char **reterr) {
+static int report_tasks(Work *w, char *const *by_hand, Error **reterr) {
         const AbandonNotes notes = NOTES(w, abandon_notes);
         _cleanup_(tasks_done) Tasks tasks = {};
 
@@ -519,7 +519,7 @@ static const char *fate_of_silent(const AbandonNotes *notes) {
         return "; unreachable, and stopped on their return: ";
 }
 
-static int stop_apply(void *world, char **reterr) {
+static int stop_apply(void *world, Error **reterr) {
         _cleanup_strv_ char **stopped = NULL, **silent = NULL, **by_hand = NULL;
         _cleanup_free_ char *now = NULL, *later = NULL;
         _cleanup_(exchange_freep) Exchange *x = NULL;

@@ -23,7 +23,7 @@ static Host *learner_host(Work *w) {
 }
 
 /* The new node in the member list, by its peer URL: 1 found, 0 not there. */
-static int find_added_member(Work *w, EtcdMember *ret, char **reterr) {
+static int find_added_member(Work *w, EtcdMember *ret, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
         int r;
@@ -38,7 +38,7 @@ static int find_added_member(Work *w, EtcdMember *ret, char **reterr) {
         return 1;
 }
 
-static int add_learner_check(void *world, char **reterr) {
+static int add_learner_check(void *world, Error **reterr) {
         Work *w = world;
         EtcdMember m;
         int r = find_added_member(w, &m, reterr);
@@ -54,7 +54,7 @@ static int add_learner_check(void *world, char **reterr) {
         return r < 0 ? r : 1;
 }
 
-static int ask_to_add(Work *w, const Host *voter, void *userdata, char **reterr) {
+static int ask_to_add(Work *w, const Host *voter, void *userdata, Error **reterr) {
         uint64_t *ret_id = userdata;
 
         return etcd_member_add_learner(w->etcd, voter->client_url, learner_host(w)->peer_url, ETCD_TIMEOUT, ret_id,
@@ -62,7 +62,7 @@ static int ask_to_add(Work *w, const Host *voter, void *userdata, char **reterr)
 }
 
 /* One try. A reply may be lost: the member list shows what happened. */
-static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
+static int try_add_learner(Work *w, uint64_t *ret_id, Error **reterr) {
         EtcdMember m;
         int r, k;
 
@@ -79,13 +79,13 @@ static int try_add_learner(Work *w, uint64_t *ret_id, char **reterr) {
         return 0;
 }
 
-static int add_learner_apply(void *world, char **reterr) {
+static int add_learner_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *new = learner_host(w);
         uint64_t deadline = now_boot() + UNHEALTHY_TIMEOUT, pause = FIRST_PAUSE, id = 0;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = try_add_learner(w, &id, &why);
 
                 if (r >= 0)
@@ -107,7 +107,7 @@ static int add_learner_apply(void *world, char **reterr) {
         return distribute_plan(w, reterr);
 }
 
-static int add_learner_prove(void *world, char **reterr) {
+static int add_learner_prove(void *world, Error **reterr) {
         Work *w = world;
         EtcdMember m;
         int r = find_added_member(w, &m, reterr);
@@ -140,7 +140,7 @@ const Step step_add_learner = {
 
 /* etcd adds no member for 5 s after any member's restart, so the first node is added before them. Not with fewer than
  * three voters: if one of those did not come back, the undo would have no quorum to remove the learner with. */
-static int add_early_check(void *world, char **reterr) {
+static int add_early_check(void *world, Error **reterr) {
         int r;
 
         if (work_members(world) < EARLY_VOTERS_MIN)

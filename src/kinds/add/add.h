@@ -29,8 +29,8 @@ const Step *step_that_adds(const Work *w, unsigned node);
 
 /* undo.c */
 void recall_nodes(Work *w);
-int undo_members(Work *w, char **reterr) _must_check_;
-int remove_late_nodes(Work *w, char **reterr) _must_check_;
+int undo_members(Work *w, Error **reterr) _must_check_;
+int remove_late_nodes(Work *w, Error **reterr) _must_check_;
 
 /* clang-format off */
 #define STEP_PREFLIGHT \

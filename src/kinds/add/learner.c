@@ -18,7 +18,7 @@ static const char *invocation_of(const Host *h) {
 
 /* Whether the learner applies an entry that the leader writes now: near the leader's index is also one that was cut off
  * a moment ago. 1 yes, 0 no (*reterr says why), negative as learner_in_sync(). */
-static int receives_entries(Work *w, char **reterr) {
+static int receives_entries(Work *w, Error **reterr) {
         Host *new = work_node(w);
         uint64_t deadline, mark;
         int r;
@@ -47,7 +47,7 @@ static int receives_entries(Work *w, char **reterr) {
         }
 }
 
-int learner_in_sync(Work *w, char **reterr) {
+int learner_in_sync(Work *w, Error **reterr) {
         int r;
 
         /* This also checks the member ID that answers. */
@@ -59,7 +59,7 @@ int learner_in_sync(Work *w, char **reterr) {
 }
 
 /* The host's facts are from before this call, so one question shows a restart since. */
-int learner_is_steady(Work *w, char **reterr) {
+int learner_is_steady(Work *w, Error **reterr) {
         Host *new = work_node(w);
         _cleanup_free_ char *before = strdup(invocation_of(new));
         int r;

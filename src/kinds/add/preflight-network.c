@@ -46,7 +46,7 @@ static bool peers_refuse_source(const Host *member, const char *source) {
                X509_check_ip_asc(chain.items[0], source, 0) != 1 && !covers_host_name(chain.items[0], source);
 }
 
-int preflight_check_network(Work *w, char **reterr) {
+int preflight_check_network(Work *w, Error **reterr) {
         const Host *own = work_this_host(w);
         int r = 0;
 

@@ -25,7 +25,7 @@ static const EtcdMember *find_number(const EtcdMembers *members, unsigned number
         return NULL;
 }
 
-static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, unsigned number, char **reterr) {
+static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, unsigned number, Error **reterr) {
         _cleanup_free_ char *name = NULL, *peer_url = NULL, *client_url = NULL;
         const char *one = members->items[0].name; /* "etcd-1": its prefix is every name's */
         Host *h;
@@ -43,7 +43,7 @@ static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, 
                             : 0;
 }
 
-int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) {
+int preflight_plan_hosts(Work *w, const EtcdMembers *members, Error **reterr) {
         size_t planned = 0, next = 0;
         char address[ADDRESS_MAX];
         int r;
@@ -80,7 +80,7 @@ typedef struct Awaited {
         ViewMember *member;
 } Awaited;
 
-static int query_awaited(Work *w, void *userdata, char **reterr) {
+static int query_awaited(Work *w, void *userdata, Error **reterr) {
         const Awaited *awaited = userdata;
         const ViewMember *m = awaited->member;
         int r;
@@ -95,7 +95,7 @@ static int query_awaited(Work *w, void *userdata, char **reterr) {
 }
 
 /* Waits as long as a member may need that is being restarted. */
-static int wait_for_member(Work *w, View *v, const EtcdMember *m, char **reterr) {
+static int wait_for_member(Work *w, View *v, const EtcdMember *m, Error **reterr) {
         return work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC }, query_awaited,
                           &(Awaited){ v, view_member_by_id(v, m->id) }, reterr);
 }
@@ -109,7 +109,7 @@ static bool is_voting_node(const Work *w, const EtcdMember *m) {
 }
 
 /* The job goes on with its other nodes alone, so that its rollback removes only those. */
-static int drop_present(Work *w, const EtcdMembers *members, char **reterr) {
+static int drop_present(Work *w, const EtcdMembers *members, Error **reterr) {
         _cleanup_strv_ char **present = NULL;
         _cleanup_free_ char *list = NULL;
         int r;
@@ -136,7 +136,7 @@ static int drop_present(Work *w, const EtcdMembers *members, char **reterr) {
 }
 
 /* Sets w->needless if every node of the job is a healthy voter already: then nothing is left to do. */
-static int find_present(Work *w, View *v, char **reterr) {
+static int find_present(Work *w, View *v, Error **reterr) {
         const EtcdMembers *members = v->cluster.list;
         size_t found = 0;
 
@@ -159,7 +159,7 @@ static int find_present(Work *w, View *v, char **reterr) {
 
 /* ---- the member that leaves ---- */
 
-static int plan_without_old(Work *w, View *v, char **reterr) {
+static int plan_without_old(Work *w, View *v, Error **reterr) {
         int r;
 
         r = find_present(w, v, reterr);
@@ -199,7 +199,7 @@ static int plan_as_dead(Work *w, const EtcdMember *old, const char *state) {
 }
 
 /* It may still vote over its open connections, but no new node could connect to it. */
-static int plan_expired(Work *w, View *v, const EtcdMember *old, char **reterr) {
+static int plan_expired(Work *w, View *v, const EtcdMember *old, Error **reterr) {
         int r;
 
         r = view_query_members(w, v);
@@ -218,10 +218,10 @@ static int plan_expired(Work *w, View *v, const EtcdMember *old, char **reterr) 
 
 /* The member in whose place the new node comes is alive, and then one like the others until it leaves. Or it is dead,
  * and is added to the roster here, as a lost host. */
-static int plan_old(Work *w, View *v, char **reterr) {
+static int plan_old(Work *w, View *v, Error **reterr) {
         const EtcdMembers *members = v->cluster.list;
         const EtcdMember *old = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         for (size_t i = 0; i < members->n; i++)
@@ -247,7 +247,7 @@ static int plan_old(Work *w, View *v, char **reterr) {
 
 /* ---- all of it ---- */
 
-static int plan_living(Work *w, const EtcdMembers *members, char **reterr) {
+static int plan_living(Work *w, const EtcdMembers *members, Error **reterr) {
         _cleanup_free_ EtcdMember *borrowed = calloc(members->n, sizeof(EtcdMember));
         EtcdMembers living = { .items = borrowed };
 
@@ -263,7 +263,7 @@ static int plan_living(Work *w, const EtcdMembers *members, char **reterr) {
         return preflight_plan_hosts(w, &living, reterr);
 }
 
-int preflight_choose_hosts(Work *w, Examined *x, char **reterr) {
+int preflight_choose_hosts(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
         int r;
 

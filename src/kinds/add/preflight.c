@@ -15,7 +15,7 @@
 #include "shared-settings.h"
 
 /* An even number is allowed, and said plainly. */
-static int check_parity(Work *w, char **reterr) {
+static int check_parity(Work *w, Error **reterr) {
         size_t final = work_members_after(w);
 
         if (final % 2 == 1)
@@ -33,7 +33,7 @@ static int check_parity(Work *w, char **reterr) {
 }
 
 /* A member that is dead is reported before the silence of its host. */
-int preflight_check_members(Work *w, Examined *x, char **reterr) {
+int preflight_check_members(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = examine_refuse_early(w, x, reterr);
@@ -43,7 +43,7 @@ int preflight_check_members(Work *w, Examined *x, char **reterr) {
         return check_parity(w, reterr);
 }
 
-int preflight_check_hosts(Work *w, Examined *x, char **reterr) {
+int preflight_check_hosts(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
         int r;
 
@@ -86,7 +86,7 @@ int preflight_survey_again(Work *w, SurveyFlags flags, View *v) {
         return 0;
 }
 
-static int judge_addition(Work *w, Examined *x, char **reterr) {
+static int judge_addition(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = preflight_survey_again(w, add_examination.survey, &x->view);

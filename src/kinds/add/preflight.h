@@ -7,8 +7,8 @@
 
 extern const Examination add_examination;
 
-int preflight_check_members(Work *w, Examined *x, char **reterr) _must_check_;
-int preflight_check_hosts(Work *w, Examined *x, char **reterr) _must_check_;
+int preflight_check_members(Work *w, Examined *x, Error **reterr) _must_check_;
+int preflight_check_hosts(Work *w, Examined *x, Error **reterr) _must_check_;
 void preflight_foresee(void *world, StepForecast *f);
 
 /* Repeats the view's survey if a listener on a new node was not there in time. */
@@ -18,12 +18,12 @@ int preflight_survey_again(Work *w, SurveyFlags flags, View *v) _must_check_;
 
 /* If the view's list has a learner, waits for a job that has locked a voter and may own it, and lists the members
  * anew. */
-int preflight_wait_for_learner(Work *w, const HostFacts *own, View *v, char **reterr) _must_check_;
+int preflight_wait_for_learner(Work *w, const HostFacts *own, View *v, Error **reterr) _must_check_;
 
 /* ---- preflight-roster.c ---- */
 
 /* Makes the roster of an addition or a replacement. The job is needless if all of its nodes vote already. */
-int preflight_choose_hosts(Work *w, Examined *x, char **reterr) _must_check_;
+int preflight_choose_hosts(Work *w, Examined *x, Error **reterr) _must_check_;
 
 /* Adds the members and the job's nodes, by the numbers in their names: the nodes take the lowest that are free. */
-int preflight_plan_hosts(Work *w, const EtcdMembers *members, char **reterr) _must_check_;
+int preflight_plan_hosts(Work *w, const EtcdMembers *members, Error **reterr) _must_check_;

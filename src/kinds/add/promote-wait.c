@@ -35,7 +35,7 @@ static uint64_t time_connected(const HostFacts *facts) {
         return facts->time_usec > since ? (uint64_t) (facts->time_usec - since) : 0;
 }
 
-int promote_wait(Work *w, char **reterr) {
+int promote_wait(Work *w, Error **reterr) {
         Host *node = work_node(w);
         size_t voters = work_members(w) + node->joins;
         uint64_t connected;

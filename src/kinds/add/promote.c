@@ -15,21 +15,21 @@
 #define PROMOTE_TIMEOUT (30 * USEC_PER_SEC)
 
 /* Returns 1 if the new node is in the member list, and updates its `promoted`; 0 if it is not. */
-static int find_new_member(Work *w, char **reterr) {
+static int find_new_member(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r = cluster_members(w, &members, reterr);
 
         return r < 0 ? r : etcd_members_find_id(members, work_node(w)->member_id) != NULL;
 }
 
-static int has_vote(Work *w, char **reterr) {
+static int has_vote(Work *w, Error **reterr) {
         int r = find_new_member(w, reterr);
 
         return r < 0 ? r : work_node(w)->role == ROLE_JOINED;
 }
 
 /* The job has happened where all of its nodes vote. */
-static int promote_happened(void *world, char **reterr) {
+static int promote_happened(void *world, Error **reterr) {
         Work *w = world;
         int r = cluster_wait_late(w, reterr);
 
@@ -41,7 +41,7 @@ static int promote_happened(void *world, char **reterr) {
         return r;
 }
 
-static int promote_check(void *world, char **reterr) {
+static int promote_check(void *world, Error **reterr) {
         int r;
 
         r = learner_warn_if_slow(world);
@@ -59,7 +59,7 @@ static int promote_check(void *world, char **reterr) {
         return 1;
 }
 
-static int promote_once(Work *w, char **reterr) {
+static int promote_once(Work *w, Error **reterr) {
         Host *leader;
         int r;
 
@@ -75,12 +75,12 @@ static int promote_once(Work *w, char **reterr) {
         return r;
 }
 
-static int promote_apply(void *world, char **reterr) {
+static int promote_apply(void *world, Error **reterr) {
         Work *w = world;
         uint64_t deadline = now_boot() + PROMOTE_TIMEOUT;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = promote_once(w, &why);
 
                 if (r >= 0)
@@ -97,7 +97,7 @@ static int promote_apply(void *world, char **reterr) {
         }
 }
 
-static int promote_prove(void *world, char **reterr) {
+static int promote_prove(void *world, Error **reterr) {
         Work *w = world;
         Host *new = work_node(w);
         int r;

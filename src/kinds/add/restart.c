@@ -12,13 +12,13 @@ static bool is_requested(const Work *w) {
         return streq(OPTIONS(w, add_options).restart ?: w->config->restart, "always");
 }
 
-static int restart_check(void *world, char **reterr) {
+static int restart_check(void *world, Error **reterr) {
         const Work *w = world;
 
         return is_requested(w) ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
 }
 
-static int restart_apply(void *world, char **reterr) {
+static int restart_apply(void *world, Error **reterr) {
         return cluster_rolling_restart(world, step_restart.name, /* wanted= */ NULL, reterr);
 }
 

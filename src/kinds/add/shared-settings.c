@@ -24,7 +24,7 @@ Host *settings_source(const Work *w) {
         return source;
 }
 
-int settings_announce(Work *w, char **reterr) {
+int settings_announce(Work *w, Error **reterr) {
         const Host *source = settings_source(w);
         _cleanup_strv_ char **lines = NULL;
         _cleanup_free_ char *list = NULL;

@@ -9,4 +9,4 @@
 Host *settings_source(const Work *w);
 
 /* For the preflight: lists the settings that the new nodes get. Fails if they cannot be taken over. */
-int settings_announce(Work *w, char **reterr) _must_check_;
+int settings_announce(Work *w, Error **reterr) _must_check_;

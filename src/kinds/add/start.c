@@ -18,7 +18,7 @@ static uint64_t start_timeout(const Config *config) {
         return config->step_timeout_usec + config->sync_timeout_usec;
 }
 
-int start_node(Work *w, Host *node, char **reterr) {
+int start_node(Work *w, Host *node, Error **reterr) {
         const Config *config = w->config;
 
         return host_enable(node->client, w->job, w->step->name,
@@ -27,7 +27,7 @@ int start_node(Work *w, Host *node, char **reterr) {
 }
 
 /* Puts a member's reason for rejecting the node in front of the node's own failure, which only follows from it. */
-static int explain_by_members(Work *w, const Host *node, int error, char **reterr) {
+static int explain_by_members(Work *w, const Host *node, int error, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_strv_ char **journal = NULL;
                 _cleanup_free_ char *rejection = NULL;
@@ -45,7 +45,7 @@ static int explain_by_members(Work *w, const Host *node, int error, char **reter
         return error;
 }
 
-static int start_apply(void *world, char **reterr) {
+static int start_apply(void *world, Error **reterr) {
         Host *node = work_node(world);
         int r;
 
@@ -55,7 +55,7 @@ static int start_apply(void *world, char **reterr) {
         return r;
 }
 
-int start_check_unit(Work *w, Host *new, char **reterr) {
+int start_check_unit(Work *w, Host *new, Error **reterr) {
         int r;
 
         r = describe_host(w, new, reterr);
@@ -72,7 +72,7 @@ int start_check_unit(Work *w, Host *new, char **reterr) {
 }
 
 /* Checks once that the unit runs, and that etcd answers as the learner that was added. */
-static int check_started(Work *w, Host *new, char **reterr) {
+static int check_started(Work *w, Host *new, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 
@@ -91,12 +91,12 @@ static int check_started(Work *w, Host *new, char **reterr) {
         return 0;
 }
 
-static int start_prove(void *world, char **reterr) {
+static int start_prove(void *world, Error **reterr) {
         Work *w = world;
         uint64_t deadline = now_boot() + w->config->step_timeout_usec / 4;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = check_started(w, work_node(w), &why);
 
                 if (r >= 0)

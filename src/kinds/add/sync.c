@@ -39,13 +39,13 @@ static void report_sync_progress(Work *w, Pace *pace, uint64_t index, uint64_t l
                 work_progress_of(w, work_node(w), &progress, "index %" PRIu64 " of %" PRIu64, index, leader_index);
 }
 
-static int sync_apply(void *world, char **reterr) {
+static int sync_apply(void *world, Error **reterr) {
         Work *w = world;
         uint64_t deadline = now_boot() + w->config->sync_timeout_usec, answered = now_boot();
         Pace pace = {};
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 uint64_t index = 0, leader_index = 0;
                 int r;
 

@@ -53,7 +53,7 @@ static bool package_shows(const PackageTls *package, const Host *node) {
         return packed && (packed->peer.n > 0 || !packed->has_peer_certificate);
 }
 
-static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *member, const Host *node, char **reterr) {
+static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *member, const Host *node, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;
 
@@ -69,7 +69,7 @@ static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *mem
 }
 
 static int add_for_node(const Work *w, Lacking *l, const MemberTls *member, const PackageTls *package, const Host *node,
-                        char **reterr) {
+                        Error **reterr) {
         int r;
 
         if (!package_shows(package, node))
@@ -82,13 +82,13 @@ static int add_for_node(const Work *w, Lacking *l, const MemberTls *member, cons
         return add_for_peer(w, l, &member->peer, &package_tls_find(package, node->address)->peer, &package->peers);
 }
 
-static int read_package(const Work *w, PackageTls *ret, char **reterr) {
+static int read_package(const Work *w, PackageTls *ret, Error **reterr) {
         _cleanup_free_ char *path = work_package_path(w);
 
         return path ? package_tls_read_file(path, ret, reterr) : -ENOMEM;
 }
 
-static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, const Host *member, char **reterr) {
+static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, const Host *member, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;
 
@@ -104,7 +104,7 @@ static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, 
         return 0;
 }
 
-static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, char **reterr) {
+static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 int r = add_for_member(w, ret, package, h, reterr);
 
@@ -114,7 +114,7 @@ static int find_lacking(Work *w, const PackageTls *package, Lacking *ret, char *
         return 0;
 }
 
-int members_find_lacking(Work *w, Lacking *ret, char **reterr) {
+int members_find_lacking(Work *w, Lacking *ret, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         int r;
 
@@ -137,7 +137,7 @@ static bool package_shows_all(const Work *w, const PackageTls *package) {
 }
 
 /* By the facts of "generate": no member has changed since. */
-static int trust_new_ca_check(void *world, char **reterr) {
+static int trust_new_ca_check(void *world, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         _cleanup_(lacking_done) Lacking lacking = {};
         int r;
@@ -158,11 +158,11 @@ static int trust_new_ca_check(void *world, char **reterr) {
         return skip_step(reterr, "the members already trust the CA");
 }
 
-static int restart_members(Work *w, char **reterr) {
+static int restart_members(Work *w, Error **reterr) {
         return cluster_rolling_restart(w, step_trust_new_ca.name, /* wanted= */ NULL, reterr);
 }
 
-static int trust_on_host(Work *w, Host *h, char **reterr) {
+static int trust_on_host(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
         int r;
@@ -178,7 +178,7 @@ static int trust_on_host(Work *w, Host *h, char **reterr) {
                               &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
 }
 
-static int unpack_if_needed(Work *w, char **reterr) {
+static int unpack_if_needed(Work *w, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         int r;
 
@@ -191,7 +191,7 @@ static int unpack_if_needed(Work *w, char **reterr) {
 }
 
 /* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
-static int members_accept(Work *w, Host *node, char **reterr) {
+static int members_accept(Work *w, Host *node, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
         _cleanup_free_ SurveyPeer *peers = calloc(w->roster.n_hosts, sizeof(SurveyPeer));
         size_t n = 0, accepted = 0;
@@ -213,7 +213,7 @@ static int members_accept(Work *w, Host *node, char **reterr) {
 }
 
 /* The members' files have the CA, but a running etcd trusts what they had at its start. */
-static int restart_if_refused(Work *w, char **reterr) {
+static int restart_if_refused(Work *w, Error **reterr) {
         int r;
 
         r = unpack_early(w, reterr);
@@ -237,7 +237,7 @@ static int restart_if_refused(Work *w, char **reterr) {
 }
 
 /* The proof comes before the restarts, which would be in vain otherwise. */
-static int prove_trust(Work *w, char **reterr) {
+static int prove_trust(Work *w, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         int r;
 
@@ -265,7 +265,7 @@ static int prove_trust(Work *w, char **reterr) {
         return 0;
 }
 
-static int trust_new_ca_apply(void *world, char **reterr) {
+static int trust_new_ca_apply(void *world, Error **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         Work *w = world;
         int r;

@@ -7,4 +7,4 @@
 
 /* Finds what any member lacks to accept the new nodes. Where the package does not show a node's certificate, the
  * node's own facts are used, which must then be those after "unpack". */
-int members_find_lacking(Work *w, Lacking *ret, char **reterr) _must_check_;
+int members_find_lacking(Work *w, Lacking *ret, Error **reterr) _must_check_;

@@ -18,7 +18,7 @@ void recall_nodes(Work *w) {
         }
 }
 
-int undo_members(Work *w, char **reterr) {
+int undo_members(Work *w, Error **reterr) {
         int r = cluster_wait_late(w, reterr);
 
         for (unsigned node = (unsigned) strv_length(w->request->nodes); node > 0; node--)
@@ -46,7 +46,7 @@ static bool is_of_later_job(Work *w, const Host *h) {
 }
 
 /* etcd knows nothing of job ownership: this host's last request may have arrived after the other host's check. */
-int remove_late_nodes(Work *w, char **reterr) {
+int remove_late_nodes(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_NEW) {
                 int r;
 

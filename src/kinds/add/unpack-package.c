@@ -31,7 +31,7 @@ static unsigned place_in_package(Work *w, const Host *node) {
         return place;
 }
 
-static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, char **reterr) {
+static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, Error **reterr) {
         _cleanup_free_ char *number = format("%u", place_in_package(w, h)), *cluster = work_initial_cluster(w, h);
         _cleanup_json_ json_t *values = NULL;
 
@@ -50,7 +50,7 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, char **
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
 }
 
-static int check_new(Work *w, Host *h, char **reterr) {
+static int check_new(Work *w, Host *h, Error **reterr) {
         const HostFacts *facts = &h->facts;
         int r;
 
@@ -73,7 +73,7 @@ static int check_new(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
+static int prepare_host(Work *w, Host *h, void *shared, Error **reterr) {
         const PrepareDataDirectoryRequest request = { .move_aside = w->request->move_data_aside, .joins = true };
         int r;
 
@@ -92,7 +92,7 @@ static int prepare_host(Work *w, Host *h, void *shared, char **reterr) {
 }
 
 /* prepare_host() reads the facts of all hosts, so they are refreshed only when it has ended everywhere. */
-static int unpack_apply(void *world, char **reterr) {
+static int unpack_apply(void *world, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *settings = NULL;
         Work *w = world;
@@ -122,7 +122,7 @@ static int unpack_apply(void *world, char **reterr) {
         return on_hosts(w, is_new, check_new, reterr);
 }
 
-int unpack_early(Work *w, char **reterr) {
+int unpack_early(Work *w, Error **reterr) {
         int r;
 
         if (work_was_begun(w, &step_unpack, 0) || NOTES(w, add_notes).unpacked_early)

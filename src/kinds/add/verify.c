@@ -3,7 +3,7 @@
 #include "add.h"
 #include "engine/cluster/cluster.h"
 
-static int wait_for_voters(Work *w, char **reterr) {
+static int wait_for_voters(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 

@@ -63,7 +63,7 @@ static const Holder *find_rival(Holders *all) {
 
 /* A host claims the turn before it looks at the others, so of two hosts at least one sees the other. The one with the
  * higher address withdraws its claim while it waits. After the deadline two backups are better than none. */
-static int wait_for_turn(Work *w, Night *n, char **reterr) {
+static int wait_for_turn(Work *w, Night *n, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->sync_timeout_usec;
         bool yields = false;
 
@@ -118,7 +118,7 @@ static bool has_left_its_host(Holders *all, const BackupDescription *d) {
         return false;
 }
 
-static int accept_other_backup(Work *w, Night *n, char **reterr) {
+static int accept_other_backup(Work *w, Night *n, Error **reterr) {
         const StoredBackup *b = find_last_night(&n->holders);
         _cleanup_(last_night_done) LastNight last = {};
         int r;
@@ -139,7 +139,7 @@ static int accept_other_backup(Work *w, Night *n, char **reterr) {
                             SHORT(b->about.made_by ?: "another host"), b->about.job);
 }
 
-int night_begin(Work *w, bool former_member, char **reterr) {
+int night_begin(Work *w, bool former_member, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         Night *n = calloc(1, sizeof(Night));
         int r;
@@ -166,7 +166,7 @@ int night_begin(Work *w, bool former_member, char **reterr) {
         return accept_other_backup(w, n, reterr);
 }
 
-static int check_nightly(void *world, char **reterr) {
+static int check_nightly(void *world, Error **reterr) {
         const Work *w = world;
 
         if (w->state && !w->needless)
@@ -175,7 +175,7 @@ static int check_nightly(void *world, char **reterr) {
 }
 
 /* A job that is interrupted after its backup was saved has failed, and has nothing to undo. */
-static int keep_backup(void *world, char **reterr) {
+static int keep_backup(void *world, Error **reterr) {
         return 0;
 }
 
@@ -196,7 +196,7 @@ static int list_held(Night *n, char ***held) {
         return 0;
 }
 
-static int prune_holder(Work *w, Holder *h, char **reterr) {
+static int prune_holder(Work *w, Holder *h, Error **reterr) {
         _cleanup_strv_ char **held = NULL;
         Night *n = w->state;
         int r;
@@ -209,7 +209,7 @@ static int prune_holder(Work *w, Holder *h, char **reterr) {
                              reterr);
 }
 
-static int summarize_night(Work *w, const Night *n, char **reterr) {
+static int summarize_night(Work *w, const Night *n, Error **reterr) {
         _cleanup_free_ char *copies = strv_join(n->copies, ", ");
         const BackupDescription *d = &n->made.about;
 
@@ -222,12 +222,12 @@ static int summarize_night(Work *w, const Night *n, char **reterr) {
                             d->fell_from ?: "");
 }
 
-static int night_prune_apply(void *world, char **reterr) {
+static int night_prune_apply(void *world, Error **reterr) {
         Work *w = world;
         Night *n = w->state;
 
         FOREACH_HOLDER (h, &n->holders) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (h->result < 0)
@@ -253,7 +253,7 @@ const Step step_night_prune = {
 
 /* ---- verifying ---- */
 
-static int find_made(Work *w, Night *n, char **reterr) {
+static int find_made(Work *w, Night *n, Error **reterr) {
         int r;
 
         r = backup_store_find(BACKUP_STORE(w->config), w->job, &n->pool, &n->made);
@@ -279,7 +279,7 @@ static const StoredBackup *find_measure(Holders *all) {
 }
 
 /* This comes before the verification, which makes the backup the one that the next night is compared with. */
-static int compare_with_last_night(Work *w, Night *n, char **reterr) {
+static int compare_with_last_night(Work *w, Night *n, Error **reterr) {
         const StoredBackup *last = find_measure(&n->holders);
         BackupDescription *d = &n->made.about;
 
@@ -294,7 +294,7 @@ static int compare_with_last_night(Work *w, Night *n, char **reterr) {
         return backup_store_describe(n->made.path, d, reterr);
 }
 
-static int prove_made(Work *w, char **reterr) {
+static int prove_made(Work *w, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_(backup_freep) Backup *b = NULL;
         int r;
@@ -310,7 +310,7 @@ static int prove_made(Work *w, char **reterr) {
         return proof_run(w, b, w->job, &facts, /* mending= */ NULL, reterr);
 }
 
-static int night_prove_apply(void *world, char **reterr) {
+static int night_prove_apply(void *world, Error **reterr) {
         Work *w = world;
         Night *n = w->state;
         int r;
@@ -350,7 +350,7 @@ const Step step_night_prove = {
 
 /* ---- copying ---- */
 
-static int copy_to_holder(Work *w, Night *n, Holder *h, char **reterr) {
+static int copy_to_holder(Work *w, Night *n, Holder *h, Error **reterr) {
         int r;
 
         if (h->result < 0)
@@ -363,7 +363,7 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, char **reterr) {
         return r;
 }
 
-static int night_copy_check(void *world, char **reterr) {
+static int night_copy_check(void *world, Error **reterr) {
         const Work *w = world;
         const Night *n = w->state;
 
@@ -374,13 +374,13 @@ static int night_copy_check(void *world, char **reterr) {
 
 /* One host after the other gets its copy, so that the disks of a quorum are never busy together. A host that cannot
  * take one is passed over. */
-static int night_copy_apply(void *world, char **reterr) {
+static int night_copy_apply(void *world, Error **reterr) {
         Work *w = world;
         Night *n = w->state;
 
         for (size_t i = 1; i < n->holders.n_items && strv_length(n->copies) < w->config->backup_copies; i++) {
                 Holder *h = n->holders.items + i;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 r = copy_to_holder(w, n, h, &why);

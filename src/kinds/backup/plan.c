@@ -22,15 +22,15 @@ DEFINE_RECORD(BackupOptions, backup_options,
         FIELD(reason));
 /* clang-format on */
 
-static int try_list(Work *w, void *userdata, char **reterr) {
+static int try_list(Work *w, void *userdata, Error **reterr) {
         return examine_list_members(w, userdata, reterr);
 }
 
-static int list_members(Work *w, Examined *x, char **reterr) {
+static int list_members(Work *w, Examined *x, Error **reterr) {
         return cluster_persist(w, try_list, x, reterr);
 }
 
-static int choose_voters(Work *w, Examined *x, char **reterr) {
+static int choose_voters(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
         unsigned number = 0;
 
@@ -53,7 +53,7 @@ static int choose_voters(Work *w, Examined *x, char **reterr) {
 }
 
 /* A voter that does not answer becomes a lost host, and so is waited for only once. */
-static int leave_out_silent(Work *w, Examined *x, char **reterr) {
+static int leave_out_silent(Work *w, Examined *x, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const ViewMember *m = view_member_by_id(&x->view, h->member_id);
 
@@ -75,7 +75,7 @@ static bool is_former_member(Work *w, const Examined *x) {
 }
 
 /* A host that need not make the night's backup is spared the rest of the examination. */
-static int check_members_and_turn(Work *w, Examined *x, char **reterr) {
+static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
         bool former = is_former_member(w, x);
         int r;
 
@@ -101,7 +101,7 @@ static const Examination examination = {
         .check_members = check_members_and_turn,
 };
 
-static int save_apply(void *world, char **reterr) {
+static int save_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 

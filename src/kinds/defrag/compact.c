@@ -13,13 +13,13 @@
 
 #define NOT_REQUESTED "the keys' old revisions are discarded only with --compact"
 
-static int compact_check(void *world, char **reterr) {
+static int compact_check(void *world, Error **reterr) {
         const Work *w = world;
 
         return OPTIONS(w, defrag_options).compact ? 1 : skip_step(reterr, NOT_REQUESTED);
 }
 
-static int newest_revision(Work *w, void *userdata, char **reterr) {
+static int newest_revision(Work *w, void *userdata, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int64_t *ret = userdata;
         Host *leader;
@@ -39,7 +39,7 @@ static int newest_revision(Work *w, void *userdata, char **reterr) {
 
 /* Every member compacts in the background, and only the one that was asked tells when it is done. So each is asked
  * for a revision of its own, the last one for the newest. */
-static int compact_apply(void *world, char **reterr) {
+static int compact_apply(void *world, Error **reterr) {
         Work *w = world;
         int64_t newest, revision;
         int r;

@@ -29,12 +29,12 @@ static unsigned count_chosen(const Work *w) {
         return n;
 }
 
-static int check_host(Work *w, Host *h, char **reterr) {
+static int check_host(Work *w, Host *h, Error **reterr) {
         return host_defragment(h->client, w->job, w->step->name, &(DefragmentRequest){ .check = true },
                                w->config->step_timeout_usec, reterr);
 }
 
-static int defrag_check_apply(void *world, char **reterr) {
+static int defrag_check_apply(void *world, Error **reterr) {
         int r;
 
         r = on_hosts(world, is_chosen, check_host, reterr);
@@ -56,13 +56,13 @@ static bool wanted(Work *w, const Host *h) {
         return is_chosen(w, h);
 }
 
-static int defrag_host(Work *w, Host *h, char **reterr) {
+static int defrag_host(Work *w, Host *h, Error **reterr) {
         uint64_t timeout = w->config->step_timeout_usec + w->db_size / SLOW_BYTES_PER_SEC * USEC_PER_SEC;
 
         return host_defragment(h->client, w->job, w->step->name, &(DefragmentRequest){}, timeout, reterr);
 }
 
-static int find_largest(Work *w, void *userdata, char **reterr) {
+static int find_largest(Work *w, void *userdata, Error **reterr) {
         uint64_t *ret = userdata;
 
         *ret = 0;
@@ -79,7 +79,7 @@ static int find_largest(Work *w, void *userdata, char **reterr) {
         return 0;
 }
 
-static int defrag_apply(void *world, char **reterr) {
+static int defrag_apply(void *world, Error **reterr) {
         Work *w = world;
         uint64_t largest;
         int r;

@@ -63,7 +63,7 @@ static int find_cause(const Work *w, const View *v, char **ret) {
         return 0;
 }
 
-static int clear_alarms(Work *w, const View *v, char **reterr) {
+static int clear_alarms(Work *w, const View *v, Error **reterr) {
         const char *cursor = v->cluster.alarms;
         Host *leader;
         int r;
@@ -80,7 +80,7 @@ static int clear_alarms(Work *w, const View *v, char **reterr) {
         return cluster_prove_write(w, leader, reterr); /* a member that is still full raises the alarm again */
 }
 
-static int disarm_apply(void *world, char **reterr) {
+static int disarm_apply(void *world, Error **reterr) {
         _cleanup_(view_done) View v = {};
         Work *w = world;
         _cleanup_free_ char *cause = NULL;

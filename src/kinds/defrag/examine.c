@@ -24,7 +24,7 @@ uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts) {
         return host_facts_quota(facts);
 }
 
-static int leave_out_dead(Work *w, Examined *x, char **reterr) {
+static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
 
         if (v->cluster.alarms && strstr(v->cluster.alarms, "CORRUPT")) {
@@ -63,7 +63,7 @@ static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
 
 /* The new database lies beside the old one, while etcd is stopped. Nobody knows its size before a compaction; if it
  * does not fit then, the member keeps the old one. */
-static int check_room(const Work *w, const Host *h, const ViewMember *m, char **reterr) {
+static int check_room(const Work *w, const Host *h, const ViewMember *m, Error **reterr) {
         uint64_t needed = ROOM_MARGIN + (OPTIONS(w, defrag_options).compact ? 0 : m->status.db_size_in_use);
         int64_t free_bytes = h->facts.data_directory.free_bytes;
 
@@ -94,7 +94,7 @@ static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
 }
 
 /* Returns how many members are to be defragmented. The others are marked as spared. */
-static int choose_members(Work *w, const View *v, char **reterr) {
+static int choose_members(Work *w, const View *v, Error **reterr) {
         int chosen = 0;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -116,7 +116,7 @@ static int choose_members(Work *w, const View *v, char **reterr) {
 }
 
 /* One or two voters cannot spare a member in any case, and the plan announces their outage. */
-static int check_quorum(Work *w, char **reterr) {
+static int check_quorum(Work *w, Error **reterr) {
         size_t voters = work_members(w), alive = 0;
         const Host *dead = NULL;
 
@@ -135,7 +135,7 @@ static int check_quorum(Work *w, char **reterr) {
                 advise("If it is permanently lost", "dhetcd remove %s", dead->address));
 }
 
-static int check_hosts(Work *w, Examined *x, char **reterr) {
+static int check_hosts(Work *w, Examined *x, Error **reterr) {
         int chosen, r;
 
         r = examine_require_hosts(w, x, reterr);
@@ -157,7 +157,7 @@ static int check_hosts(Work *w, Examined *x, char **reterr) {
 }
 
 /* Open connections may be all that keeps a member in the cluster, and its restart ends them. */
-static int check_rejoining(Work *w, Examined *x, char **reterr) {
+static int check_rejoining(Work *w, Examined *x, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         bool stops_any = false;
         int r;

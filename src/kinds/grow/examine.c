@@ -19,7 +19,7 @@ static void forget_examination(Work *w) {
 }
 
 /* Only the installer is left to run, which an unhealthy cluster would fail too. */
-static int examine_members_alone(Work *w, char **reterr) {
+static int examine_members_alone(Work *w, Error **reterr) {
         const char *needless = w->needless;
         const Plan *own = w->plan;
         Plan plan = *own;
@@ -37,7 +37,7 @@ static int examine_members_alone(Work *w, char **reterr) {
 }
 
 /* Returns 1 if nothing at all is left to do. */
-static int examine_cluster_once(Work *w, char **reterr) {
+static int examine_cluster_once(Work *w, Error **reterr) {
         int r;
 
         r = examine_and_announce(w, reterr);
@@ -51,7 +51,7 @@ static int examine_cluster_once(Work *w, char **reterr) {
         return examine_members_alone(w, reterr);
 }
 
-static int a_host_is_locked(Work *w, void *userdata, char **ret_by, char **reterr) {
+static int a_host_is_locked(Work *w, void *userdata, char **ret_by, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 int r;
 
@@ -74,7 +74,7 @@ static bool has_found_lock(const Work *w) {
 }
 
 /* The installer takes no lock, so the job waits here for another one. A probe only warns of it. */
-static int examine_cluster(Work *w, char **reterr) {
+static int examine_cluster(Work *w, Error **reterr) {
         for (unsigned examinations = 1; examinations <= EXAMINATIONS_MAX; examinations++) {
                 int r;
 
@@ -100,7 +100,7 @@ static void note_bare_nodes(Work *w) {
                                    h->address);
 }
 
-static int grow_examine_apply(void *world, char **reterr) {
+static int grow_examine_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 

@@ -14,7 +14,7 @@ static bool refuse_start(char **ret_why, const char *why) {
         return false;
 }
 
-static int read_members(Work *w, void *ret, char **reterr) {
+static int read_members(Work *w, void *ret, Error **reterr) {
         int r;
 
         r = cluster_list_members(w, ret);
@@ -34,7 +34,7 @@ bool grow_may_start_processes(Work *w, TxnState state, char **ret_why) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *before = w->state;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (state == TXN_SUCCEEDED || txn_is_reverted(w->transaction))
                 return false;

@@ -56,7 +56,7 @@ static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, c
         return 0;
 }
 
-int missing_in_cnf(Work *w, const Installer *i, char ***ret, char **reterr) {
+int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_strv_ char **missing = NULL;
         int r;
@@ -71,7 +71,8 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, char **reterr) {
         STRV_FOREACH (named, w->request->named) {
                 char address[ADDRESS_MAX];
                 const CnfAddition addition = { .hosts = (char *[]){ address, NULL }, .resolver = &cnf_system_resolver };
-                _cleanup_free_ char *edited = NULL, *why = NULL;
+                _cleanup_free_ char *edited = NULL;
+                _cleanup_free_ Error *why = NULL;
                 const CnfNode *node;
 
                 r = address_in_cnf(w, nodes, *named, address);
@@ -99,9 +100,9 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, char **reterr) {
 
 /* ---- the folder, java, ssh and sudo ---- */
 
-static int check_java(Work *w, const Installer *i, char **reterr) {
+static int check_java(Work *w, const Installer *i, Error **reterr) {
         const Program java = { NULL, i, (const char *const[]){ "java", "-version", NULL }, now_boot() + JAVA_TIMEOUT };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(program_end_done) ProgramEnd end = {};
         int r;
 
@@ -118,7 +119,7 @@ static int check_java(Work *w, const Installer *i, char **reterr) {
 }
 
 /* Lists the nodes that cluster.cnf will have when the installer runs. */
-static int list_future_nodes(const Installer *i, char *const *missing, CnfNodes **ret, char **reterr) {
+static int list_future_nodes(const Installer *i, char *const *missing, CnfNodes **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL;
         _cleanup_free_ char *text = NULL;
         int r;
@@ -138,7 +139,7 @@ static int list_future_nodes(const Installer *i, char *const *missing, CnfNodes 
         return cluster_cnf_nodes(future, &cnf_system_resolver, ret);
 }
 
-static int find_jar(Work *w, Installer *i, char **reterr) {
+static int find_jar(Work *w, Installer *i, Error **reterr) {
         if (i->jar)
                 return 0;
 
@@ -146,7 +147,7 @@ static int find_jar(Work *w, Installer *i, char **reterr) {
         return folder_inspect(installer_dir(w), /* need_jar= */ true, i, reterr);
 }
 
-int install_examine(Work *w, char **reterr) {
+int install_examine(Work *w, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(installer_done) Installer i = {};
         _cleanup_strv_ char **missing = NULL;
@@ -185,7 +186,7 @@ int install_examine(Work *w, char **reterr) {
 /* ---- the installer and the cluster ---- */
 
 /* Lists the addresses of the members as the job will leave them. */
-static int list_future_members(Work *w, char ***ret, char **reterr) {
+static int list_future_members(Work *w, char ***ret, Error **reterr) {
         int r;
 
         r = member_addresses(w, ret);
@@ -198,7 +199,7 @@ static int list_future_members(Work *w, char ***ret, char **reterr) {
         return 0;
 }
 
-static int refuse_cnf(const Installer *i, const char *fault, const char *verb, char *const *hosts, char **reterr) {
+static int refuse_cnf(const Installer *i, const char *fault, const char *verb, char *const *hosts, Error **reterr) {
         _cleanup_free_ char *list = strv_join(hosts, ", "), *command = cnf_command(verb, i->dir, hosts);
 
         if (!list || !command)
@@ -211,7 +212,7 @@ static int refuse_cnf(const Installer *i, const char *fault, const char *verb, c
 }
 
 /* The job adds its own nodes to the file. A name that does not resolve may stand for any member. */
-static int check_cnf_fits(Work *w, const Installer *i, char *const *members, char **reterr) {
+static int check_cnf_fits(Work *w, const Installer *i, char *const *members, Error **reterr) {
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
         _cleanup_strv_ char **lacking = NULL;
         int r;
@@ -270,7 +271,7 @@ static char *describe_version(const Installer *i) {
                       wanted, installed);
 }
 
-int install_examine_cluster(Work *w, char **reterr) {
+int install_examine_cluster(Work *w, Error **reterr) {
         _cleanup_(installer_done) Installer i = {};
         _cleanup_strv_ char **members = NULL;
         _cleanup_free_ char *version = NULL;
@@ -297,7 +298,7 @@ int install_examine_cluster(Work *w, char **reterr) {
         return 0;
 }
 
-int install_skip_if_complete(Work *w, char **reterr) {
+int install_skip_if_complete(Work *w, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_(cnf_status_done) CnfStatus installed = {};
         _cleanup_strv_ char **members = NULL;
@@ -348,7 +349,7 @@ static int list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
         return 0;
 }
 
-int install_note_processes(Work *w, char **reterr) {
+int install_note_processes(Work *w, Error **reterr) {
         _cleanup_strv_ char **hosts = NULL, **outside = NULL;
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(installer_done) Installer i = {};
@@ -374,7 +375,7 @@ int install_note_processes(Work *w, char **reterr) {
         return processes_note_before(w, hosts, outside, reterr);
 }
 
-int install_warn_of_monit(Work *w, char **reterr) {
+int install_warn_of_monit(Work *w, Error **reterr) {
         EngineNotes notes;
         int r;
 

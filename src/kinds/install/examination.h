@@ -7,8 +7,8 @@
 #include "engine/work.h"
 
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
-int missing_in_cnf(Work *w, const Installer *i, char ***ret, char **reterr) _must_check_;
+int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) _must_check_;
 
 /* Notes which of Deephaven's processes run before the installer: on the hosts of the roster, or else on this host and
  * on the etcd nodes of cluster.cnf. */
-int install_note_processes(Work *w, char **reterr) _must_check_;
+int install_note_processes(Work *w, Error **reterr) _must_check_;

@@ -74,7 +74,7 @@ static int open_folder_bus(sd_event **ret_event, sd_bus **ret) {
         return sd_bus_attach_event(*ret, *ret_event, SD_EVENT_PRIORITY_NORMAL);
 }
 
-static int run_as_owner(const char *dir, bool need_jar, const char *user, char **ret, char **reterr) {
+static int run_as_owner(const char *dir, bool need_jar, const char *user, char **ret, Error **reterr) {
         static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         static unsigned count;
         _cleanup_free_ char *unit = format("dhetcd-installer-folder-%d-%u.service", (int) getpid(), ++count);
@@ -116,7 +116,7 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         return 0;
 }
 
-static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *ret, char **reterr) {
+static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *ret, Error **reterr) {
         const struct passwd *account = getpwuid(uid);
         _cleanup_free_ char *text = NULL;
         int r;
@@ -145,7 +145,7 @@ static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *r
         return 0;
 }
 
-static int inspect_closed_folder(const char *dir, bool need_jar, const char *denial, Installer *ret, char **reterr) {
+static int inspect_closed_folder(const char *dir, bool need_jar, const char *denial, Installer *ret, Error **reterr) {
         uid_t owner = find_likely_owner(dir);
 
         if (owner == 0)
@@ -158,9 +158,9 @@ static int inspect_closed_folder(const char *dir, bool need_jar, const char *den
         return look_as_owner(dir, need_jar, owner, ret, reterr);
 }
 
-int folder_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) {
+int folder_inspect(const char *dir, bool need_jar, Installer *ret, Error **reterr) {
         _cleanup_(installer_done) Installer owners = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = installer_inspect(dir, need_jar, ret, &why);

@@ -7,4 +7,4 @@
 #include "deephaven/installer.h"
 
 /* As installer_inspect(). */
-int folder_inspect(const char *dir, bool need_jar, Installer *ret, char **reterr) _must_check_;
+int folder_inspect(const char *dir, bool need_jar, Installer *ret, Error **reterr) _must_check_;

@@ -38,7 +38,7 @@ static bool ended_at_question(const ProgramEnd *end) {
         return false;
 }
 
-static int fail_at_question(const Work *w, const char *failure, char **reterr) {
+static int fail_at_question(const Work *w, const char *failure, Error **reterr) {
         return fail(reterr, -EREMOTEIO,
                     "%s after a question that nobody has answered. Add the line \"Answer=QUESTION => ANSWER\" to the "
                     "section [scripts] of /etc/dhetcd/dhetcd.conf. %s",
@@ -46,9 +46,9 @@ static int fail_at_question(const Work *w, const char *failure, char **reterr) {
 }
 
 /* Runs a program that may change the folder, and so inspects that again. */
-static int run_in_folder(Work *w, const Program *p, Installer *i, char **reterr) {
+static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd end = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = program_run(w, p, &end, &why);
@@ -65,7 +65,7 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, char **reterr)
 
 /* Adds the missing nodes, and drops the generated part. "dhetcd cnf add" runs as the folder's owner, so that whoever
  * can change the folder gains no other account's rights. */
-static int update_cnf(Work *w, Installer *i, char **reterr) {
+static int update_cnf(Work *w, Installer *i, Error **reterr) {
         _cleanup_free_ char *option = format("--installer-dir=%s", i->dir);
         _cleanup_strv_ char **missing = NULL, **still_missing = NULL, **argv = NULL;
         int r;
@@ -101,7 +101,7 @@ static int update_cnf(Work *w, Installer *i, char **reterr) {
 
 /* ---- the installer ---- */
 
-static int run_jar(Work *w, Installer *i, uint64_t deadline, char **reterr) {
+static int run_jar(Work *w, Installer *i, uint64_t deadline, Error **reterr) {
         const Program jar = { PROGRAM_JAR, i, (const char *const[]){ "java", "-jar", i->jar, NULL }, deadline };
         int r;
 
@@ -120,8 +120,8 @@ static bool is_end_of_window(Work *w, int error) {
 }
 
 /* Returns 1 if the installation is complete. */
-static int run_and_judge_script(Work *w, const Program *script, bool expects, ProgramEnd *end, char **reterr) {
-        _cleanup_free_ char *failure = NULL;
+static int run_and_judge_script(Work *w, const Program *script, bool expects, ProgramEnd *end, Error **reterr) {
+        _cleanup_free_ Error *failure = NULL;
         int r;
 
         r = program_run(w, script, end, &failure);
@@ -144,7 +144,7 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
         return r;
 }
 
-static int note_unfinished(const Work *w, char **reterr) {
+static int note_unfinished(const Work *w, Error **reterr) {
         const InstallerRun run = {
                 .job = w->job,
                 .dir = installer_dir(w),
@@ -154,7 +154,7 @@ static int note_unfinished(const Work *w, char **reterr) {
         return installer_run_note(&run, reterr);
 }
 
-static int note_complete(Work *w, char **reterr) {
+static int note_complete(Work *w, Error **reterr) {
         int r;
 
         r = installer_run_forget(reterr);
@@ -164,7 +164,7 @@ static int note_complete(Work *w, char **reterr) {
         return NOTE(w, install_notes, complete, true, reterr);
 }
 
-static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, char **reterr) {
+static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) {
         const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL }, deadline };
         _cleanup_(program_end_done) ProgramEnd end = {};
         int r;
@@ -193,7 +193,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         return 0;
 }
 
-static int run_all(Work *w, bool expects, char **reterr) {
+static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
         int r;
@@ -220,7 +220,7 @@ static int run_all(Work *w, bool expects, char **reterr) {
 
 /* ---- the steps ---- */
 
-static int abandon(void *world, char **reterr) {
+static int abandon(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -232,7 +232,7 @@ static int abandon(void *world, char **reterr) {
         return 0;
 }
 
-static int install_check(void *world, char **reterr) {
+static int install_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -251,7 +251,7 @@ static int install_check(void *world, char **reterr) {
         return 1;
 }
 
-static int ask_cluster(Work *w, void *userdata, char **reterr) {
+static int ask_cluster(Work *w, void *userdata, Error **reterr) {
         _cleanup_strv_ char **members = NULL;
         int r;
 
@@ -269,7 +269,7 @@ static int await_cluster(Work *w) {
                 .is_transient = etcd_error_is_transient,
                 .announce = true,
         };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = work_retry(w, &retry, ask_cluster, NULL, &why);
@@ -279,7 +279,7 @@ static int await_cluster(Work *w) {
         return r == -ECANCELED || r == -ESHUTDOWN ? r : 0;
 }
 
-static int install_apply(void *world, char **reterr) {
+static int install_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -313,14 +313,14 @@ const Step step_install = {
         .abandon = abandon,
 };
 
-static int left(const Work *w, int error, char **reterr) {
+static int left(const Work *w, int error, Error **reterr) {
         return fail(reterr, error,
                     "the nodes are members, but the installer did not finish, because the job was interrupted. %s",
                     advise("Run it", "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
 }
 
 char *install_again_missing(Work *w) {
-        char *why = NULL;
+        Error *why = NULL;
 
         if (!NOTES(w, install_notes).complete)
                 (void) left(w, -EINTR, &why);
@@ -329,7 +329,7 @@ char *install_again_missing(Work *w) {
 
 /* Only the job's first worker starts the installer, and not while it is being stopped. A worker that recovers the job
  * does not, since it may run on another host, or as a part of stopping the first worker. */
-static int install_again_check(void *world, char **reterr) {
+static int install_again_check(void *world, Error **reterr) {
         Work *w = world;
 
         if (NOTES(w, install_notes).complete)
@@ -337,9 +337,9 @@ static int install_again_check(void *world, char **reterr) {
         return w->stop_fd >= 0 && !work_is_stopped(w) ? 1 : left(w, -ECANCELED, reterr);
 }
 
-static int install_again_apply(void *world, char **reterr) {
+static int install_again_apply(void *world, Error **reterr) {
         Work *w = world;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = run_all(w, /* expects= */ false, &why);

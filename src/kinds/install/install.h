@@ -12,17 +12,17 @@ bool install_is_requested(const Work *w);
 
 /* Tries all of the installer that can be tried without running it: its folder, its jar, java, cluster.cnf with the
  * job's nodes, and its ssh and sudo on every node. Changes nothing. In a probe it has no ssh agent. */
-int install_examine(Work *w, char **reterr) _must_check_;
+int install_examine(Work *w, Error **reterr) _must_check_;
 
 /* After the examination of the cluster: fails if cluster.cnf will not have the members that the job leaves, and says
  * what the installer will do to Deephaven. */
-int install_examine_cluster(Work *w, char **reterr) _must_check_;
+int install_examine_cluster(Work *w, Error **reterr) _must_check_;
 
 /* For a probe: names the hosts whose processes the job would not know. */
-int install_warn_of_monit(Work *w, char **reterr) _must_check_;
+int install_warn_of_monit(Work *w, Error **reterr) _must_check_;
 
 /* Returns 1, and has the installer's steps skipped, if the installer has run to its end with the present members. */
-int install_skip_if_complete(Work *w, char **reterr) _must_check_;
+int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
 /* For Plan.describe_aftermath and Plan.missing_after_takeover. */
 void install_describe_aftermath(Work *w, Aftermath *aftermath);

@@ -30,7 +30,7 @@ static bool find_login(Work *w, const Installer *i, const CnfNode *node, Login *
 }
 
 /* With a terminal, because sudo may require one. */
-static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, char **reterr) {
+static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, Error **reterr) {
         const Program ssh = {
                 .installer = l->installer,
                 .argv = (const char *const[]){ "ssh", "-n", "-tt", "-oBatchMode=yes", "-oConnectTimeout=10",
@@ -54,7 +54,7 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
         return false;
 }
 
-static int explain_login(const Login *l, const ProgramEnd *end, char **reterr) {
+static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
         _cleanup_free_ char *what = format("the installer's ssh from the account %s to %s@%s fails: %s", owner, l->user,
                                            l->host, last_words(l, "ssh", end));
@@ -81,7 +81,7 @@ static int explain_login(const Login *l, const ProgramEnd *end, char **reterr) {
 }
 
 /* A site may allow the service user only the commands that the installer needs, which the vendor does not list. */
-static int explain_sudo(const Login *l, const ProgramEnd *end, char **reterr) {
+static int explain_sudo(const Login *l, const ProgramEnd *end, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd listing = {};
         int r;
 
@@ -102,9 +102,9 @@ static int explain_sudo(const Login *l, const ProgramEnd *end, char **reterr) {
                     l->user, l->host, last_words(l, "sudo", end), advise_on(l->host, "See", "sudo -l -U %s", l->user));
 }
 
-static int try_login(const Login *l, char **reterr) {
+static int try_login(const Login *l, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd end = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = run_ssh(l, streq(l->user, "root") ? "true" : "sudo -n true", &end, &why);
@@ -118,15 +118,16 @@ static int try_login(const Login *l, char **reterr) {
         return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, error_text(why, r));
 }
 
-int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, char **reterr) {
-        _cleanup_free_ char *of_this_host = NULL, *failures = NULL;
+int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Error **reterr) {
+        _cleanup_free_ char *of_this_host = NULL;
+        _cleanup_free_ Error *failures = NULL;
         bool names_user = installer_setting(i, "DH_SSH_USER");
         unsigned n_failures = 0;
         int result = 0;
 
         work_progress(w, "trying the installer's ssh and sudo on %zu node%s", nodes->n, nodes->n == 1 ? "" : "s");
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 Login login;
                 int r;
 
@@ -170,7 +171,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, char
         return 0;
 }
 
-int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path, char **reterr) {
+int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path, Error **reterr) {
         _cleanup_free_ char *command = format("test -e %s", path);
         _cleanup_(program_end_done) ProgramEnd end = {};
         Login login;

@@ -12,7 +12,7 @@
 /* ---- a run up to the check of etcd ---- */
 
 /* Returns 1 if the node has Deephaven, and 0 if not. A node that has no dhetcd yet is asked as the installer would. */
-static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, char **reterr) {
+static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, Error **reterr) {
         SshOptions ssh = work_ssh_options(w);
 
         STRV_FOREACH (address, node->addresses) {
@@ -35,12 +35,13 @@ static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, 
 }
 
 /* `status` is NULL where the members are unknown; then every etcd node is asked. */
-static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, const CnfStatus *status, char **reterr) {
+static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, const CnfStatus *status,
+                           Error **reterr) {
         int result = 0;
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
                 const char *label = cnf_node_label(node);
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r;
 
                 if (!node->etcd || !label)
@@ -77,7 +78,7 @@ static int read_cnf_status(Work *w, const Installer *i, CnfStatus *ret) {
 }
 
 /* The installer's check of etcd cannot pass while the etcd nodes of cluster.cnf are not the members. */
-static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, char **reterr) {
+static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, Error **reterr) {
         char *const *different = s->missing ?: s->removed ?: s->others;
         _cleanup_free_ char *hosts = strv_join(different, " "),
                             *command = cnf_command(s->missing ? "add" : "remove", i->dir, different);
@@ -105,10 +106,10 @@ static const char *advise_output(const Work *w) {
         return advise("Its output", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
-int installer_judge(Work *w, const Installer *i, const char *failure, bool expects, char **reterr) {
+int installer_judge(Work *w, const Installer *i, const char *failure, bool expects, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(cnf_status_done) CnfStatus status = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         bool members_known, differs;
         int r;
 

@@ -153,7 +153,7 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- the unit ---- */
 
-static int run_installer_unit(const Run *r, const Program *p, char **ret_result, char **reterr) {
+static int run_installer_unit(const Run *r, const Program *p, char **ret_result, Error **reterr) {
         static const char launcher[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         const char *socket = program_ssh_agent(r->w, p->installer);
         _cleanup_free_ char *title =
@@ -189,7 +189,7 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
 }
 
 /* Opens the bus with an event loop of its own, which waits for the unit, the pipe and a request to cancel. */
-static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr) {
+static int open_installer_bus(sd_event **ret_event, sd_bus **ret, Error **reterr) {
         int r = sd_event_new(ret_event);
 
         if (r >= 0)
@@ -199,7 +199,7 @@ static int open_installer_bus(sd_event **ret_event, sd_bus **ret, char **reterr)
         return r < 0 ? fail(reterr, r, "no connection to the system bus: %s", strerror(-r)) : 0;
 }
 
-static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, char **reterr) {
+static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, Error **reterr) {
         int k;
 
         k = unit_io_open_fifo(r->unit, p->installer->uid, &r->fifo, reterr);
@@ -219,7 +219,7 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         return run_installer_unit(r, p, ret_result, reterr);
 }
 
-static int explain_stop(const Run *r, const Program *p, char **reterr) {
+static int explain_stop(const Run *r, const Program *p, Error **reterr) {
         const char *cause = work_stop_cause(r->w);
 
         if (cause)
@@ -228,7 +228,7 @@ static int explain_stop(const Run *r, const Program *p, char **reterr) {
         return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
 }
 
-static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, char **reterr) {
+static int explain_installer_failure(const Run *r, const Program *p, const UnitState *state, Error **reterr) {
         bool by_signal = streq(state->result, "signal") || streq(state->result, "core-dump");
         const char *killed = unit_kill_cause(state->result, state->exec_main_status == SIGKILL);
 
@@ -248,7 +248,7 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
                     state->exec_main_status);
 }
 
-static int read_end(const Run *r, UnitState *ret, char **reterr) {
+static int read_end(const Run *r, UnitState *ret, Error **reterr) {
         int k;
 
         k = unit_read_state(r->bus, r->unit, ret, reterr);
@@ -261,7 +261,7 @@ static int read_end(const Run *r, UnitState *ret, char **reterr) {
 /* The installer may start Deephaven's processes itself. They outlive a program that has exited, whatever its status. */
 static void release_leftovers(const Run *r) {
         _cleanup_(unit_state_done) UnitState state = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         int k;
 
         if (r->is_check || r->canceled || read_end(r, &state, NULL) < 0 || state.exec_main_code != CLD_EXITED)
@@ -275,7 +275,7 @@ static void release_leftovers(const Run *r) {
 }
 
 /* `job` is the result of systemd's job for the unit. */
-static int judge_program(const Run *r, const Program *p, int job, char **reterr) {
+static int judge_program(const Run *r, const Program *p, int job, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         int k;
 
@@ -296,10 +296,11 @@ static int judge_program(const Run *r, const Program *p, int job, char **reterr)
         return 0;
 }
 
-int program_run(Work *w, const Program *p, ProgramEnd *ret, char **reterr) {
+int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL, *why = NULL;
+        _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint64_t now = now_boot();
         _cleanup_(run_done) Run run = { .w = w,
                                         .unit = unit,
@@ -334,7 +335,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, char **reterr) {
         return k;
 }
 
-int program_stop_all(Work *w, char **reterr) {
+int program_stop_all(Work *w, Error **reterr) {
         static const char *const programs[] = { PROGRAM_CNF, PROGRAM_JAR, PROGRAM_SCRIPT };
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;

@@ -30,7 +30,7 @@ void program_end_done(ProgramEnd *end);
 
 /* Runs the program to its end, and sends each line to the journal. Returns -EREMOTEIO if it failed, -ECANCELED, or
  * -ETIME if it timed out and was stopped; other errors mean that it was not run. */
-int program_run(Work *w, const Program *p, ProgramEnd *ret, char **reterr) _must_check_;
+int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) _must_check_;
 
 /* Logs the last lines of a program again, as warnings, once its end has turned out to be a failure. */
 void program_log_end(Work *w, const char *program, const ProgramEnd *end);
@@ -39,4 +39,4 @@ void program_log_end(Work *w, const char *program, const ProgramEnd *end);
 const char *program_ssh_agent(const Work *w, const Installer *i);
 
 /* Ends what a worker that has died has left running. */
-int program_stop_all(Work *w, char **reterr) _must_check_;
+int program_stop_all(Work *w, Error **reterr) _must_check_;

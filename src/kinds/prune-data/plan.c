@@ -35,7 +35,7 @@ DEFINE_RECORD(PruneNotes, prune_notes,
         FIELD(paths));
 /* clang-format on */
 
-static int find_hosts(Work *w, Examined *x, char **reterr) {
+static int find_hosts(Work *w, Examined *x, Error **reterr) {
         const char *job = OPTIONS(w, prune_options).job;
 
         if (job && !job_id_is_valid(job))
@@ -66,7 +66,7 @@ static int list_folders(Work *w, const Host *h, char ***paths, uint64_t *bytes) 
         return n;
 }
 
-static int choose_folders(Work *w, Examined *x, char **reterr) {
+static int choose_folders(Work *w, Examined *x, Error **reterr) {
         _cleanup_strv_ char **paths = NULL;
         uint64_t bytes = 0;
         int r;
@@ -105,23 +105,23 @@ static int choose_folders(Work *w, Examined *x, char **reterr) {
                             strv_length(paths), paths[1] ? "s" : "");
 }
 
-static int name_cluster(Work *w, Examined *x, char **reterr) {
+static int name_cluster(Work *w, Examined *x, Error **reterr) {
         return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
 }
 
 /* No finding keeps this job from running, and no change of the members does. */
-static int ignore_cluster(Work *w, Examined *x, char **reterr) {
+static int ignore_cluster(Work *w, Examined *x, Error **reterr) {
         view_cluster_done(&x->view.cluster);
         return 0;
 }
 
-static int prune_host(Work *w, Host *h, char **reterr) {
+static int prune_host(Work *w, Host *h, Error **reterr) {
         const PruneDataRequest request = { .paths = NOTES(w, prune_notes).paths };
 
         return host_prune_data(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
 }
 
-static int prune_apply(void *world, char **reterr) {
+static int prune_apply(void *world, Error **reterr) {
         return on_hosts(world, NULL, prune_host, reterr);
 }
 

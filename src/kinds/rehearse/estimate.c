@@ -18,7 +18,7 @@ typedef struct Estimate {
         size_t restarts;
 } Estimate;
 
-int estimate_note_step(Work *w, char **reterr) {
+int estimate_note_step(Work *w, Error **reterr) {
         _cleanup_json_ json_t *measured = json_deep_copy(NOTES(w, rehearse_notes).measured) ?: json_object();
 
         (void) json_object_set_new(measured, w->step->name,
@@ -57,7 +57,7 @@ static uint64_t transfer_usec(const Work *w) {
         return rate > 0 ? (uint64_t) ((double) w->db_size / rate * (double) USEC_PER_SEC) + 1 : 0;
 }
 
-int estimate_check_transfer(Work *w, char **reterr) {
+int estimate_check_transfer(Work *w, Error **reterr) {
         double rate = (double) NOTES(w, rehearse_notes).link_rate, size = (double) w->db_size;
         uint64_t usec = transfer_usec(w);
         _cleanup_free_ char *text = NULL;
@@ -92,7 +92,7 @@ static char *describe_outage(const Estimate *e) {
         return format("with %zu restart%s and an outage of about %s", e->restarts, e->restarts == 1 ? "" : "s", span);
 }
 
-int estimate_report(Work *w, bool restarts, char **reterr) {
+int estimate_report(Work *w, bool restarts, Error **reterr) {
         _cleanup_(step_list_done) StepList addition = {};
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_free_ char *outage = NULL, *nodes = strv_join(w->request->nodes, ", ");

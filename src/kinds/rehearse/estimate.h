@@ -6,10 +6,10 @@
 #include "engine/work.h"
 
 /* Records how long the present step has taken until now. */
-int estimate_note_step(Work *w, char **reterr) _must_check_;
+int estimate_note_step(Work *w, Error **reterr) _must_check_;
 
 /* Logs how long the data would take, and adds a problem if the addition would time out. */
-int estimate_check_transfer(Work *w, char **reterr) _must_check_;
+int estimate_check_transfer(Work *w, Error **reterr) _must_check_;
 
 /* Logs the expected time and outage, and makes them the job's last words. `restarts`: the members lack a CA. */
-int estimate_report(Work *w, bool restarts, char **reterr) _must_check_;
+int estimate_report(Work *w, bool restarts, Error **reterr) _must_check_;

@@ -24,7 +24,7 @@ static uint16_t scratch_port(const Work *w) {
         return (uint16_t) NOTES(w, rehearse_notes).client_port;
 }
 
-static int end_trial(Work *w, Trial trial, int result, char **reterr) {
+static int end_trial(Work *w, Trial trial, int result, Error **reterr) {
         int r;
 
         r = problems_end_trial(w, trial, result, reterr);
@@ -47,7 +47,7 @@ static uint64_t slowest_link(const View *v) {
         return rate;
 }
 
-static int choose_port(Work *w, View *v, char **reterr) {
+static int choose_port(Work *w, View *v, Error **reterr) {
         uint16_t port = scratch_choose_port(w, v);
         int r;
 
@@ -63,7 +63,7 @@ static int choose_port(Work *w, View *v, char **reterr) {
         return preflight_survey_again(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
 }
 
-static int collect_problems(Work *w, Examined *x, char **reterr) {
+static int collect_problems(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
         _cleanup_(findings_done) Findings findings = {};
         int r;
@@ -103,7 +103,7 @@ static const Examination examination = {
         .judge = collect_problems,
 };
 
-static int end_before_installer(Work *w, char **reterr) {
+static int end_before_installer(Work *w, Error **reterr) {
         int r;
 
         problems_log_untried(w, "the vendor's scripts and the start of etcd, because " AWAITS_INSTALLER);
@@ -117,7 +117,7 @@ static int end_before_installer(Work *w, char **reterr) {
 }
 
 /* With the installer, these are the checks of the first step of "grow". */
-static int examine_all(Work *w, char **reterr) {
+static int examine_all(Work *w, Error **reterr) {
         int r;
 
         if (!install_is_requested(w))
@@ -135,7 +135,7 @@ static int examine_all(Work *w, char **reterr) {
         return install_examine_cluster(w, reterr);
 }
 
-static int preflight_apply(void *world, char **reterr) {
+static int preflight_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -150,21 +150,21 @@ static int preflight_apply(void *world, char **reterr) {
 
 /* ---- the vendor's scripts ---- */
 
-static int generate_apply(void *world, char **reterr) {
+static int generate_apply(void *world, Error **reterr) {
         return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
 }
 
-static int unpack_apply(void *world, char **reterr) {
+static int unpack_apply(void *world, Error **reterr) {
         return end_trial(world, TRIAL_UNPACK, step_unpack.apply(world, reterr), reterr);
 }
 
-static int start_apply(void *world, char **reterr) {
+static int start_apply(void *world, Error **reterr) {
         return end_trial(world, TRIAL_START, scratch_start(world, reterr), reterr);
 }
 
 /* ---- the gate ---- */
 
-static int gather_gate(Work *w, View *v, char **reterr) {
+static int gather_gate(Work *w, View *v, Error **reterr) {
         int r;
 
         view_set_job(v, w);
@@ -218,7 +218,7 @@ static void log_untried(Work *w, const View *v) {
         }
 }
 
-static int check_gate(Work *w, const ViewScratch *scratch, char **reterr) {
+static int check_gate(Work *w, const ViewScratch *scratch, Error **reterr) {
         uint64_t deadline = now_boot() + SCRATCH_GATE_TIMEOUT;
 
         for (;;) {
@@ -245,7 +245,7 @@ static int check_gate(Work *w, const ViewScratch *scratch, char **reterr) {
         }
 }
 
-static int try_gate(Work *w, bool *ret_restarts, char **reterr) {
+static int try_gate(Work *w, bool *ret_restarts, Error **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         _cleanup_free_ char *peer_trust = NULL;
         int r;
@@ -274,7 +274,7 @@ static int try_gate(Work *w, bool *ret_restarts, char **reterr) {
                           reterr);
 }
 
-static int gate_apply(void *world, char **reterr) {
+static int gate_apply(void *world, Error **reterr) {
         bool restarts = false;
         int r;
 
@@ -288,7 +288,7 @@ static int gate_apply(void *world, char **reterr) {
 
 /* ---- the plan ---- */
 
-static int roll_back_apply(void *world, char **reterr) {
+static int roll_back_apply(void *world, Error **reterr) {
         work_no_cancel(world);
         return undo_hosts(world, reterr);
 }
@@ -319,7 +319,7 @@ static const Step step_rehearse_unpack = {
 };
 
 /* The configuration has a step of its own, since the script that starts etcd works on the host and not on copies. */
-static int configure_apply(void *world, char **reterr) {
+static int configure_apply(void *world, Error **reterr) {
         int r;
 
         r = scratch_configure(world, scratch_port(world), reterr);

@@ -46,7 +46,7 @@ static Trial prevented_by(const Finding *f) {
         return _TRIAL_END;
 }
 
-static int add_problem(Work *w, const char *host, const char *text, bool preflight, Trial prevents, char **reterr) {
+static int add_problem(Work *w, const char *host, const char *text, bool preflight, Trial prevents, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
         const RehearsalProblem problem = { text, preflight, prevents };
 
@@ -59,7 +59,7 @@ static int add_problem(Work *w, const char *host, const char *text, bool preflig
         return NOTE_APPEND(w, rehearse_notes, problems, &problem, reterr);
 }
 
-int problems_add(Work *w, const char *text, char **reterr) {
+int problems_add(Work *w, const char *text, Error **reterr) {
         return add_problem(w, NULL, text, /* preflight= */ false, _TRIAL_END, reterr);
 }
 
@@ -70,7 +70,7 @@ static bool is_consequence(const View *v, const Finding *f) {
         return h && h->error && streq(f->check->id, "node-unreachable");
 }
 
-int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, char **reterr) {
+int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, Error **reterr) {
         for (const Finding *f = findings->first; f; f = f->next) {
                 _cleanup_free_ char *message = finding_to_message(f);
                 bool preflight = moment == MOMENT_PREFLIGHT;
@@ -117,7 +117,7 @@ static bool is_prevented(const Work *w, Trial trial) {
         return false;
 }
 
-static int summarize(Work *w, Trial first_untried, char **reterr) {
+static int summarize(Work *w, Trial first_untried, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
         bool refused = problems_refuse_addition(w);
         size_t n = notes.n_problems;
@@ -134,7 +134,7 @@ static int summarize(Work *w, Trial first_untried, char **reterr) {
                     refused ? ". " : "", refused ? advise("For problems of the members, see", "dhetcd doctor") : "");
 }
 
-int problems_end_trial(Work *w, Trial trial, int result, char **reterr) {
+int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
         Trial next = trial + 1;
 
         assert(reterr);

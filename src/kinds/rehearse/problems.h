@@ -18,17 +18,17 @@ typedef enum Trial {
 } Trial;
 
 /* Logs the findings that would stop an addition as problems, and new ones of the others as warnings. */
-int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, char **reterr) _must_check_;
+int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, Error **reterr) _must_check_;
 
 /* Logs a problem that prevents no trial. */
-int problems_add(Work *w, const char *text, char **reterr) _must_check_;
+int problems_add(Work *w, const char *text, Error **reterr) _must_check_;
 
 /* Returns whether any of the findings would stop an addition, and is new since the preflight. */
 bool problems_would_grow(const Findings *findings, Moment moment);
 
 /* Ends a trial that has returned `result` and *reterr. Fails with a summary of all problems unless the next trial can
  * begin; after the last one, if there is any problem. */
-int problems_end_trial(Work *w, Trial trial, int result, char **reterr) _must_check_;
+int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) _must_check_;
 
 /* Returns whether the preflight of an addition would refuse it. */
 bool problems_refuse_addition(const Work *w);

@@ -117,7 +117,7 @@ static char *list_new_nodes(const Work *w) {
         return strv_join(entries, ",");
 }
 
-static int configure_node(Work *w, Host *h, const Identity *s, char **reterr) {
+static int configure_node(Work *w, Host *h, const Identity *s, Error **reterr) {
         _cleanup_free_ char *data = data_directory_scratch(h->facts.data_directory.path ?: "", w->job),
                             *url = address_url(h->address, s->client_port);
         _cleanup_json_ json_t *values = NULL;
@@ -140,7 +140,7 @@ static int configure_node(Work *w, Host *h, const Identity *s, char **reterr) {
                               reterr);
 }
 
-int scratch_configure(Work *w, uint16_t client_port, char **reterr) {
+int scratch_configure(Work *w, uint16_t client_port, Error **reterr) {
         _cleanup_free_ char *cluster = list_new_nodes(w);
         Identity identity = { .initial_cluster = cluster, .client_port = client_port };
         uint64_t random;
@@ -162,7 +162,7 @@ int scratch_configure(Work *w, uint16_t client_port, char **reterr) {
 
 /* ---- the start ---- */
 
-static int check_unit(Work *w, void *node, char **reterr) {
+static int check_unit(Work *w, void *node, Error **reterr) {
         return start_check_unit(w, node, reterr);
 }
 
@@ -186,7 +186,7 @@ static void starts_done(Starts *starts) {
                 free(starts->nodes[i].why);
 }
 
-static int start_one(Work *w, Host *h, void *userdata, char **reterr) {
+static int start_one(Work *w, Host *h, void *userdata, Error **reterr) {
         Starts *starts = userdata;
         Started *started;
 
@@ -220,7 +220,7 @@ static void set_cancel_of_new_nodes(Work *w, int fd) {
 
 /* When one node fails, the others would wait for their quorum in vain. Their calls are canceled, and are no problem of
  * their own. */
-static int start_together(Work *w, char **reterr) {
+static int start_together(Work *w, Error **reterr) {
         _cleanup_close_ int failed_fd = eventfd(0, EFD_CLOEXEC), cancel_fd = -EBADF;
         _cleanup_(starts_done) Starts starts = { .failed_fd = failed_fd };
         bool canceled = false;
@@ -247,7 +247,7 @@ static int start_together(Work *w, char **reterr) {
         return r >= 0 && canceled ? -ECANCELED : r;
 }
 
-int scratch_start(Work *w, char **reterr) {
+int scratch_start(Work *w, Error **reterr) {
         const Retry retry = { .timeout = w->config->step_timeout_usec / 4, .is_transient = unit_may_come_up };
         int r;
 

@@ -13,10 +13,10 @@
 uint16_t scratch_choose_port(const Work *w, const View *v);
 
 /* Edits config.yaml on the new nodes, after "unpack". */
-int scratch_configure(Work *w, uint16_t client_port, char **reterr) _must_check_;
+int scratch_configure(Work *w, uint16_t client_port, Error **reterr) _must_check_;
 
 /* Starts all new nodes at once, since etcd is ready only with a quorum. */
-int scratch_start(Work *w, char **reterr) _must_check_;
+int scratch_start(Work *w, Error **reterr) _must_check_;
 
 /* Adds the new nodes to the view's members, as the learners that they would be at the gate. */
 int scratch_add_members(const Work *w, View *v) _must_check_;

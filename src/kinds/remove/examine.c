@@ -19,7 +19,7 @@ static int by_number(const void *a, const void *b) {
 }
 
 /* The members are added in the order in which all jobs lock them. */
-static int plan_members(Work *w, Examined *x, char **reterr) {
+static int plan_members(Work *w, Examined *x, Error **reterr) {
         const EtcdMembers *members = x->view.cluster.list;
         _cleanup_free_ EtcdMember *sorted = calloc(members->n, sizeof(EtcdMember));
 
@@ -49,7 +49,7 @@ static int plan_members(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-int remove_check_quorum(Work *w, char **reterr) {
+int remove_check_quorum(Work *w, Error **reterr) {
         _cleanup_(view_done) View v = {};
         int r;
 
@@ -63,7 +63,7 @@ int remove_check_quorum(Work *w, char **reterr) {
 
 /* ---- the hosts ---- */
 
-static int leave_out_silent_hosts(Work *w, const View *v, char **reterr) {
+static int leave_out_silent_hosts(Work *w, const View *v, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const ViewHost *host = view_host(v, h->address);
 
@@ -79,7 +79,7 @@ static int leave_out_silent_hosts(Work *w, const View *v, char **reterr) {
         return 0;
 }
 
-static int check_hosts(Work *w, Examined *x, char **reterr) {
+static int check_hosts(Work *w, Examined *x, Error **reterr) {
         Host *target = work_old_member(w);
         const char *id = target->facts.cluster_id;
 

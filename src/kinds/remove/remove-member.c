@@ -14,12 +14,12 @@
 #include "remove.h"
 
 /* From now on it is no member for any other step, nor for a worker that goes on. */
-static int forget_member(Work *w, char **reterr) {
+static int forget_member(Work *w, Error **reterr) {
         work_old_member(w)->role = ROLE_LEFT;
         return work_save_plan(w, reterr);
 }
 
-static int remove_member_apply(void *world, char **reterr) {
+static int remove_member_apply(void *world, Error **reterr) {
         Work *w = world;
         int r = remove_check_quorum(w, reterr);
 
@@ -28,7 +28,7 @@ static int remove_member_apply(void *world, char **reterr) {
         return r < 0 ? r : forget_member(w, reterr);
 }
 
-static int remove_member_happened(void *world, char **reterr) {
+static int remove_member_happened(void *world, Error **reterr) {
         Work *w = world;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
@@ -44,7 +44,7 @@ static int remove_member_happened(void *world, char **reterr) {
 }
 
 /* With a new node in its place, what was dead has left before that one came. */
-static int remove_member_check(void *world, char **reterr) {
+static int remove_member_check(void *world, Error **reterr) {
         Work *w = world;
 
         return !w->request->kind->adds || host_is_member(work_old_member(w))
@@ -67,7 +67,7 @@ static bool is_target(const Work *w, const Host *h) {
         return host_leaves(h);
 }
 
-static int remove_stop_apply(void *world, char **reterr) {
+static int remove_stop_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *target = work_old_member(w);
 
@@ -75,7 +75,7 @@ static int remove_stop_apply(void *world, char **reterr) {
                                     : on_hosts(w, is_target, member_retire, reterr);
 }
 
-static int remove_stop_check(void *world, char **reterr) {
+static int remove_stop_check(void *world, Error **reterr) {
         Work *w = world;
 
         if (work_replaces_in_place(w))
@@ -93,7 +93,7 @@ const Step step_remove_stop = {
 /* ---- the others ---- */
 
 /* No more than what was asked of them before: one that was not healthy then holds up nothing now. */
-static int check_is_gone(Work *w, char **reterr) {
+static int check_is_gone(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         int r;
 

@@ -10,4 +10,4 @@ extern const Verification remove_verification;
 extern const Step step_remove_member, step_remove_stop;
 
 /* Checks that enough healthy members remain for a quorum after the removal. */
-int remove_check_quorum(Work *w, char **reterr) _must_check_;
+int remove_check_quorum(Work *w, Error **reterr) _must_check_;

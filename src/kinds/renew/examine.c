@@ -60,7 +60,7 @@ static int by_name(const void *a, const void *b) {
         return strverscmp(((const ClusterEntry *) a)->name, ((const ClusterEntry *) b)->name);
 }
 
-static int plan_configured_members(Work *w, const HostFacts *own, char **reterr) {
+static int plan_configured_members(Work *w, const HostFacts *own, Error **reterr) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
         int r;
 
@@ -105,7 +105,7 @@ static bool names_the_roster(const Work *w, const HostFacts *facts) {
         return found == entries->n && found == work_members(w);
 }
 
-static int check_restartable(const Work *w, bool listed, char **reterr) {
+static int check_restartable(const Work *w, bool listed, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 if (!streq(h->facts.cluster_id, w->roster.cluster_id))
                         return fail(reterr, -EUCLEAN,
@@ -123,7 +123,7 @@ static int check_restartable(const Work *w, bool listed, char **reterr) {
 
 /* ---- the members ---- */
 
-static int plan_without_list(Work *w, Examined *x, char **reterr) {
+static int plan_without_list(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = plan_configured_members(w, &x->own, reterr);
@@ -138,8 +138,8 @@ static int plan_without_list(Work *w, Examined *x, char **reterr) {
 }
 
 /* Only expired certificates excuse a missing member list. The roster then comes from config.yaml. */
-static int list_members(Work *w, Examined *x, char **reterr) {
-        _cleanup_free_ char *silence = NULL, *why = NULL;
+static int list_members(Work *w, Examined *x, Error **reterr) {
+        _cleanup_free_ Error *silence = NULL, *why = NULL;
         int listed, r;
 
         r = examine_open_etcd(w, x, reterr);
@@ -160,13 +160,13 @@ static int list_members(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-static int choose_hosts(Work *w, Examined *x, char **reterr) {
+static int choose_hosts(Work *w, Examined *x, Error **reterr) {
         if (!x->view.cluster.list)
                 return 0;
         return choose_all_members(w, x, reterr);
 }
 
-static int check_all_work(const Work *w, const View *v, char **reterr) {
+static int check_all_work(const Work *w, const View *v, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const ViewMember *m = view_member_by_id(v, h->member_id);
 
@@ -182,7 +182,7 @@ static int check_all_work(const Work *w, const View *v, char **reterr) {
 
 /* ---- what the operator should know ---- */
 
-static int check_first_phase(Work *w, bool expired, char **reterr) {
+static int check_first_phase(Work *w, bool expired, Error **reterr) {
         _cleanup_(history_done) History history = {};
         int r;
 
@@ -245,7 +245,7 @@ static int announce(Work *w, const Host *expired) {
         return 0;
 }
 
-static int check_hosts(Work *w, Examined *x, char **reterr) {
+static int check_hosts(Work *w, Examined *x, Error **reterr) {
         _cleanup_free_ char *alarms = view_explain_alarms(&x->view, /* by_address= */ true);
         bool expired = find_expired(w);
         int r;
@@ -279,7 +279,7 @@ static int check_hosts(Work *w, Examined *x, char **reterr) {
         return check_first_phase(w, expired, reterr);
 }
 
-static int conclude(Work *w, Examined *x, char **reterr) {
+static int conclude(Work *w, Examined *x, Error **reterr) {
         /* What fails because of the old certificates has to work with the new ones. */
         if (renewal_is_expired(w))
                 (void) json_object_clear(w->roster.baseline);

@@ -19,7 +19,7 @@ bool first_phase_is_kept_here(const HistoryEntry *last) {
         return path_exists(UNFINISHED_PACKAGE) > 0;
 }
 
-int first_phase_find(const Work *w, History *ret, char **reterr) {
+int first_phase_find(const Work *w, History *ret, Error **reterr) {
         _cleanup_strv_ char **members = NULL;
         int r;
 
@@ -46,7 +46,7 @@ int first_phase_find(const Work *w, History *ret, char **reterr) {
         return 1;
 }
 
-int first_phase_take(const Work *w, char **reterr) {
+int first_phase_take(const Work *w, Error **reterr) {
         _cleanup_free_ char *package = work_package_path(w);
 
         return package_copy(UNFINISHED_PACKAGE, package, 0600, reterr);

@@ -72,7 +72,7 @@ static void list_tasks(const Work *w, const char *outside, Tasks *left) {
                           strdup("dhetcd renew --continue"));
 }
 
-int outside_clients_advise(Work *w, char **reterr) {
+int outside_clients_advise(Work *w, Error **reterr) {
         _cleanup_(tasks_done) Tasks left = {};
         _cleanup_free_ char *outside = NULL;
         int r;

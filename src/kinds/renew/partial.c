@@ -12,7 +12,7 @@
 #include "inspect/start-failure.h"
 #include "renew.h"
 
-static int refuse_for(const Work *w, const ViewHost *host, char **reterr) {
+static int refuse_for(const Work *w, const ViewHost *host, Error **reterr) {
         _cleanup_free_ char *failure = start_failure_of(&host->facts);
 
         if (host->error)
@@ -36,7 +36,7 @@ static void go_on_without(Work *w, Host *h, ViewHost *host) {
         host_facts_done(&host->facts);
 }
 
-int partial_choose_members(Work *w, View *v, char **reterr) {
+int partial_choose_members(Work *w, View *v, Error **reterr) {
         const Host *usable = NULL;
         size_t n_usable = 0;
         bool quorum;
@@ -76,7 +76,7 @@ int partial_choose_members(Work *w, View *v, char **reterr) {
         return NOTE(w, renew_notes, no_quorum, true, reterr);
 }
 
-int partial_needs_quorum(void *world, char **reterr) {
+int partial_needs_quorum(void *world, Error **reterr) {
         if (NOTES(world, renew_notes).no_quorum)
                 return skip_step(reterr, "too few members are left for a quorum");
         return 1;

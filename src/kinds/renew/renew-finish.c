@@ -18,14 +18,14 @@
 #define NOT_EXPIRED "no certificate has expired"
 #define RESTART_SECONDS 5U
 
-static int restart_check(void *world, char **reterr) {
+static int restart_check(void *world, Error **reterr) {
         if (!renewal_is_expired(world))
                 return skip_step(reterr, NOT_EXPIRED);
         return partial_needs_quorum(world, reterr);
 }
 
 /* Nothing that follows can be undone, so a host that takes the job over must go forward too, and know how. */
-static int decide_and_check(void *world, char **reterr) {
+static int decide_and_check(void *world, Error **reterr) {
         Work *w = world;
         RenewNotes notes = NOTES(w, renew_notes);
         int r;
@@ -71,7 +71,7 @@ static int adopt_member(Host *h, const EtcdMember *m) {
 }
 
 /* The roster may have come from config.yaml, without member IDs. */
-static int adopt_member_list(Work *w, void *userdata, char **reterr) {
+static int adopt_member_list(Work *w, void *userdata, Error **reterr) {
         _cleanup_(view_done) View v = {};
         int r;
 
@@ -87,8 +87,8 @@ static int adopt_member_list(Work *w, void *userdata, char **reterr) {
         return work_set_voters(w);
 }
 
-static int restart_apply(void *world, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int restart_apply(void *world, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Work *w = world;
         int restarted, r;
 
@@ -131,7 +131,7 @@ const Step step_renew_restart = {
 };
 
 /* The host does not restart its member again if it has done so in that step. */
-int renewal_finish_host(Work *w, Host *h, char **reterr) {
+int renewal_finish_host(Work *w, Host *h, Error **reterr) {
         if (!renewal_is_expired(w) || !host_is_member(h))
                 return 0;
         return host_unit_verb(h->client, w->job, step_renew_restart.name, "restart", w->config->step_timeout_usec,
@@ -140,7 +140,7 @@ int renewal_finish_host(Work *w, Host *h, char **reterr) {
 
 /* ---- the files ---- */
 
-static int end_first_phase(Work *w, const char *why, char **reterr) {
+static int end_first_phase(Work *w, const char *why, Error **reterr) {
 
         return note_summary(w, reterr,
                             "only the first phase of the renewal is done: the members still have their old "
@@ -148,7 +148,7 @@ static int end_first_phase(Work *w, const char *why, char **reterr) {
                             why, advise("Then run", "dhetcd renew --continue"));
 }
 
-static int drop_added_trust(Work *w, Host *h, char **reterr) {
+static int drop_added_trust(Work *w, Host *h, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         char *const clients[] = { NULL };
         int r;
@@ -162,7 +162,7 @@ static int drop_added_trust(Work *w, Host *h, char **reterr) {
                               reterr);
 }
 
-static int summarize(Work *w, char **reterr) {
+static int summarize(Work *w, Error **reterr) {
         uint64_t first = UINT64_MAX;
         char date[32] = "?";
         time_t seconds;
@@ -185,7 +185,7 @@ static int summarize(Work *w, char **reterr) {
         return note_summary(w, reterr, "every member has new certificates, valid until %s", date);
 }
 
-static int end_second_phase(Work *w, char **reterr) {
+static int end_second_phase(Work *w, Error **reterr) {
         int r;
 
         r = on_hosts(w, is_member, describe_host, reterr);
@@ -199,7 +199,7 @@ static int end_second_phase(Work *w, char **reterr) {
         return summarize(w, reterr);
 }
 
-static int finish_apply(void *world, char **reterr) {
+static int finish_apply(void *world, Error **reterr) {
         Work *w = world;
         const char *pause = NOTES(w, renew_notes).pauses;
         int r;
@@ -219,7 +219,7 @@ const Step step_renew_finish = {
 };
 
 /* With --force the old CA may be a company's, which the site trusts for reasons of its own. */
-static int retire_check(void *world, char **reterr) {
+static int retire_check(void *world, Error **reterr) {
         const Work *w = world;
 
         if (NOTES(w, renew_notes).pauses)
@@ -229,7 +229,7 @@ static int retire_check(void *world, char **reterr) {
         return 1;
 }
 
-static int retire_on_host(Work *w, Host *h, char **reterr) {
+static int retire_on_host(Work *w, Host *h, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
@@ -241,7 +241,7 @@ static int retire_on_host(Work *w, Host *h, char **reterr) {
                           &(RenewRequest){ .phase = "retire", .membership = &membership }, CALL_TIMEOUT, reterr);
 }
 
-static int retire_apply(void *world, char **reterr) {
+static int retire_apply(void *world, Error **reterr) {
         int r;
 
         r = on_hosts(world, is_member, describe_host, reterr);

@@ -22,7 +22,7 @@
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
 #define OF_FIRST_PHASE "the package of the first phase is used"
 
-static int generate_check(void *world, char **reterr) {
+static int generate_check(void *world, Error **reterr) {
         int r;
 
         if (!NOTES(world, renew_notes).resumed)
@@ -35,7 +35,7 @@ static int generate_check(void *world, char **reterr) {
         return skip_step(reterr, OF_FIRST_PHASE);
 }
 
-static int generate_apply(void *world, char **reterr) {
+static int generate_apply(void *world, Error **reterr) {
         return step_generate.apply(world, reterr);
 }
 
@@ -68,7 +68,7 @@ typedef struct Prepared {
         int r;
 } Prepared;
 
-static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
+static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
         _cleanup_free_ char *number = format("%u", h->number);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
@@ -93,7 +93,7 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, char **reterr) {
         return host_renew_answer(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, ret, reterr);
 }
 
-static int prepare_in_thread(Work *w, Host *h, void *userdata, char **reterr) {
+static int prepare_in_thread(Work *w, Host *h, void *userdata, Error **reterr) {
         Prepared *p = (Prepared *) userdata + (h - w->roster.hosts);
 
         p->r = prepare_host(w, h, &p->answer, &p->error);
@@ -125,7 +125,7 @@ static int add_losses(const Host *h, char *const *losses, char ***all) {
 }
 
 /* The first phase has asked already. */
-static int check_losses(Work *w, char *const *losses, char **reterr) {
+static int check_losses(Work *w, char *const *losses, Error **reterr) {
         _cleanup_free_ char *text = strv_join(losses, "; ");
 
         if (!losses)
@@ -142,7 +142,7 @@ static int check_losses(Work *w, char *const *losses, char **reterr) {
 }
 
 /* Fills in { ADDRESS: the member's future fact "tls" }. */
-static int prepare_hosts(Work *w, json_t *future, char ***losses, char **reterr) {
+static int prepare_hosts(Work *w, json_t *future, char ***losses, Error **reterr) {
         _cleanup_free_ Prepared *all = calloc(w->roster.n_hosts, sizeof(Prepared));
         int result;
 
@@ -178,7 +178,7 @@ static const char *date_of(uint64_t usec, char ret[static 32]) {
 
 /* Nothing records who has made a certificate, so an issuer with another name is left to the operator. */
 static int check_port(const Work *w, const Host *h, const char *port, const Certificates *old, const Certificates *new,
-                      uint64_t before, uint64_t after, char **reterr) {
+                      uint64_t before, uint64_t after, Error **reterr) {
         char present[256], generated[256], date[32];
 
         if (old->n == 0)
@@ -212,7 +212,7 @@ static int complete_anchor(TlsFacts *future, const Certificates *chain, const Pa
 }
 
 /* Returns 1 if clients that trust the member now have to learn another CA, else 0. */
-static int check_member(Work *w, const Host *h, TlsFacts *future, const PackageTls *package, char **reterr) {
+static int check_member(Work *w, const Host *h, TlsFacts *future, const PackageTls *package, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls old = {}, new = {};
         const TlsFacts present = h->facts.tls ? *h->facts.tls : (TlsFacts){};
         X509 *anchor;
@@ -250,7 +250,7 @@ static int check_member(Work *w, const Host *h, TlsFacts *future, const PackageT
         return !certificate_verifies(anchor, &old.client.chain);
 }
 
-static int check_members(Work *w, json_t *future, char **reterr) {
+static int check_members(Work *w, json_t *future, Error **reterr) {
         _cleanup_(package_tls_done) PackageTls package = {};
         _cleanup_free_ char *path = work_package_path(w);
         bool new_ca = false;
@@ -282,7 +282,7 @@ static int check_members(Work *w, json_t *future, char **reterr) {
 }
 
 /* With expired certificates there is no first phase; the plan has named the clients that need new files. */
-static int decide_pause(Work *w, char **reterr) {
+static int decide_pause(Work *w, Error **reterr) {
         _cleanup_free_ char *outside = NULL, *why = NULL;
         int r;
 
@@ -303,11 +303,11 @@ static int decide_pause(Work *w, char **reterr) {
         return NOTE(w, renew_notes, pauses, why, reterr);
 }
 
-static int try_trust(Work *w, Host *h, char **reterr) {
+static int try_trust(Work *w, Host *h, Error **reterr) {
         return renewal_trust_host(w, h, /* check= */ true, reterr);
 }
 
-static int prepare_apply(void *world, char **reterr) {
+static int prepare_apply(void *world, Error **reterr) {
         _cleanup_json_ json_t *future = json_object();
         _cleanup_strv_ char **losses = NULL;
         Work *w = world;
@@ -376,11 +376,11 @@ static bool etcd_is_silent(const Work *w) {
         return w->roster.hosts[0].member_id == 0;
 }
 
-static int backup_check(void *world, char **reterr) {
+static int backup_check(void *world, Error **reterr) {
         return etcd_is_silent(world) ? skip_step(reterr, NO_BACKUP) : 1;
 }
 
-static int backup_apply(void *world, char **reterr) {
+static int backup_apply(void *world, Error **reterr) {
         return step_backup.apply(world, reterr);
 }
 

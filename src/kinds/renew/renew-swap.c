@@ -12,28 +12,28 @@
 #include "engine/steps/gate.h"
 #include "renew.h"
 
-static int swap_check(void *world, char **reterr) {
+static int swap_check(void *world, Error **reterr) {
         const Work *w = world;
         const char *pause = NOTES(w, renew_notes).pauses;
 
         return pause ? skip_step(reterr, pause) : 1;
 }
 
-static int swap_on_host(Work *w, Host *h, const char *phase, char **reterr) {
+static int swap_on_host(Work *w, Host *h, const char *phase, Error **reterr) {
         return host_renew(h->client, w->job, w->step->name, &(RenewRequest){ .phase = phase },
                           w->config->step_timeout_usec, reterr);
 }
 
-static int swap_member(Work *w, Host *h, char **reterr) {
+static int swap_member(Work *w, Host *h, Error **reterr) {
         return swap_on_host(w, h, "member", reterr);
 }
 
-static int swap_clients(Work *w, Host *h, char **reterr) {
+static int swap_clients(Work *w, Host *h, Error **reterr) {
         return swap_on_host(w, h, "clients", reterr);
 }
 
 /* Returns the path of a file with the member's new certificate alone. Caller frees. */
-static int write_new_certificate(const Work *w, const Host *h, char **ret, char **reterr) {
+static int write_new_certificate(const Work *w, const Host *h, char **ret, Error **reterr) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         const TlsFacts *future = renewed_tls(w, h->address, &pool);
         _cleanup_free_ char *path = format("%s/renewed.pem", w->dir), *pem = NULL;
@@ -60,7 +60,7 @@ static int write_new_certificate(const Work *w, const Host *h, char **ret, char 
 }
 
 /* Connects with a client that trusts nothing but the new certificate. */
-static int prove_served(Work *w, void *userdata, char **reterr) {
+static int prove_served(Work *w, void *userdata, Error **reterr) {
         _cleanup_free_ char *trusted = NULL, *cert = NULL, *key = NULL;
         _cleanup_(etcd_client_freep) EtcdClient *client = NULL;
         _cleanup_(etcd_status_done) EtcdStatus status = {};
@@ -92,7 +92,7 @@ static int prove_served(Work *w, void *userdata, char **reterr) {
         return 0;
 }
 
-static int swap_and_check(Work *w, Host *h, char **reterr) {
+static int swap_and_check(Work *w, Host *h, Error **reterr) {
         int r;
 
         r = swap_member(w, h, reterr);
@@ -113,7 +113,7 @@ static int swap_and_check(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-static int members_apply(void *world, char **reterr) {
+static int members_apply(void *world, Error **reterr) {
         Work *w = world;
 
         if (renewal_is_expired(w))
@@ -153,7 +153,7 @@ const Step step_renew_members = {
         .apply = members_apply,
 };
 
-static int clients_apply(void *world, char **reterr) {
+static int clients_apply(void *world, Error **reterr) {
         return on_hosts(world, NULL, swap_clients, reterr);
 }
 
@@ -169,12 +169,12 @@ const Step step_renew_clients = {
 
 /* With expired certificates the trial has to do. The restart ends the connections that hold the quorum
  * and so cannot be undone. */
-static int gate_apply(void *world, char **reterr) {
+static int gate_apply(void *world, Error **reterr) {
         return renewal_is_expired(world) ? 0 : gate_pass(world, MOMENT_MAINTAINED, /* survey= */ 0, reterr);
 }
 
 /* Only a host that has taken the job over lacks the log, and learns the decision from the hosts. */
-static int gate_happened(void *world, char **reterr) {
+static int gate_happened(void *world, Error **reterr) {
         const Work *w = world;
 
         return w->roster.decided;

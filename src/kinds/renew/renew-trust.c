@@ -33,7 +33,7 @@ static int add_lacking(const MemberTls *own, const MemberTls *future, Lacking *l
         return 0;
 }
 
-static int find_lacking(const Work *w, const Host *h, Lacking *ret, char **reterr) {
+static int find_lacking(const Work *w, const Host *h, Lacking *ret, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls own = {};
         int r;
 
@@ -84,7 +84,7 @@ static int future_membership(const Work *w, MembershipRecord *ret) {
         return 0;
 }
 
-int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
+int renewal_trust_host(Work *w, Host *h, bool check, Error **reterr) {
         _cleanup_free_ char *peers = NULL, *users = NULL;
         _cleanup_(lacking_done) Lacking lacking = {};
         _cleanup_(membership_record_done) MembershipRecord membership = {};
@@ -115,12 +115,12 @@ int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) {
         return host_configure(h->client, w->job, w->step->name, &request, CALL_TIMEOUT, reterr);
 }
 
-static int trust_both(Work *w, Host *h, char **reterr) {
+static int trust_both(Work *w, Host *h, Error **reterr) {
         return renewal_trust_host(w, h, /* check= */ false, reterr);
 }
 
 /* The hosts' facts are still those from before this step, and so tell which members have to be restarted. */
-static int trust_apply(void *world, char **reterr) {
+static int trust_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -139,7 +139,7 @@ static int trust_apply(void *world, char **reterr) {
         return cluster_rolling_restart(w, w->step->name, lacks_trust, reterr);
 }
 
-static int trust_prove(void *world, char **reterr) {
+static int trust_prove(void *world, Error **reterr) {
         Work *w = world;
         int r;
 

@@ -14,7 +14,7 @@
 #include "renew.h"
 
 /* Each etcd is alone in its trial, and sees no other member's certificate there. */
-int renewal_check_allowed_names(const Work *w, char **reterr) {
+int renewal_check_allowed_names(const Work *w, Error **reterr) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_strv_ char **names = NULL;
 
@@ -48,7 +48,7 @@ static char *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                       advise("Then see", "dhetcd doctor"));
 }
 
-static int renew_try_apply(void *world, char **reterr) {
+static int renew_try_apply(void *world, Error **reterr) {
         return trial_pass(world, &(Trial){ .has_own_data = needs_own_data, .advice = advise_on_fault }, reterr);
 }
 

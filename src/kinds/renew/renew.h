@@ -46,14 +46,14 @@ bool renewal_is_expired(const Work *w);
 /* ---- partial.c: expired certificates, and members that are off or have no usable data ---- */
 
 /* Refuses the job for such a member or, with --partial, arranges the roster without it. */
-int partial_choose_members(Work *w, View *v, char **reterr) _must_check_;
+int partial_choose_members(Work *w, View *v, Error **reterr) _must_check_;
 /* Step.check of the steps that need a quorum. */
-int partial_needs_quorum(void *world, char **reterr) _must_check_;
+int partial_needs_quorum(void *world, Error **reterr) _must_check_;
 
 /* ---- renew-try.c ---- */
 
 /* Fails if a member's allowed-cn would refuse a new peer certificate. */
-int renewal_check_allowed_names(const Work *w, char **reterr) _must_check_;
+int renewal_check_allowed_names(const Work *w, Error **reterr) _must_check_;
 
 /* ---- outside-clients.c ---- */
 
@@ -62,25 +62,25 @@ int renewal_check_allowed_names(const Work *w, char **reterr) _must_check_;
 int outside_hosts(const Work *w, char **ret) _must_check_;
 
 /* Records and logs what the operator has to do for the clients. */
-int outside_clients_advise(Work *w, char **reterr) _must_check_;
+int outside_clients_advise(Work *w, Error **reterr) _must_check_;
 
 /* ---- first-phase.c: the package between the two jobs of a renewal; only root can read it ---- */
 
 /* Reads the history. Returns 1 if it has a first phase for exactly these members, else 0. */
-int first_phase_find(const Work *w, History *ret, char **reterr) _must_check_;
+int first_phase_find(const Work *w, History *ret, Error **reterr) _must_check_;
 bool first_phase_is_kept_here(const HistoryEntry *last);
-int first_phase_take(const Work *w, char **reterr) _must_check_;     /* as the job's package */
+int first_phase_take(const Work *w, Error **reterr) _must_check_;    /* as the job's package */
 int first_phase_describe(Work *w, HistoryEntry *entry) _must_check_; /* Plan.describe_entry */
 
 /* ---- renew-trust.c ---- */
 
 /* Has the host trust the new certificates beside the old ones; with `check`, only checks that it could. */
-int renewal_trust_host(Work *w, Host *h, bool check, char **reterr) _must_check_;
+int renewal_trust_host(Work *w, Host *h, bool check, Error **reterr) _must_check_;
 
 /* ---- renew-finish.c ---- */
 
 /* Plan.finish_host. A host that has missed the last steps trusts the old CA too, which does no harm. */
-int renewal_finish_host(Work *w, Host *h, char **reterr) _must_check_;
+int renewal_finish_host(Work *w, Host *h, Error **reterr) _must_check_;
 
 extern const Examination renew_examination;
 extern const Step step_renew_generate, step_renew_prepare, step_renew_backup, step_renew_trust, step_renew_members,

@@ -50,7 +50,7 @@ static int plan_hosts(Work *w, const View *v) {
 
 /* ---- the findings ---- */
 
-static int gather_as_doctor(Work *w, Examined *x, char **reterr) {
+static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
         int r;
 
@@ -64,7 +64,7 @@ static int gather_as_doctor(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-static int choose_repairs(Work *w, Examined *x, char **reterr) {
+static int choose_repairs(Work *w, Examined *x, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
@@ -87,11 +87,11 @@ static int choose_repairs(Work *w, Examined *x, char **reterr) {
 }
 
 /* A host that does not answer has no part in the job. */
-static int name_cluster(Work *w, Examined *x, char **reterr) {
+static int name_cluster(Work *w, Examined *x, Error **reterr) {
         return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
 }
 
-static int require_repairs(Work *w, Examined *x, char **reterr) {
+static int require_repairs(Work *w, Examined *x, Error **reterr) {
         if (NOTES(w, repair_notes).n_repairs == 0)
                 return fail(reterr, -ENODATA, "nothing was found that is safe to fix; %s",
                             advise("see", "dhetcd doctor"));

@@ -14,7 +14,7 @@ static int repair_config_check(void *world, char **ret_why) {
                        : skip_step(ret_why, "every config.yaml matches the member list");
 }
 
-static int repair_config_apply(void *world, char **reterr) {
+static int repair_config_apply(void *world, Error **reterr) {
         Work *w = world;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {

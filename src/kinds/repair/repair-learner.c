@@ -16,13 +16,13 @@ static uint64_t learner_of(const Work *w) {
         return fix && fix->member ? strtoull(fix->member, NULL, 16) : 0; /* etcd takes one learner at a time */
 }
 
-static int remove_from(Work *w, const Host *voter, void *userdata, char **reterr) {
+static int remove_from(Work *w, const Host *voter, void *userdata, Error **reterr) {
         const uint64_t *id = userdata;
 
         return etcd_member_remove(w->etcd, voter->client_url, *id, ETCD_TIMEOUT, reterr);
 }
 
-static int repair_learner_apply(void *world, char **reterr) {
+static int repair_learner_apply(void *world, Error **reterr) {
         Work *w = world;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         uint64_t id = learner_of(w);
@@ -44,7 +44,7 @@ static int repair_learner_apply(void *world, char **reterr) {
         return r == -ENOENT ? 0 : r;
 }
 
-static int repair_learner_happened(void *world, char **reterr) {
+static int repair_learner_happened(void *world, Error **reterr) {
         Work *w = world;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         uint64_t id = learner_of(w);

@@ -8,7 +8,7 @@ static int repair_owner_check(void *world, char **ret_why) {
 }
 
 /* Learners, too, and whoever else is no member in the plan. */
-static int repair_owner_apply(void *world, char **reterr) {
+static int repair_owner_apply(void *world, Error **reterr) {
         Work *w = world;
         int r = 0;
 

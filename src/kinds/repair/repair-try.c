@@ -28,7 +28,7 @@ static int repair_try_check(void *world, char **ret_why) {
         return is_changed(world, NULL) ? 1 : skip_step(ret_why, "no config.yaml and no data directory was changed");
 }
 
-static int repair_try_apply(void *world, char **reterr) {
+static int repair_try_apply(void *world, Error **reterr) {
         return trial_pass(world, &(Trial){ .wanted = is_tried, .start_only = true, .has_own_data = needs_own_data },
                           reterr);
 }

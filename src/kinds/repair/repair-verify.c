@@ -13,7 +13,7 @@ static bool is_later(const char *id) {
 }
 
 /* What cannot be examined does not count as fixed. */
-static int check_seen(const Work *w, const View *v, char **reterr) {
+static int check_seen(const Work *w, const View *v, Error **reterr) {
         const RepairNotes notes = NOTES(w, repair_notes);
 
         if (v->cluster.source != LIST_OF_QUORUM)
@@ -31,7 +31,7 @@ static int check_seen(const Work *w, const View *v, char **reterr) {
         return 0;
 }
 
-static int repair_verify_apply(void *world, char **reterr) {
+static int repair_verify_apply(void *world, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         _cleanup_(view_done) View v = {};
         Work *w = world;

@@ -19,7 +19,7 @@
 static const Step step_remove_dead_early;
 
 /* It may only have been off for a while: up to here nothing has left the cluster. */
-static int remove_dead_check(void *world, char **reterr) {
+static int remove_dead_check(void *world, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         Work *w = world;
         const Host *old = work_old_member(w);
@@ -46,7 +46,7 @@ static void remove_dead_foresee(void *world, StepForecast *f) {
         f->why = f->skipped ? "the old member is alive, and is removed once the new node votes" : NULL;
 }
 
-static int remove_dead_apply(void *world, char **reterr) {
+static int remove_dead_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *old = work_old_member(w);
         int r = remove_check_quorum(w, reterr);
@@ -79,7 +79,7 @@ static bool saves_quorum(const Work *w) {
         return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
 }
 
-static int remove_dead_early_check(void *world, char **reterr) {
+static int remove_dead_early_check(void *world, Error **reterr) {
         int r;
 
         if (!saves_quorum(world))

@@ -20,7 +20,7 @@
 
 /* The member is added without its ID, since this host itself answers at each URL that it advertises. Where its peer URL
  * has a name, any address of this host stands for it. */
-static int add_own_member(Work *w, Examined *x, char **reterr) {
+static int add_own_member(Work *w, Examined *x, Error **reterr) {
         const HostFacts *f = &x->own;
         const char *address = f->addresses ? f->addresses[0] : NULL;
         _cleanup_free_ char *client_url = NULL;
@@ -46,14 +46,14 @@ static int add_own_member(Work *w, Examined *x, char **reterr) {
 }
 
 /* This host is judged before etcd is asked, so that a cause is reported without its consequences. */
-static int examine_host(Work *w, Examined *x, char **reterr) {
+static int examine_host(Work *w, Examined *x, Error **reterr) {
         x->view.job.id = w->job;
         x->view.job.replaces = w->request->ends_job;
         x->view.job.from_backup = OPTIONS(w, restore_options).backup;
         return judge_refusals(w, &x->view, MOMENT_RESCUE, reterr);
 }
 
-static int examine_cluster(Work *w, Examined *x, char **reterr) {
+static int examine_cluster(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = examine_host(w, x, reterr);
@@ -85,7 +85,7 @@ static int examine_cluster(Work *w, Examined *x, char **reterr) {
         return 0;
 }
 
-static int open_chosen_backup(Work *w, Examined *x, char **reterr) {
+static int open_chosen_backup(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (!OPTIONS(w, restore_options).backup)
@@ -148,7 +148,7 @@ static int leave_others_out(Work *w, const Examined *x) {
 }
 
 /* rescue-start asks the voters once more. */
-static int remember_voters(Work *w, const Examined *x, char **reterr) {
+static int remember_voters(Work *w, const Examined *x, Error **reterr) {
         _cleanup_free_ RescueVoter *voters = calloc(x->view.cluster.n_members + 1, sizeof(RescueVoter));
         size_t n = 0;
 
@@ -161,7 +161,7 @@ static int remember_voters(Work *w, const Examined *x, char **reterr) {
         return NOTE_LIST(w, rescue_notes, voters, voters, n, reterr);
 }
 
-static int conclude(Work *w, Examined *x, char **reterr) {
+static int conclude(Work *w, Examined *x, Error **reterr) {
         _cleanup_free_ char *command = request_command(w->request, "yes-i-lose-quorum");
         int r;
 

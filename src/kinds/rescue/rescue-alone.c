@@ -4,7 +4,7 @@
 #include "rescue.h"
 
 /* Checks once. Returns 1 if the member is alone, 0 if not (*reterr says why), or -ECANCELED. */
-static int is_alone(Work *w, char **reterr) {
+static int is_alone(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         Host *own = work_this_host(w);
         _cleanup_free_ char *alarms = NULL;
@@ -38,11 +38,11 @@ static int is_alone(Work *w, char **reterr) {
         return 0;
 }
 
-int rescue_wait_alone(Work *w, uint64_t timeout, char **reterr) {
+int rescue_wait_alone(Work *w, uint64_t timeout, Error **reterr) {
         uint64_t deadline = now_boot() + timeout;
 
         for (;;) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 int r = is_alone(w, &why);
 
                 if (r > 0)

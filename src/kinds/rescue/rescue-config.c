@@ -13,7 +13,7 @@ static bool forces(const Work *w) {
         return !OPTIONS(w, restore_options).backup;
 }
 
-static int rescue_config_apply(void *world, char **reterr) {
+static int rescue_config_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
@@ -43,7 +43,7 @@ static int rescue_config_apply(void *world, char **reterr) {
         return work_open_etcd(w, reterr);
 }
 
-static int rescue_config_prove(void *world, char **reterr) {
+static int rescue_config_prove(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);

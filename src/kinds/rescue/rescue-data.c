@@ -10,7 +10,7 @@
 
 #define FILL_TIMEOUT (3600 * USEC_PER_SEC)
 
-static int use_copy(Work *w, Host *own, char **reterr) {
+static int use_copy(Work *w, Host *own, Error **reterr) {
         int r;
 
         r = host_prepare_data_directory(own->client, w->job, step_rescue_data.name,
@@ -23,7 +23,7 @@ static int use_copy(Work *w, Host *own, char **reterr) {
                                         FILL_TIMEOUT, reterr);
 }
 
-static int rescue_data_apply(void *world, char **reterr) {
+static int rescue_data_apply(void *world, Error **reterr) {
         Work *w = world;
 
         if (restore_backup(w))

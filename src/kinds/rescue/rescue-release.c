@@ -7,7 +7,7 @@
 #include "engine/hosts.h"
 #include "rescue.h"
 
-static int rescue_release_check(void *world, char **reterr) {
+static int rescue_release_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -20,7 +20,7 @@ static int rescue_release_check(void *world, char **reterr) {
         return 1;
 }
 
-static int rescue_release_apply(void *world, char **reterr) {
+static int rescue_release_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         int r;
@@ -37,7 +37,7 @@ static int rescue_release_apply(void *world, char **reterr) {
                               reterr);
 }
 
-static int rescue_release_prove(void *world, char **reterr) {
+static int rescue_release_prove(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_(host_facts_done) HostFacts facts = {};

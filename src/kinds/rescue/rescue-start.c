@@ -12,7 +12,7 @@
 #include "rescue.h"
 
 /* Before etcd may be started: in which boot. */
-static int note_boot(Work *w, char **reterr) {
+static int note_boot(Work *w, Error **reterr) {
         char text[SD_ID128_STRING_MAX];
         sd_id128_t id;
         int r;
@@ -27,7 +27,7 @@ static int note_boot(Work *w, char **reterr) {
 #define NOTE_ONCE(w, member, reterr) (NOTES(w, rescue_notes).member ? 0 : NOTE(w, rescue_notes, member, true, reterr))
 
 /* Only where it has to be changed: it is tried for days. */
-int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
+int rescue_stop_forcing(Work *w, const char *step, Error **reterr) {
         _cleanup_json_ json_t *values = json_pack("{sn}", "force-new-cluster");
         HostClient *own = work_this_host(w)->client;
         _cleanup_(host_facts_done) HostFacts facts = {};
@@ -45,7 +45,7 @@ int rescue_stop_forcing(Work *w, const char *step, char **reterr) {
 
 /* Enabled last: no boot starts it with force-new-cluster, with which etcd drops, once more after a crash, what its log
  * does not call committed yet. */
-int rescue_start_alone(Work *w, const char *step, char **reterr) {
+int rescue_start_alone(Work *w, const char *step, Error **reterr) {
         Host *own = work_this_host(w);
         uint64_t timeout = w->config->step_timeout_usec;
         int r;
@@ -105,7 +105,7 @@ static int is_still_lost(Work *w) {
         return view_quorum_is_lost(&v);
 }
 
-static int rescue_start_check(void *world, char **reterr) {
+static int rescue_start_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -118,7 +118,7 @@ static int rescue_start_check(void *world, char **reterr) {
 }
 
 /* The last chance to cancel: once requested, the start happens even if nobody waits for it. */
-static int rescue_start_apply(void *world, char **reterr) {
+static int rescue_start_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -131,20 +131,20 @@ static int rescue_start_apply(void *world, char **reterr) {
 }
 
 /* The answer is 0, also to a later boot. */
-static int forget_boot(Work *w, char **reterr) {
+static int forget_boot(Work *w, Error **reterr) {
         return NOTE(w, rescue_notes, boot, NULL, reterr);
 }
 
 /* Nobody saw how the start ended, so clients may have written, or soon will. That counts, unless the other members
  * have a quorum again. rescue-release starts etcd where it does not run. */
-static int assume_started(Work *w, char **reterr) {
+static int assume_started(Work *w, Error **reterr) {
         int r = is_still_lost(w);
 
         return r != 0 ? r : forget_boot(w, reterr);
 }
 
 /* Returns 1 if etcd was ready or may have been, 0 if it never was, and an error if that is not known yet. */
-static int rescue_start_happened(void *world, char **reterr) {
+static int rescue_start_happened(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_(host_facts_done) HostFacts facts = {};
@@ -173,7 +173,7 @@ static int rescue_start_happened(void *world, char **reterr) {
 
 /* systemd may be about to start it once more. It is not enabled: that comes after the note that it was ready, and then
  * nothing is undone. */
-int rescue_stop_again(Work *w, char **reterr) {
+int rescue_stop_again(Work *w, Error **reterr) {
         return !work_was_begun(w, &step_rescue_start, 0)
                        ? 0
                        : host_unit_verb(work_this_host(w)->client, w->job, "rescue-start-undo", "stop",

@@ -6,7 +6,7 @@
 #include "engine/notes.h"
 #include "rescue.h"
 
-static int rescue_stop_apply(void *world, char **reterr) {
+static int rescue_stop_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *own = work_this_host(w);
         _cleanup_(host_facts_done) HostFacts facts = {};

@@ -48,7 +48,7 @@ static char *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
 }
 
 /* A rescue may be undone after its etcd has run, and then keeps what that may have acknowledged. */
-static int stage_backup(Work *w, char **reterr) {
+static int stage_backup(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
 
@@ -59,7 +59,7 @@ static int stage_backup(Work *w, char **reterr) {
         return restore_stage_host(w, own, step_rescue_data.name, cluster, /* keep_used= */ true, reterr);
 }
 
-static int rescue_try_apply(void *world, char **reterr) {
+static int rescue_try_apply(void *world, Error **reterr) {
         Trial trial = { .has_own_data = is_survivor, .writes = true };
         Work *w = world;
         int r;

@@ -8,7 +8,7 @@
 #include "kinds/restore/restore.h"
 #include "rescue.h"
 
-static int record_cluster(Work *w, Host *own, char **reterr) {
+static int record_cluster(Work *w, Host *own, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 
@@ -25,7 +25,7 @@ static int record_cluster(Work *w, Host *own, char **reterr) {
 }
 
 /* Where dh-etcd is not enabled no boot starts it, also not the one that goes on with this. */
-static int adopt_rescued_cluster(Work *w, char **reterr) {
+static int adopt_rescued_cluster(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         uint64_t timeout = w->config->step_timeout_usec;
         int r;
@@ -47,7 +47,7 @@ static int adopt_rescued_cluster(Work *w, char **reterr) {
         return record_cluster(w, own, reterr);
 }
 
-static int report_left_out(Work *w, char **reterr) {
+static int report_left_out(Work *w, Error **reterr) {
         left_out_report(w);
         return 0;
 }

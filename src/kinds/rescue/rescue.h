@@ -38,12 +38,12 @@ DECLARE_RECORD_PART(RescueNotes, rescue_notes);
 void rescue_report_plan(Work *w, const Examined *x);
 
 /* rescue-alone.c: waits until this member answers a linearizable read as a cluster of one voter. 0, or why not. */
-int rescue_wait_alone(Work *w, uint64_t timeout, char **reterr) _must_check_;
+int rescue_wait_alone(Work *w, uint64_t timeout, Error **reterr) _must_check_;
 
 /* rescue-start.c: starts and enables etcd, and waits until it answers; also where a part of it was done before. */
-int rescue_start_alone(Work *w, const char *step, char **reterr) _must_check_;
+int rescue_start_alone(Work *w, const char *step, Error **reterr) _must_check_;
 /* Stops etcd again, as the first part of the undo, so that no more clients are served. */
-int rescue_stop_again(Work *w, char **reterr) _must_check_;
+int rescue_stop_again(Work *w, Error **reterr) _must_check_;
 /* Takes force-new-cluster out of config.yaml again. */
-int rescue_stop_forcing(Work *w, const char *step, char **reterr) _must_check_;
+int rescue_stop_forcing(Work *w, const char *step, Error **reterr) _must_check_;
 bool rescue_has_answered(const Work *w); /* and so it is noted in the log */

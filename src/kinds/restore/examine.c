@@ -27,7 +27,7 @@ static RestoreState *state_of(const Work *w) {
 /* ---- the members ---- */
 
 /* A client without a login still shows whether an etcd runs at an address. */
-static int assume_members_of_backup(Work *w, Examined *x, char **reterr) {
+static int assume_members_of_backup(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (!restore_backup(w)->has_manifest || !restore_backup(w)->package || !restore_backup(w)->manifest.cluster_id)
@@ -55,7 +55,7 @@ static int assume_members_of_backup(Work *w, Examined *x, char **reterr) {
         return etcd_client_new(&(EtcdOptions){ .unverified = true, .cancel_fd = w->cancel_fd }, &w->etcd, reterr);
 }
 
-static int find_members(Work *w, Examined *x, char **reterr) {
+static int find_members(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = restore_open_backup(w, reterr);
@@ -83,7 +83,7 @@ static int compare_names(const void *a, const void *b) {
 }
 
 /* A node that is not known to vote is left out: a restored cluster has voters only. */
-static int plan_hosts(Work *w, Examined *x, char **reterr) {
+static int plan_hosts(Work *w, Examined *x, Error **reterr) {
         unsigned number = 0;
         Host *h;
         int r;
@@ -151,7 +151,7 @@ static size_t leave_silent_out(Work *w, View *v) {
         return n;
 }
 
-static int leave_named_out(Work *w, View *v, char **reterr) {
+static int leave_named_out(Work *w, View *v, Error **reterr) {
         _cleanup_free_ char *list = strdup(OPTIONS(w, restore_options).leave_out ?: "");
         char *saved = NULL;
 
@@ -179,7 +179,7 @@ static int leave_named_out(Work *w, View *v, char **reterr) {
 }
 
 /* While the others have a quorum, a renewal leaves a member without usable data out. */
-static int check_renewable(const Work *w, const View *v, char **reterr) {
+static int check_renewable(const Work *w, const View *v, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 _cleanup_free_ char *command = NULL;
 
@@ -211,7 +211,7 @@ static void warn_of_failed_members(Work *w) {
         }
 }
 
-static int find_cluster_id(Work *w, char **reterr) {
+static int find_cluster_id(Work *w, Error **reterr) {
         const char *id = NULL;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -238,7 +238,7 @@ static int find_cluster_id(Work *w, char **reterr) {
         return roster_set_cluster_id(&w->roster, id);
 }
 
-static int plan_fresh_hosts(Work *w, View *v, char **reterr) {
+static int plan_fresh_hosts(Work *w, View *v, Error **reterr) {
         bool same_cluster = streq(w->roster.cluster_id, restore_backup(w)->manifest.cluster_id);
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -282,7 +282,7 @@ static void warn_of_unknown_members(Work *w, const View *v) {
 }
 
 /* Locks that other jobs hold are not waited for: those jobs may be unable to end without a quorum. */
-static int check_locks(Work *w, char **reterr) {
+static int check_locks(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const char *job = h->facts.lock.job;
 
@@ -308,7 +308,7 @@ static size_t count_possible_voters(const View *v) {
         return n;
 }
 
-static int examine_hosts(Work *w, Examined *x, char **reterr) {
+static int examine_hosts(Work *w, Examined *x, Error **reterr) {
         size_t possible = count_possible_voters(&x->view), voters = work_members(w) + possible, silent;
         View *v = &x->view;
         int r;
@@ -369,7 +369,7 @@ static int take_baseline(Work *w, View *v) {
         return 0;
 }
 
-static int conclude(Work *w, Examined *x, char **reterr) {
+static int conclude(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = restore_prepare(w, &x->view, &x->own, reterr);

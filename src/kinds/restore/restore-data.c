@@ -39,7 +39,7 @@ static bool gets_data(const Work *w, const Host *h) {
 }
 
 /* All members must restore alike, so the revision is raised only if each of them can do that. */
-static int check_programs(Work *w, bool *ret_bumps, char **reterr) {
+static int check_programs(Work *w, bool *ret_bumps, Error **reterr) {
         *ret_bumps = true;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
@@ -118,8 +118,9 @@ static void report_backup(Work *w, const View *v, bool bumps) {
 }
 
 /* A cluster that cannot be asked counts as one with authentication, which every installation begins with. */
-static int prove_and_mend(Work *w, const View *v, const HostFacts *own, char **reterr) {
-        _cleanup_free_ char *path = format("%s/mended.snapshot", w->dir), *why = NULL;
+static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **reterr) {
+        _cleanup_free_ char *path = format("%s/mended.snapshot", w->dir);
+        _cleanup_free_ Error *why = NULL;
         Backup *b = restore_backup(w);
         Mending mending = {
                 .enables_auth = !v->cluster.auth_off && !OPTIONS(w, restore_options).without_auth,
@@ -158,7 +159,7 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, char **r
         return 0;
 }
 
-int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) {
+int restore_prepare(Work *w, const View *v, const HostFacts *own, Error **reterr) {
         char token[SD_ID128_STRING_MAX], old[17];
         int64_t revision;
         sd_id128_t id;
@@ -220,7 +221,7 @@ static void report_delivery(void *userdata, uint64_t done, uint64_t total, uint6
                          whole_mib(done), whole_mib(total), rate >> 20);
 }
 
-static int deliver_backup(Work *w, Host *h, char **reterr) {
+static int deliver_backup(Work *w, Host *h, Error **reterr) {
         const Backup *b = restore_backup(w);
 
         if (h->this_host && link_backup(w))
@@ -239,7 +240,7 @@ static int deliver_backup(Work *w, Host *h, char **reterr) {
         return host_send_file(h->client, &transfer, reterr);
 }
 
-int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used, char **reterr) {
+int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used, Error **reterr) {
         const RestoredCluster *note = NOTES(w, restore_notes).cluster;
         int r;
 
@@ -268,7 +269,7 @@ int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, 
         return host_restore(h->client, w->job, step, &request, STAGE_TIMEOUT, reterr);
 }
 
-int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) {
+int restore_act(Work *w, Host *h, const char *step, const char *action, Error **reterr) {
         _cleanup_strv_ char **left_out = left_out_addresses(w);
         const RestoreRequest request = {
                 .action = action,
@@ -288,7 +289,7 @@ const json_t *restore_passwords(const Work *w) {
 
 /* ---- afterwards ---- */
 
-static int set_cluster_id(Work *w, Host *h, char **reterr) {
+static int set_cluster_id(Work *w, Host *h, Error **reterr) {
         const char *old = NOTES(w, restore_notes).cluster->old_cluster;
         _cleanup_free_ char *new = format("%" PRIx64, w->roster.etcd_cluster_id);
 
@@ -299,7 +300,7 @@ static int set_cluster_id(Work *w, Host *h, char **reterr) {
 }
 
 /* A host that has taken the job over has no such note, and nor has a rescue that an earlier release began. */
-int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) {
+int restore_adopt_cluster(Work *w, const EtcdStatus *status, Error **reterr) {
         const RestoredCluster *note = NOTES(w, restore_notes).cluster;
 
         w->roster.etcd_cluster_id = status->cluster_id;

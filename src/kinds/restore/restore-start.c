@@ -34,8 +34,8 @@ static bool go_on_without_silent(Work *w) {
         return any;
 }
 
-static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork work, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = on_hosts(w, wanted, work, &why);
@@ -49,7 +49,7 @@ static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), Ho
 
 /* ---- the decision ---- */
 
-static int record_decision(Work *w, char **reterr) {
+static int record_decision(Work *w, Error **reterr) {
         int r;
 
         if (NOTES(w, restore_notes).decision_recorded && history_has_decision(w->job))
@@ -68,7 +68,7 @@ static int record_decision(Work *w, char **reterr) {
 }
 
 /* The last chance to cancel. */
-static int restore_decide_check(void *world, char **reterr) {
+static int restore_decide_check(void *world, Error **reterr) {
         int r;
 
         r = work_sleep(world, 0);
@@ -78,14 +78,14 @@ static int restore_decide_check(void *world, char **reterr) {
         return 1;
 }
 
-static int restore_decide_apply(void *world, char **reterr) {
+static int restore_decide_apply(void *world, Error **reterr) {
         work_no_cancel(world);
         return record_decision(world, reterr);
 }
 
 /* A call that records the decision may still be on its way, so the job's own host never goes back once it has meant to
  * decide. A takeover has fenced such calls off, and has read every host's record. */
-static int restore_decide_happened(void *world, char **reterr) {
+static int restore_decide_happened(void *world, Error **reterr) {
         const Work *w = world;
 
         return !w->taken_over_from || w->roster.decided;
@@ -104,7 +104,7 @@ const Step step_restore_decide = {
 /* ---- the start ---- */
 
 /* The vendor's script starts the unit that it installs, so a fresh host runs it only now. */
-static int start_member(Work *w, Host *h, char **reterr) {
+static int start_member(Work *w, Host *h, Error **reterr) {
         const char *step = step_restore_start.name;
         int r;
 
@@ -126,7 +126,7 @@ static int start_member(Work *w, Host *h, char **reterr) {
                            w->config->step_timeout_usec, reterr);
 }
 
-int restore_finish_host(Work *w, Host *h, char **reterr) {
+int restore_finish_host(Work *w, Host *h, Error **reterr) {
         int r;
 
         if (!host_is_member(h))
@@ -139,7 +139,7 @@ int restore_finish_host(Work *w, Host *h, char **reterr) {
         return start_member(w, h, reterr);
 }
 
-static int restore_start_apply(void *world, char **reterr) {
+static int restore_start_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
@@ -165,7 +165,7 @@ const Step step_restore_start = {
 /* ---- the verification ---- */
 
 /* A boot starts no member whose unit is not enabled, and a host that was given up may be back. */
-static int start_if_stopped(Work *w, Host *h, char **reterr) {
+static int start_if_stopped(Work *w, Host *h, Error **reterr) {
         int r;
 
         r = describe_host(w, h, reterr);
@@ -175,7 +175,7 @@ static int start_if_stopped(Work *w, Host *h, char **reterr) {
 }
 
 /* A token of the old cluster gets no answer from the new one, and the root client's password may have changed. */
-static int reopen_etcd(Work *w, char **reterr) {
+static int reopen_etcd(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         int r;
 
@@ -189,7 +189,7 @@ static int reopen_etcd(Work *w, char **reterr) {
 }
 
 /* The restored members have new IDs. */
-static int learn_members(Work *w, void *userdata, char **reterr) {
+static int learn_members(Work *w, void *userdata, Error **reterr) {
         const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         EtcdStatus *status = userdata;
@@ -229,7 +229,7 @@ static int learn_members(Work *w, void *userdata, char **reterr) {
         return etcd_status(w->etcd, first->client_url, ETCD_TIMEOUT, status, reterr);
 }
 
-static int summarize(Work *w, char **reterr) {
+static int summarize(Work *w, Error **reterr) {
         _cleanup_strv_ char **silent = NULL;
         _cleanup_free_ char *list = NULL;
         size_t n = work_members(w);
@@ -250,7 +250,7 @@ static int summarize(Work *w, char **reterr) {
                             silent ? "; unreachable, and started on their return: " : "", list);
 }
 
-static int adopt_restored_cluster(Work *w, char **reterr) {
+static int adopt_restored_cluster(Work *w, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 

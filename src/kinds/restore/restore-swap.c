@@ -21,13 +21,13 @@ static bool has_quorum(const Work *w) {
 
 /* ---- staging ---- */
 
-static int stage_member(Work *w, Host *h, char **reterr) {
+static int stage_member(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
 
         return cluster ? restore_stage_host(w, h, w->step->name, cluster, /* keep_used= */ false, reterr) : -ENOMEM;
 }
 
-static int restore_stage_apply(void *world, char **reterr) {
+static int restore_stage_apply(void *world, Error **reterr) {
         return on_hosts(world, is_member, stage_member, reterr);
 }
 
@@ -49,14 +49,14 @@ const Step step_restore_stage = {
 
 /* ---- the present data ---- */
 
-static int restore_save_check(void *world, char **reterr) {
+static int restore_save_check(void *world, Error **reterr) {
         return has_quorum(world) ? 1
                                  : skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
 }
 
 /* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
-static int restore_save_apply(void *world, char **reterr) {
-        _cleanup_free_ char *why = NULL;
+static int restore_save_apply(void *world, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         int r;
 
         r = step_backup.apply(world, &why);
@@ -87,11 +87,11 @@ const Step step_restore_save = {
 
 /* ---- blocking ---- */
 
-static int block_member(Work *w, Host *h, char **reterr) {
+static int block_member(Work *w, Host *h, Error **reterr) {
         return restore_act(w, h, step_restore_block.name, "block", reterr);
 }
 
-static int restore_block_apply(void *world, char **reterr) {
+static int restore_block_apply(void *world, Error **reterr) {
         return on_hosts(world, is_member, block_member, reterr);
 }
 
@@ -125,7 +125,7 @@ static bool is_between_phases(void) {
         return history_load(HISTORY_PATH, &history, NULL) < 0 || history.last.unfinished;
 }
 
-static int configure_host(Work *w, Host *h, char **reterr) {
+static int configure_host(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL), *trust = trust_of_unpacked(w);
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         _cleanup_json_ json_t *values = NULL;
@@ -151,7 +151,7 @@ static int configure_host(Work *w, Host *h, char **reterr) {
         return host_configure(h->client, w->job, step_restore_config.name, &request, CALL_TIMEOUT, reterr);
 }
 
-static int restore_config_apply(void *world, char **reterr) {
+static int restore_config_apply(void *world, Error **reterr) {
         return on_hosts(world, NULL, configure_host, reterr);
 }
 
@@ -165,7 +165,7 @@ const Step step_restore_config = {
 
 /* ---- the swap ---- */
 
-static int swap_member(Work *w, Host *h, char **reterr) {
+static int swap_member(Work *w, Host *h, Error **reterr) {
         return restore_act(w, h, step_restore_swap.name, "swap", reterr);
 }
 
@@ -179,7 +179,7 @@ static bool is_leader(const Work *w, const Host *h) {
 
 /* A leader that is stopped together with its followers tries for seconds to hand over to one of them. Alone it stops at
  * once. */
-static int restore_swap_apply(void *world, char **reterr) {
+static int restore_swap_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *leader;
         int r;

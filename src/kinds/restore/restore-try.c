@@ -55,7 +55,7 @@ Trial restore_trial(const Work *w, const char *staged_by) {
 }
 
 /* Each etcd is alone in its trial. A member that was unpacked from the backup is trusted by restore-config. */
-static int check_pair(const Work *w, const Host *h, const Host *peer, char **reterr) {
+static int check_pair(const Work *w, const Host *h, const Host *peer, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls own = {}, other = {};
         int r;
 
@@ -78,7 +78,7 @@ static int check_pair(const Work *w, const Host *h, const Host *peer, char **ret
                     advise_option(w->request, NULL, "force", "If the other members are enough"));
 }
 
-static int restore_try_apply(void *world, char **reterr) {
+static int restore_try_apply(void *world, Error **reterr) {
         Work *w = world;
         const Trial trial = restore_trial(w, "restore-stage");
         int r;

@@ -9,7 +9,7 @@
 #include "engine/steps/nodes.h"
 #include "restore.h"
 
-static int unpack_on_fresh_host(Work *w, Host *h, char **reterr) {
+static int unpack_on_fresh_host(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *number = format("%u", configuration_node_number(restore_backup(w), h->address)),
                             *cluster = work_initial_cluster(w, NULL);
         const char *step = step_restore_unpack.name;
@@ -54,15 +54,15 @@ static bool has_fresh_host(const Work *w) {
         return false;
 }
 
-static int restore_unpack_check(void *world, char **reterr) {
+static int restore_unpack_check(void *world, Error **reterr) {
         return has_fresh_host(world) ? 1 : skip_step(reterr, "every member has its own configuration");
 }
 
-static int restore_unpack_apply(void *world, char **reterr) {
+static int restore_unpack_apply(void *world, Error **reterr) {
         return on_hosts(world, host_is_fresh, unpack_on_fresh_host, reterr);
 }
 
-static int check_unpacked_host(Work *w, Host *h, char **reterr) {
+static int check_unpacked_host(Work *w, Host *h, Error **reterr) {
         int r;
 
         r = describe_host(w, h, reterr);
@@ -75,7 +75,7 @@ static int check_unpacked_host(Work *w, Host *h, char **reterr) {
         return 0;
 }
 
-static int restore_unpack_prove(void *world, char **reterr) {
+static int restore_unpack_prove(void *world, Error **reterr) {
         return on_hosts(world, host_is_fresh, check_unpacked_host, reterr);
 }
 

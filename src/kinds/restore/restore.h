@@ -51,7 +51,7 @@ typedef struct RestoreState {
 } RestoreState;
 
 /* Opens the backup that the options name, and makes a RestoreState the job's state. */
-int restore_open_backup(Work *w, char **reterr) _must_check_;
+int restore_open_backup(Work *w, Error **reterr) _must_check_;
 void restore_state_free(void *state);
 
 /* Returns NULL if no backup was opened, as in a recovery. */
@@ -68,17 +68,17 @@ static inline bool host_is_fresh(const Work *w, const Host *h) {
 
 /* Asks all members whether they can restore, proves the backup, reports what it lacks and whom it locks out, and notes
  * in the log what the later steps need. `v` has the cluster as it is. */
-int restore_prepare(Work *w, const View *v, const HostFacts *own, char **reterr) _must_check_;
+int restore_prepare(Work *w, const View *v, const HostFacts *own, Error **reterr) _must_check_;
 /* Stages the backup's data on a host, as a member of that initial-cluster. With `keep_used`, an undo keeps the data
  * if etcd has run on it. Safe to call from on_hosts(). */
 int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used,
-                       char **reterr) _must_check_;
+                       Error **reterr) _must_check_;
 /* Calls an action of Restore that takes no more than what the roster says. Safe to call from on_hosts(). */
-int restore_act(Work *w, Host *h, const char *step, const char *action, char **reterr) _must_check_;
+int restore_act(Work *w, Host *h, const char *step, const char *action, Error **reterr) _must_check_;
 /* Returns the backup's passwords for a request to Configure, or NULL if it has none. */
 const json_t *restore_passwords(const Work *w);
 /* Checks that the restored cluster has the backup's revision, and gives the client folders its ID. */
-int restore_adopt_cluster(Work *w, const EtcdStatus *status, char **reterr) _must_check_;
+int restore_adopt_cluster(Work *w, const EtcdStatus *status, Error **reterr) _must_check_;
 /* Logs a line of the plan; a probe returns it among its notes. */
 void restore_say(Work *w, const char *format, ...) _printf_(2, 3);
 
@@ -92,4 +92,4 @@ Trial restore_trial(const Work *w, const char *staged_by);
 /* ---- restore-start.c ---- */
 
 /* Plan.finish_host: gives the decision to a host that has missed it, and starts its member. */
-int restore_finish_host(Work *w, Host *h, char **reterr) _must_check_;
+int restore_finish_host(Work *w, Host *h, Error **reterr) _must_check_;

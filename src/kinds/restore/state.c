@@ -22,7 +22,7 @@ DEFINE_RECORD(RestoreNotes, restore_notes,
         FIELD(decision_recorded, .key = "decision-recorded"));
 /* clang-format on */
 
-int restore_open_backup(Work *w, char **reterr) {
+int restore_open_backup(Work *w, Error **reterr) {
         RestoreState *state;
 
         assert(!w->state);

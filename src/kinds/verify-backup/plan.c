@@ -24,7 +24,7 @@ DEFINE_RECORD(VerifyBackupOptions, verify_backup_options,
 /* clang-format on */
 
 /* A host that was installed anew is configured from the package. */
-static int check_package(Work *w, const Backup *b, char **reterr) {
+static int check_package(Work *w, const Backup *b, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
         int r;
 
@@ -53,7 +53,7 @@ static const char *describe_unchecked(const Backup *b) {
         return "";
 }
 
-static int summarize(Work *w, const Backup *b, char **reterr) {
+static int summarize(Work *w, const Backup *b, Error **reterr) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
         char time[64];
 
@@ -71,7 +71,7 @@ static int summarize(Work *w, const Backup *b, char **reterr) {
                             b->has_manifest ? "" : "; it has no configuration and no passwords", describe_unchecked(b));
 }
 
-static int prove_apply(void *world, char **reterr) {
+static int prove_apply(void *world, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_(backup_freep) Backup *b = NULL;
         Work *w = world;
