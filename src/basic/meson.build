@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 basic_sources = files(
+  'advice.c',
   'certificates.c',
   'config-lists.c',
   'config-values.c',

@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "basic/problem.h"
-#include "error.h"
+#include "advice.h"
 #include "string-util.h"
 
 /* The kernel's number of the mount that an open file is on; 0 where it does not say. */

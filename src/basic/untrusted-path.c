@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "basic/problem.h"
-#include "error.h"
+#include "advice.h"
 #include "fs.h"
 #include "string-util.h"
 

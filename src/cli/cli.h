@@ -10,6 +10,7 @@
 
 #include "basic/json-util.h"
 #include "protocol/job-view.h"
+#include "json-failure.h"
 
 /* The exit codes; they are promised in dhetcd(1). */
 enum {
@@ -46,7 +47,7 @@ typedef struct Args {
         bool retry;                /* at each date, until it is done */
         bool scheduled;            /* run by dhetcd-scheduled@.service */
         const char *fingerprint;   /* trust */
-        char *bad_name;            /* why the name of a node was refused; NULL: none was */
+        Error *bad_name;           /* why the name of a node was refused; NULL: none was */
         const char *old;           /* replace: the member that leaves */
         char **request;            /* the options of a request, as they were given: "--until=05:00" */
         json_t *options;           /* and as StartJob takes them; NULL: none */

@@ -2,9 +2,8 @@
 
 #include <systemd/sd-daemon.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "cli.h"
@@ -15,32 +14,33 @@
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
 
 /* Returns what to do about an error of the bus itself, where the daemon could say nothing; else NULL. */
-static char *explain_bus_error(const sd_bus_error *error) {
+static Error *explain_bus_error(const sd_bus_error *error) {
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_SERVICE_UNKNOWN))
-                return strdup("dhetcdd is not installed on this host, or the bus was not reloaded after its "
-                              "installation");
+                return error_new("dhetcdd is not installed on this host, or the bus was not reloaded after its "
+                                 "installation");
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_NO_REPLY))
-                return format("dhetcdd did not answer; the request may still be carried out: see \"%s\" and \"%s\"",
-                              advise(NULL, "dhetcd list"), advise(NULL, "journalctl -u dhetcdd"));
+                return error_new("dhetcdd did not answer; the request may still be carried out: see \"%s\" and \"%s\"",
+                                 advise(NULL, "dhetcd list"), advise(NULL, "journalctl -u dhetcdd"));
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_NAME_HAS_NO_OWNER) ||
             sd_bus_error_has_name(error, DBUS_ERROR_TIMED_OUT))
-                return format("dhetcdd did not start; see \"%s\" and \"%s\"", advise(NULL, "systemctl status dhetcdd"),
-                              advise(NULL, "journalctl -u dhetcdd"));
+                return error_new("dhetcdd did not start; see \"%s\" and \"%s\"",
+                                 advise(NULL, "systemctl status dhetcdd"), advise(NULL, "journalctl -u dhetcdd"));
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
-                return format("This needs an administrator's authentication. Run it with sudo%s",
-                              args.ask_password ? "" : ", or on a terminal without --no-ask-password");
+                return error_new("This needs an administrator's authentication. Run it with sudo%s",
+                                 args.ask_password ? "" : ", or on a terminal without --no-ask-password");
         return NULL;
 }
 
 int client_error(const sd_bus_error *error) {
-        _cleanup_free_ char *explained = explain_bus_error(error);
-        const char *text = explained ?: error_text(error->message ?: error->name, -EIO);
+        _cleanup_free_ Error *explained = explain_bus_error(error);
+        const char *message = error->message ?: error->name;
+        const Error *why = explained ?: PLAIN(message ?: strerror(EIO));
 
         fputs("dhetcd: ", stderr);
-        print_clean(stderr, text);
+        print_cause(why, -EIO);
         fputc('\n', stderr);
         if (args.unit) /* dhetcd-failed@.service passes it on */
-                (void) sd_notifyf(0, "STATUS=%s", text);
+                (void) sd_notifyf(0, "STATUS=%s", why->text);
         return sd_bus_error_has_name(error, DHETCD_ERROR_BUSY) ? EXIT_BUSY : EXIT_FAILED;
 }
 
@@ -98,7 +98,7 @@ int client_check_names(void) {
                 return EXIT_DONE;
 
         fputs("dhetcd: ", stderr);
-        print_clean(stderr, args.bad_name);
+        print_cause(args.bad_name, -EINVAL);
         fputc('\n', stderr);
         return EXIT_FAILED;
 }
@@ -145,7 +145,7 @@ int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call
 /* An error on the bus is only a message, so the daemon is asked for the commands that the message advises. */
 static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        _cleanup_(probe_failure_done) ProbeFailure failure = {};
+        _cleanup_free_ Error *failure = NULL;
         _cleanup_json_ json_t *json = NULL;
         const char *text;
 
@@ -158,7 +158,8 @@ static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
                 return;
 
         json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        (void) probe_failure_receive(json, &failure);
+        failure = probe_failure_error(json);
+        json_failure_advise(failure);
 }
 
 int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_bus_message **ret) {
@@ -184,8 +185,8 @@ int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret) {
         int r = client_call_raw(bus, call, &error, ret);
 
         if (r < 0 && args.host && sd_bus_is_open(bus) <= 0) {
-                fprintf(stderr, "dhetcd: The bus of %s is unreachable. %s\n", args.host,
-                        advise("Try", "ssh %s systemd-stdio-bridge --version", args.host));
+                say_error("dhetcd: The bus of %s is unreachable. %s\n", args.host,
+                          advise("Try", "ssh %s systemd-stdio-bridge --version", args.host));
                 return EXIT_FAILED;
         }
         if (r < 0)
@@ -261,24 +262,25 @@ int client_ask(sd_bus *bus, const char *method, const char *argument, json_t **r
         return k == EXIT_DONE ? client_call_json(bus, call, ret) : k;
 }
 
-static int report_failure(const char *prefix, const char *text) {
+static int report_failure(const char *prefix, const Error *why, int error) {
         fprintf(stderr, "dhetcd: %s", prefix);
-        print_clean(stderr, text);
+        print_cause(why, error);
         fputc('\n', stderr);
         return EXIT_FAILED;
 }
 
-static int report_invalid_answer(int error, const char *why) {
-        return report_failure("The daemon's answer is invalid: ", error_text(why, error));
+static int report_invalid_answer(int error, const Error *why) {
+        return report_failure("The daemon's answer is invalid: ", why, error);
 }
 
 int client_read_record(const json_t *json, const RecordType *type, void *ret) {
-        _cleanup_(probe_failure_done) ProbeFailure failure = {};
+        _cleanup_free_ Error *failure = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (probe_failure_receive(json, &failure))
-                return report_failure("", failure.error);
+        failure = probe_failure_error(json);
+        if (failure)
+                return report_failure("", failure, -EREMOTEIO);
 
         r = record_read_owned(type, json, ret, &why);
         if (r < 0)

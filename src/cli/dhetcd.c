@@ -7,7 +7,7 @@
 #include <signal.h>
 #include <locale.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "command-line.h"
@@ -173,8 +173,8 @@ static bool is_local(const char *verb) {
 static int check_host_for_verb(const char *verb) {
         if (!args.host || (!is_local(verb) && !args.on)) /* a date is one of the host's own clock */
                 return client_check_host();
-        fprintf(stderr, "dhetcd: \"%s\" cannot be used with -H; %s\n", verb,
-                advise("run it on that host", "ssh -t %s dhetcd %s", args.host, verb));
+        say_error("dhetcd: \"%s\" cannot be used with -H; %s\n", verb,
+                  advise("run it on that host", "ssh -t %s dhetcd %s", args.host, verb));
         return EXIT_USAGE;
 }
 
@@ -204,7 +204,7 @@ static int unknown_verb(const char *word) {
         if (similar)
                 fprintf(stderr, "'. Did you mean '%s'?\n", similar);
         else
-                fprintf(stderr, "'; %s\n", advise("see", "dhetcd --help"));
+                say_error("'; %s\n", advise("see", "dhetcd --help"));
         return EXIT_USAGE;
 }
 

@@ -7,10 +7,9 @@
 #include <systemd/sd-event.h>
 #include <systemd/sd-journal.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "job-text.h"
@@ -375,8 +374,8 @@ static void cancel(Follow *f) {
                         r = sd_bus_call_async(f->bus, &f->cancel_slot, call, on_canceled, f, 0);
         }
         if (r < 0)
-                fprintf(stderr, "dhetcd: Job %s could not be canceled (%s); run \"%s\"\n", f->job, strerror(-r),
-                        advise(NULL, "dhetcd cancel %s", f->job));
+                say_error("dhetcd: Job %s could not be canceled (%s); run \"%s\"\n", f->job, strerror(-r),
+                          advise(NULL, "dhetcd cancel %s", f->job));
         else if (!args.unit)
                 fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
         else
@@ -392,16 +391,15 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
         f->interrupts++;
         f->drawn = 0; /* the live view stays on the screen, above the next message */
         if (f->mode != FOLLOW_OWN || (asks_first && f->interrupts > 2)) {
-                fprintf(stderr, "\nJob %s continues in the background; see \"%s\".\n", f->job,
-                        advise(NULL, "dhetcd show %s", f->job));
+                say_error("\nJob %s continues in the background; see \"%s\".\n", f->job,
+                          advise(NULL, "dhetcd show %s", f->job));
                 f->signal = (int) si->ssi_signo;
                 return sd_event_exit(f->event, 0);
         }
         if (asks_first && f->interrupts == 1)
-                fprintf(stderr,
-                        "\nJob %s continues even if this terminal is closed. Press ^C again to cancel it, as \"%s\" "
-                        "does.\n",
-                        f->job, advise(NULL, "dhetcd cancel %s", f->job));
+                say_error("\nJob %s continues even if this terminal is closed. Press ^C again to cancel it, as \"%s\" "
+                          "does.\n",
+                          f->job, advise(NULL, "dhetcd cancel %s", f->job));
         else
                 cancel(f);
         return 0;
@@ -494,8 +492,8 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         if (r < 0)
                 return client_fail(r);
         if (args.host && shows_lines())
-                fprintf(stderr, "dhetcd: Only the job's state is shown. %s\n",
-                        advise("For its progress, run", "ssh -t %s dhetcd watch %s", args.host, job));
+                say_error("dhetcd: Only the job's state is shown. %s\n",
+                          advise("For its progress, run", "ssh -t %s dhetcd watch %s", args.host, job));
         if (!args.host && args.json == JSON_OFF && !args.quiet &&
             journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
                 fprintf(stderr, "dhetcd: The journal cannot be read; only the job's state is shown.\n");
@@ -526,8 +524,8 @@ int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
                 return EXIT_DONE;
         }
         if (!args.quiet && args.json == JSON_OFF && !args.unit)
-                fprintf(stderr, "Job %s continues if this command is interrupted; \"%s\" shows it again.\n", job,
-                        advise(NULL, "dhetcd watch %s", job));
+                say_error("Job %s continues if this command is interrupted; \"%s\" shows it again.\n", job,
+                          advise(NULL, "dhetcd watch %s", job));
         return follow_job(job, since, FOLLOW_OWN);
 }
 

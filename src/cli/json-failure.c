@@ -5,7 +5,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "protocol/probe.h"
@@ -15,6 +14,7 @@
 
 static FILE *real_stderr;
 static char messages[MESSAGES_SIZE_MAX + 1];
+static Error *advised; /* has the commands of those messages */
 
 static ssize_t copy_message(void *cookie, const char *data, size_t size) {
         size_t room = MESSAGES_SIZE_MAX - strlen(messages);
@@ -39,13 +39,28 @@ void json_failure_begin(void) {
         stderr = tee;
 }
 
+void json_failure_advise(const Error *error) {
+        if (real_stderr && error && error->next.n_items > 0)
+                (void) fail(&advised, -EINVAL, "%s%s", advised, error);
+}
+
+void print_cause(const Error *why, int error) {
+        json_failure_advise(why);
+        print_clean(stderr, error_text(why, error));
+}
+
+void say_taken_error(Error *error) {
+        json_failure_advise(error);
+        fputs(error ? error->text : "dhetcd: Out of memory\n", stderr);
+        free(error);
+}
+
 void json_failure_end(int exit_code) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
+
         _cleanup_json_ json_t *json = NULL;
         size_t n = strlen(messages);
         const char *text = messages;
         FILE *tee = stderr;
-        Problem problem;
 
         if (!real_stderr)
                 return;
@@ -60,10 +75,7 @@ void json_failure_end(int exit_code) {
         if (strncmp(text, MESSAGE_PREFIX, strlen(MESSAGE_PREFIX)) == 0)
                 text += strlen(MESSAGE_PREFIX);
 
-        if (problem_of(text, &pool, &problem) < 0)
-                return;
-
-        json = probe_failure_write(&(ProbeFailure){ .error = problem.text, .next = problem.next });
+        json = probe_failure_of(&(Error){ .text = text, .next = advised ? advised->next : (NextCommands){} });
         if (json)
                 (void) print_json(json);
 }

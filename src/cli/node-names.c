@@ -65,10 +65,7 @@ static int ask_for_address(const char *name, bool member, char ret[static ADDRES
                 return k;
 
         if (resolve_answer_read(answer, &resolved, NULL) < 0 || !address_canonical(resolved.address, ret)) {
-                _cleanup_(probe_failure_done) ProbeFailure failure = {};
-                bool explained = probe_failure_receive(answer, &failure);
-
-                args.bad_name = strdup(explained ? failure.error : "The name could not be resolved");
+                args.bad_name = probe_failure_error(answer) ?: error_new("The name could not be resolved");
                 return args.bad_name ? EXIT_DONE : client_fail(-ENOMEM);
         }
         if (!args.quiet)

@@ -323,8 +323,7 @@ int options_check(const char *verb) {
                 if (given[i] && options[i].verbs && !has_word(options[i].verbs, verb)) {
                         fprintf(stderr, "dhetcd: \"%s\" does not take --%s, which is an option of: %s\n", verb,
                                 options[i].name, options[i].verbs);
-                        if (v0_replacement(verb, options[i].name))
-                                fprintf(stderr, "%s\n", v0_replacement(verb, options[i].name));
+                        v0_print_replacement(verb, options[i].name);
                         return EXIT_USAGE;
                 }
         return EXIT_DONE;

@@ -4,7 +4,7 @@
 
 #include <signal.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli.h"
 #include "follow.h"
@@ -81,12 +81,12 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
         const char *job = rehearsal ? rehearsal->job : NULL;
 
         if (!rehearsal || !job_id_is_valid(job))
-                fprintf(stderr, "This addition was not rehearsed. %s\n",
-                        advise("To try it now, without any change", "dhetcd rehearse %s%s", options ?: "",
-                               list ?: "NODE"));
+                say_error("This addition was not rehearsed. %s\n",
+                          advise("To try it now, without any change", "dhetcd rehearse %s%s", options ?: "",
+                                 list ?: "NODE"));
         else if (is_of_other_host(rehearsal))
-                fprintf(stderr, "Last rehearsed: %s, by %s, which has the result; %s\n", when ?: "?",
-                        SHORT(rehearsal->host), advise_on(rehearsal->host, "see", "dhetcd show %s", job));
+                say_error("Last rehearsed: %s, by %s, which has the result; %s\n", when ?: "?", SHORT(rehearsal->host),
+                          advise_on(rehearsal->host, "see", "dhetcd show %s", job));
         else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
                 fprintf(stderr,
                         "Last rehearsed: %s, a partial rehearsal that has not tried the vendor's scripts (job %s).\n",
@@ -94,8 +94,8 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
         else if (streq(rehearsal->state, "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
         else
-                fprintf(stderr, "Last rehearsed: %s, without success; %s\n", when ?: "?",
-                        advise("see", "dhetcd show %s", job));
+                say_error("Last rehearsed: %s, without success; %s\n", when ?: "?",
+                          advise("see", "dhetcd show %s", job));
 }
 
 json_t *rehearsal_to_json(const JobEntry *rehearsal) {

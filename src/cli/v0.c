@@ -2,7 +2,7 @@
 
 #include "v0.h"
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli.h"
 
@@ -10,10 +10,9 @@ const char *v0_verb(const char *word) {
         return streq(word, "settle") ? "recover" : word;
 }
 
-const char *v0_replacement(const char *verb, const char *option) {
+void v0_print_replacement(const char *verb, const char *option) {
         if (streq(verb, "install") && streq(option, "list"))
-                return advise("Runs of the installer are jobs; see", "dhetcd list");
-        return NULL;
+                say_error("%s\n", advise("Runs of the installer are jobs; see", "dhetcd list"));
 }
 
 bool v0_adds_one_by_one(char **nodes) {

@@ -8,8 +8,8 @@
 /* Returns today's name of a verb: "settle" is "recover". */
 const char *v0_verb(const char *word);
 
-/* Returns a sentence on what replaces an option that the verb took in 0.1.0, or NULL. */
-const char *v0_replacement(const char *verb, const char *option);
+/* Says what replaces an option that the verb took in 0.1.0, if anything does. */
+void v0_print_replacement(const char *verb, const char *option);
 
 /* Returns whether "add" of these nodes is to be one job for each, for --policy=keep. Where other options rule that out,
  * the request goes to dhetcdd as it is, which refuses it. */

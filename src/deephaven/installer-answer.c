@@ -68,7 +68,7 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
 
         if (answer.error) {
                 error = text_limit(answer.error, ERROR_SIZE_MAX, /* printable= */ true);
-                return fail(reterr, -EINVAL, "%s", error_text(error, -ENOMEM));
+                return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM));
         }
         if (answer.uid != i->uid)
                 return fail(reterr, -EINVAL,

@@ -7,11 +7,11 @@
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "basic/record.h"
 
 #define LINKS_MAX 40U
 #define JAR_PREFIX "Installer-"
@@ -45,8 +45,8 @@ typedef struct Faults {
         uid_t uid;
         gid_t gid;
         char **paths[_FAULT_MAX];
-        uid_t stranger; /* the owner of the first of paths[FAULT_OWNER] */
-        char *of_links; /* sentences on what was reached through a link */
+        uid_t stranger;  /* the owner of the first of paths[FAULT_OWNER] */
+        Error *of_links; /* sentences on what was reached through a link */
 } Faults;
 
 typedef struct Walk {
@@ -62,7 +62,7 @@ static void faults_done(Faults *f) {
         free(f->of_links);
 }
 
-static const char *advise_copy(const char *path, uid_t uid) {
+static Phrase *advise_copy(const char *path, uid_t uid) {
         const char *word = SHELL_QUOTED(path);
 
         return advise("to replace the link with a copy, run",
@@ -84,7 +84,8 @@ static char *describe_fault(Fault fault, size_t n, uid_t stranger, uid_t uid) {
 
 /* The owner chooses where a link leads. So root is never advised to change a file that was reached through one. */
 static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
-        _cleanup_free_ char *what = NULL, *why = NULL;
+        _cleanup_free_ char *what = NULL;
+        _cleanup_free_ Error *why = NULL;
         Faults *f = w->faults;
 
         if (w->links == 0) {
@@ -94,8 +95,8 @@ static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
         }
 
         what = describe_fault(fault, 1, owner, f->uid);
-        why = format("%s is a link, and %s on its way %s; %s", w->path, SHORT(entry), what ?: "?",
-                     advise_copy(w->path, f->uid));
+        why = error_new("%s is a link, and %s on its way %s; %s", w->path, SHORT(entry), what ?: "?",
+                        advise_copy(w->path, f->uid));
         (void) fail_also(&f->of_links, f->of_links ? -EPERM : 0, -EPERM, why);
         return f->of_links ? 0 : -ENOMEM;
 }
@@ -343,7 +344,8 @@ int installer_need_jar(Installer *i, Error **reterr) {
 /* ---- all of it ---- */
 
 static int read_cnf(Installer *i, const char *path, Error **reterr) {
-        _cleanup_free_ char *text = NULL, *described = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *described = NULL;
         const CnfFinding *wrong;
         size_t size;
         int r;

@@ -26,5 +26,5 @@ int vendor_scripts_check(Error **reterr) {
                     "%s, and the vendor's scripts run as root. Make it and everything below %s, %s and %s writable "
                     "only by root (chown root:, chmod go-w), or accept the risk with WritableByOthers=yes in the "
                     "section [scripts] of /etc/dhetcd/dhetcd.conf",
-                    error_text(why, r), DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR);
+                    CAUSE(why, r), DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR);
 }

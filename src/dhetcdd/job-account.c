@@ -29,21 +29,22 @@ static bool ended_in_earlier_release(const JobView *view) {
         return !view->host && state >= 0 && !job_state_is_open(state) && !view->record.problem;
 }
 
-static int find_problem(JobView *view, Problem *ret) {
+static int find_problem(JobView *view, Error *ret) {
         const char *text = job_record_last_words(&view->record);
 
         if (ended_in_earlier_release(view)) {
-                *ret = (Problem){ .text = text ?: "" };
+                *ret = (Error){ .text = text ?: "" };
                 return next_commands_parse(&ret->next, &view->pool, text);
         }
         if (view->record.problem) {
                 *ret = *view->record.problem;
                 return 0;
         }
-        return problem_of(text, &view->pool, ret);
+        *ret = (Error){ .text = text ?: "" };
+        return 0;
 }
 
-static int drop_restricted(Problem *problem, Pool **pool) {
+static int drop_restricted(Error *problem, Pool **pool) {
         Quotation *kept = pool_calloc(pool, problem->n_evidence, sizeof(Quotation));
         size_t n = 0;
 
@@ -59,7 +60,7 @@ static int drop_restricted(Problem *problem, Pool **pool) {
 }
 
 static int add_problem(JobView *view, bool with_restricted) {
-        Problem *problem = pool_calloc(&view->pool, 1, sizeof(Problem));
+        Error *problem = pool_calloc(&view->pool, 1, sizeof(Error));
         int r;
 
         if (!problem)

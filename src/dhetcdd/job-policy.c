@@ -2,11 +2,10 @@
 
 #include "job-policy.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 
-static char *stuck_text(const Job *j, const char *why) {
-        return format(
+static Error *stuck_text(const Job *j, const Error *why) {
+        return error_new(
                 "%s. dhetcd-recover.timer retries every 5 minutes. Once the cause is fixed, \"%s\" retries at once",
                 why, advise(NULL, "dhetcd recover %s", j->id));
 }
@@ -152,52 +151,52 @@ static char *list_own_nodes(const Job *j, const JobResult *result) {
         return strv_join(nodes, ", ");
 }
 
-static JobState rollback_ending(const Job *j, const JobResult *result, char **ret_text) {
+static JobState rollback_ending(const Job *j, const JobResult *result, Error **ret_text) {
         _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
         if (result->state == TXN_FAILED && result->went_back) {
-                *ret_text =
-                        format("removed from the cluster: %s; %s", nodes ?: "", result->reason ?: "see its journal");
+                *ret_text = error_new("removed from the cluster: %s; %s", nodes ?: "",
+                                      result->reason ?: PLAIN("see its journal"));
                 return JOB_FAILED;
         }
 
         switch (result->state) {
         case TXN_ROLLED_BACK:
-                *ret_text = format("%s; removed from the cluster: %s", j->why_revert ?: "rolled back", nodes ?: "");
+                *ret_text = error_new("%s; removed from the cluster: %s", j->why_revert ?: "rolled back", nodes ?: "");
                 return JOB_ROLLED_BACK;
         case TXN_SUCCEEDED:
         case TXN_FAILED:
-                *ret_text = format("the rollback was refused: %s", result->reason ?: "see its journal");
+                *ret_text = error_new("the rollback was refused: %s", result->reason ?: PLAIN("see its journal"));
                 return result->state == TXN_FAILED ? JOB_FAILED : JOB_SUCCEEDED;
         default:
-                *ret_text = format("%s; when the cause is fixed, run \"%s\"", result->reason ?: "stuck",
-                                   advise(NULL, "dhetcd recover %s", j->id));
+                *ret_text = error_new("%s; when the cause is fixed, run \"%s\"", result->reason ?: PLAIN("stuck"),
+                                      advise(NULL, "dhetcd recover %s", j->id));
                 return JOB_STUCK;
         }
 }
 
-static char *success_text(const Job *j, const JobResult *result) {
+static Error *success_text(const Job *j, const JobResult *result) {
         _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
         if (result->summary)
-                return strdup(result->summary);
+                return error_copy(result->summary);
         if (j->kind->rehearses && result->skipped_lock)
-                return format("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
-        return format("%s: %s", nodes ?: "nodes",
-                      result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
+                return error_new("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
+        return error_new("%s: %s", nodes ?: "nodes",
+                         result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
 }
 
-static char *open_log_text(const Job *j, const char *reason) {
-        _cleanup_free_ char *why = format("it could be neither completed nor rolled back (%s)", reason);
+static Error *open_log_text(const Job *j, const Error *reason) {
+        _cleanup_free_ Error *why = error_new("it could be neither completed nor rolled back (%s)", reason);
 
         return stuck_text(j, why ?: reason);
 }
 
-JobState job_ending(const Job *j, const JobResult *result, char **ret_text) {
-        const char *reason = result->reason;
+JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
+        const Error *reason = result->reason;
 
         if (result->displaced) {
-                *ret_text = strdup(reason ?: "another job has ended it");
+                *ret_text = error_copy(reason ?: PLAIN("another job has ended it"));
                 return JOB_RESCUED;
         }
 
@@ -209,31 +208,32 @@ JobState job_ending(const Job *j, const JobResult *result, char **ret_text) {
                 *ret_text = success_text(j, result);
                 return JOB_SUCCEEDED;
         case TXN_ROLLED_BACK:
-                *ret_text = strdup(reason ?: "rolled back");
+                *ret_text = error_copy(reason ?: PLAIN("rolled back"));
                 return JOB_ROLLED_BACK;
         case TXN_FAILED:
-                *ret_text = strdup(reason ?: "failed");
+                *ret_text = error_copy(reason ?: PLAIN("failed"));
                 return JOB_FAILED;
         case TXN_REFUSED:
                 if (j->cancel) {
-                        *ret_text = format("canceled before anything was changed (%s)", reason ?: "see its journal");
+                        *ret_text = error_new("canceled before anything was changed (%s)",
+                                              reason ?: PLAIN("see its journal"));
                         return JOB_CANCELED;
                 }
-                *ret_text = strdup(reason ?: "refused by a check; nothing was changed");
+                *ret_text = error_copy(reason ?: PLAIN("refused by a check; nothing was changed"));
                 return JOB_REFUSED;
         case TXN_EMPTY:
                 if (j->cancel) {
-                        *ret_text = strdup("canceled before it started; nothing was changed");
+                        *ret_text = error_new("canceled before it started; nothing was changed");
                         return JOB_CANCELED;
                 }
-                *ret_text = format("the worker exited before it started the job; nothing was changed (%s)",
-                                   reason ?: advise("see", "journalctl -u dhetcdd"));
+                *ret_text = error_new("the worker exited before it started the job; nothing was changed (%s)",
+                                      reason ? as_phrase(error_copy(reason)) : advise("see", "journalctl -u dhetcdd"));
                 return JOB_REFUSED;
         case TXN_STUCK:
-                *ret_text = stuck_text(j, reason ?: "stuck");
+                *ret_text = stuck_text(j, reason ?: PLAIN("stuck"));
                 return JOB_STUCK;
         default: /* The log is still open, and its recovery has ended too. */
-                *ret_text = open_log_text(j, reason ?: "the worker exited");
+                *ret_text = open_log_text(j, reason ?: PLAIN("the worker exited"));
                 return JOB_STUCK;
         }
 }

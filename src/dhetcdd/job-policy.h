@@ -29,8 +29,8 @@ bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb);
 
 typedef struct JobResult {
         TxnState state;
-        const char *reason;           /* from the log, or why the unit failed; may be NULL */
-        const char *summary;          /* the worker's own words for a success; may be NULL */
+        const Error *reason;          /* from the log, or why the unit failed; may be NULL */
+        const Error *summary;         /* the worker's own words for a success; may be NULL */
         bool skipped_lock;            /* the job found nothing to do */
         bool went_back;               /* as txn_went_back() says */
         char *const *already_members; /* those of the job's nodes that it did not have to add */
@@ -38,7 +38,7 @@ typedef struct JobResult {
 } JobResult;
 
 /* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */
-JobState job_ending(const Job *j, const JobResult *result, char **ret_text);
+JobState job_ending(const Job *j, const JobResult *result, Error **ret_text);
 
 /* Returns the stuck job that ends together with `j`, whose log has ended in this state, or NULL. */
 Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log);

@@ -33,7 +33,7 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
                 step->ended_usec = record->time;
 
         if (record->why) {
-                step->why = pool_strdup(pool, record->why);
+                step->why = pool_strdup(pool, record->why->text);
                 if (!step->why)
                         return -ENOMEM;
         }

@@ -56,8 +56,7 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
 }
 
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
-        _cleanup_free_ char *reason = NULL;
-        _cleanup_free_ Error *error = NULL, *unreadable = NULL;
+        _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         JobNotes notes;
         TxnState state;
@@ -69,9 +68,10 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
                 return -ENOMEM;
 
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
-        ret->reason = pool_strdup(&ret->pool, r < 0 ? error_text(error, r) : reason);
+        if (r < 0 || reason)
+                ret->reason = pool_strdup(&ret->pool, error_text(r < 0 ? error : reason, r));
         if (job_check_records(j, jobs_dir, &unreadable) < 0)
-                ret->unreadable = pool_strdup(&ret->pool, unreadable);
+                ret->unreadable = pool_strdup(&ret->pool, error_text(unreadable, -EBADMSG));
 
         (void) (job_read_log(j, jobs_dir, &records, NULL) < 0); /* then there are no steps */
         r = job_view_add_steps(ret, j->kind, records);
@@ -99,13 +99,22 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         return add_hosts(ret, j, jobs_dir, notes.members);
 }
 
-int job_view_unreadable(const char *id, const char *parent, const char *why, JobView *ret) {
-        _cleanup_free_ char *dir = format("%s/%s", parent, id);
+int job_view_take_problem(JobView *view, Error *problem) {
+        view->record.problem = pool_take(&view->pool, problem);
+        if (!view->record.problem)
+                return -ENOMEM;
+
+        view->record.text = view->record.problem->text;
+        return 0;
+}
+
+int job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) {
+        _cleanup_free_ char *dir = format("%s/%s", parent, id), *text = NULL;
         JobOrder *order = &ret->record.order;
         struct stat st = {};
 
         *ret = (JobView){ .record.order.uid = -1, .record.state = "unreadable" };
-        ret->unreadable = pool_take(&ret->pool, text_limit(why, JOB_TEXT_MAX, /* printable= */ true));
+        ret->unreadable = pool_take(&ret->pool, text_limit(why->text, JOB_TEXT_MAX, /* printable= */ true));
         if (!dir || !ret->unreadable)
                 return -ENOMEM;
 
@@ -113,8 +122,11 @@ int job_view_unreadable(const char *id, const char *parent, const char *why, Job
         order->job = pool_strdup(&ret->pool, id);
         order->options = pool_take_json(&ret->pool, json_object());
         order->queued_usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
-        ret->record.text = pool_format(&ret->pool, "%s. Its files are kept in %s", ret->unreadable, dir);
-        return order->job && order->options && ret->record.text ? 0 : -ENOMEM;
+        if (!order->job || !order->options)
+                return -ENOMEM;
+
+        text = format("%s. Its files are kept in %s", ret->unreadable, dir);
+        return job_view_take_problem(ret, error_reword(why, text));
 }
 
 char *job_changes(const Job *j, const char *jobs_dir) {

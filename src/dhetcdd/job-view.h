@@ -11,7 +11,10 @@
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) _must_check_;
 
 /* Stands in for the view of a job whose record in PARENT/ID cannot be read: its state is "unreadable". */
-int job_view_unreadable(const char *id, const char *parent, const char *why, JobView *ret) _must_check_;
+int job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) _must_check_;
+
+/* Makes an error the text and the problem of a job that has stored none. Takes the error; NULL is -ENOMEM. */
+int job_view_take_problem(JobView *view, Error *problem) _must_check_;
 
 /* What a job that has succeeded has changed of its hosts' files, as text; "{}" where nothing is known. Caller frees. */
 char *job_changes(const Job *j, const char *jobs_dir);

@@ -26,7 +26,7 @@ Job *job_free(Job *j) {
         strv_free(j->nodes);
         json_decref(j->options);
         job_audit_done(&j->audit);
-        problem_done(&j->problem);
+        free(j->problem);
         free(j->user);
         free(j->text);
         free(j->taken_over_from);
@@ -70,31 +70,12 @@ int job_set_text(Job *j, const char *text) {
         return 0;
 }
 
-static int copy_problem(Job *j, const Problem *problem) {
-        _cleanup_json_ json_t *json = problem_write(problem);
+int job_set_problem(Job *j, const Error *result) {
+        _cleanup_free_ char *text = text_limit(result->text, JOB_TEXT_MAX, /* printable= */ false);
 
-        if (!json)
-                return -ENOMEM;
-
-        problem_done(&j->problem);
-        return problem_read(json, &j->problem, NULL);
-}
-
-int job_set_problem(Job *j, const char *result) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Problem problem;
-        int r;
-
-        problem_done(&j->problem);
-        r = problem_of(result, &pool, &problem);
-        if (r < 0)
-                return r;
-
-        problem.text = pool_take(&pool, text_limit(problem.text, JOB_TEXT_MAX, /* printable= */ false));
-        if (!problem.text)
-                return -ENOMEM;
-
-        return copy_problem(j, &problem);
+        free(j->problem);
+        j->problem = error_reword(result, text);
+        return j->problem ? 0 : -ENOMEM;
 }
 
 /* Stores a copy, so `audit` may point into the present one. */
@@ -189,7 +170,7 @@ JobRecord job_to_record(const Job *j) {
                 .own_end = j->audit.own_end,
                 .rollbacks = j->audit.rollbacks,
                 .n_rollbacks = j->audit.n_rollbacks,
-                .problem = j->problem.text && !job_state_is_open(j->state) ? &j->problem : NULL,
+                .problem = job_state_is_open(j->state) ? NULL : j->problem,
         };
 }
 
@@ -250,7 +231,7 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
             copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
             copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)
                 return -ENOMEM;
-        if (record->problem && copy_problem(j, record->problem) < 0)
+        if (record->problem && job_set_problem(j, record->problem) < 0)
                 return -ENOMEM;
 
         *ret = TAKE_PTR(j);
@@ -430,10 +411,11 @@ char *job_dir(const Job *j, const char *jobs_dir) {
         return format("%s/%s", jobs_dir, j->id);
 }
 
-int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, Error **reterr) {
-        _cleanup_free_ char *dir = job_dir(j, jobs_dir), *reason = NULL;
+int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, Error **ret_reason, Error **reterr) {
+        _cleanup_free_ char *dir = job_dir(j, jobs_dir);
+        _cleanup_free_ Error *reason = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        const char *why, *advice;
+        const Error *why, *advice;
         int r;
 
         if (!dir)
@@ -444,7 +426,7 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_
         why = txn_reason_of(records);
         advice = txn_advice_of(records);
         if (ret_reason && why) {
-                reason = advice ? format("%s. %s", why, advice) : strdup(why);
+                reason = advice ? error_new("%s. %s", why, advice) : error_copy(why);
                 if (!reason)
                         return -ENOMEM;
         }

@@ -37,7 +37,7 @@ typedef struct Job {
         uint64_t queued_usec, ended_usec; /* CLOCK_REALTIME */
         uint64_t wait_timeout_usec;       /* 0: for ever; kept in options as "wait-timeout" */
         JobAudit audit;
-        Problem problem; /* of its newest result; without a text if there is none */
+        Error *problem; /* of its newest result, or NULL */
         JobState state;
         char *text;
         bool cancel; /* asked to go back; survives a restart of the daemon */
@@ -63,7 +63,7 @@ DEFINE_CLEANUP(Job *, job_free)
 
 int job_set_text(Job *j, const char *text) _must_check_;
 
-int job_set_problem(Job *j, const char *result) _must_check_;
+int job_set_problem(Job *j, const Error *result) _must_check_;
 
 int job_set_requester(Job *j, const Requester *by) _must_check_; /* of a new job */
 
@@ -100,7 +100,7 @@ char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
 
 /* Reads the state from the job's log; TXN_EMPTY where there is none. *ret_reason (may be NULL) is a copy of the log's
  * sentence or NULL. A log that cannot be read is the error, with its text in *reterr. */
-int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, char **ret_reason, Error **reterr) _must_check_;
+int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, Error **ret_reason, Error **reterr) _must_check_;
 
 /* Returns the name of its worker's unit; NULL on OOM. */
 char *job_unit_name(const Job *j);

@@ -2,9 +2,8 @@
 
 #include "other-jobs.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "disk/lock-file.h"
 #include "job-view.h"
 #include "kinds/kinds.h"
@@ -20,14 +19,14 @@ static char *name_of_host(const char *address, const RosterRecord *roster) {
 }
 
 /* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
-static char *text_of_job(const char *id, const char *address, const PortablePlan *plan) {
+static Error *text_of_job(const char *id, const char *address, const PortablePlan *plan) {
         _cleanup_free_ char *host = name_of_host(address, &plan->plan);
         const JobKind *kind = job_kind_from_string(plan->job.kind);
 
         if (kind && kind->rehearses)
-                return format("a rehearsal of %s, which always restores this host; %s", host ?: address,
-                              advise_on(address, "see", "dhetcd show %s", id));
-        return format("a job of %s; %s", host ?: address, advise_on(address, "see", "dhetcd show %s", id));
+                return error_new("a rehearsal of %s, which always restores this host; %s", host ?: address,
+                                 advise_on(address, "see", "dhetcd show %s", id));
+        return error_new("a job of %s; %s", host ?: address, advise_on(address, "see", "dhetcd show %s", id));
 }
 
 static int job_of_other_host(const char *id, JobView *ret) {
@@ -43,7 +42,7 @@ static int job_of_other_host(const char *id, JobView *ret) {
 
         r = host_records_check(id, &why);
         if (r < 0)
-                return job_view_unreadable(id, DHETCD_HOST_DIR, error_text(why, r), ret);
+                return job_view_unreadable(id, DHETCD_HOST_DIR, CAUSE(why, r), ret);
 
         (void) host_outcome_find(id, &outcome);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
@@ -65,9 +64,12 @@ static int job_of_other_host(const char *id, JobView *ret) {
 
         ended = outcome.outcome ?: "unknown";
         ret->record.state = pool_strdup(&ret->pool, locked ? "locked" : ended);
-        ret->record.text = pool_take(&ret->pool, text_of_job(id, host, &plan));
+
         ret->host = pool_strdup(&ret->pool, host);
-        return order->job && order->options && ret->record.state && ret->record.text && ret->host ? 0 : -ENOMEM;
+        if (!order->job || !order->options || !ret->record.state || !ret->host)
+                return -ENOMEM;
+
+        return job_view_take_problem(ret, text_of_job(id, host, &plan));
 }
 
 /* A job of this host whose record was not loaded into the queue. */
@@ -81,9 +83,10 @@ static int unloaded_job(const char *id, JobView *ret) {
 
         r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
         if (r < 0)
-                return job_view_unreadable(id, DHETCD_JOBS_DIR, error_text(why, r), ret);
-        return job_view_unreadable(id, DHETCD_JOBS_DIR,
-                                   advise("its record is not loaded yet; run", "systemctl restart dhetcdd"), ret);
+                return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+
+        r = fail(&why, -ENODATA, "%s", advise("its record is not loaded yet; run", "systemctl restart dhetcdd"));
+        return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
 }
 
 int other_job(const char *id, JobView *ret) {

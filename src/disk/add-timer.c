@@ -7,10 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 
 #define ON_SIZE_MAX 256U

@@ -8,9 +8,8 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/replaceable.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

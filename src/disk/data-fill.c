@@ -11,9 +11,8 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 

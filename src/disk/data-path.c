@@ -7,10 +7,9 @@
 #include <string.h>
 
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "deephaven/yaml/config-yaml.h"
 

@@ -4,9 +4,8 @@
 
 #include <string.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/json-file.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 
 /* clang-format off */

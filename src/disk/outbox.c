@@ -103,7 +103,7 @@ int outbox_withdraw(const char *event, Error **reterr) {
                 if (!error)
                         return -ENOMEM;
                 (void) (read_file(error, TEXT_SIZE_MAX, /* follow= */ false, &cause, NULL) < 0);
-                result = fail_also(reterr, result, -ECOMM, cause ?: "its delivery has not ended");
+                result = fail_also(reterr, result, -ECOMM, PLAIN(cause ?: "its delivery has not ended"));
                 (void) (unlink_durable(error) < 0);
                 (void) (unlink_durable(*path) < 0);
         }

@@ -117,7 +117,7 @@ int restore_program_find(const char *const *directories, char **ret, Error **ret
         return fail(reterr, -ENOENT,
                     "the backup cannot be restored on this host: %s. Install the etcdutl (for etcd 3.4: etcdctl) that "
                     "belongs to its etcd in %s",
-                    objections ?: "etcdutl and etcdctl were not found", where);
+                    objections ?: PLAIN("etcdutl and etcdctl were not found"), where);
 }
 
 bool restore_program_bumps(const char *program) {

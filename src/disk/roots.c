@@ -121,7 +121,7 @@ static void add_obstacle(char ***list, const char *path) {
         _cleanup_free_ Error *why = NULL;
 
         if (path && strv_length(*list) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
-                obstacle_add(list, "%s", why ?: path);
+                obstacle_add(list, "%s", why ? why->text : path);
 }
 
 /* A new CA is added to what config.yaml trusts, but not to a file that is root's own. */
@@ -171,7 +171,7 @@ char **host_obstacles(void) {
         char **list = NULL;
 
         if (host_roots(&roots, &why) < 0)
-                obstacle_add(&list, "%s", why ?: "out of memory");
+                obstacle_add(&list, "%s", why ? why->text : "out of memory");
         add_obstacle(&list, DH_ETCD_CONFIG);
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
                 add_obstacle(&list, host_unit_files[0]);

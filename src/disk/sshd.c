@@ -4,8 +4,7 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/process.h"
 
 #define ASK_SECONDS 10U

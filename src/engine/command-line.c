@@ -4,9 +4,8 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/json-util.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "inspect/checks/check.h"
 
@@ -62,8 +61,8 @@ char *request_command(const Request *request, const char *option) {
         return strv_join(words, " ");
 }
 
-const char *advise_option(const Request *request, const char *host, const char *option, const char *purpose) {
+Phrase *advise_option(const Request *request, const char *host, const char *option, const char *purpose) {
         _cleanup_free_ char *command = request_command(request, option);
 
-        return command ? advise_on(host, purpose, "%s", command) : strerror(ENOMEM);
+        return command ? advise_on(host, purpose, "%s", command) : NULL;
 }

@@ -8,4 +8,4 @@
 char *request_command(const Request *request, const char *option);
 
 /* As advise_on(), with request_command(). */
-const char *advise_option(const Request *request, const char *host, const char *option, const char *purpose);
+Phrase *advise_option(const Request *request, const char *host, const char *option, const char *purpose);

@@ -196,7 +196,7 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
                 return fail(reterr, r,
                             "this host has no usable etcd root client: %s. Start the job on a host that has "
                             "%s, usually a node with an etcd member",
-                            error_text(why, r), DH_ROOT_CLIENT_DIR);
+                            CAUSE(why, r), DH_ROOT_CLIENT_DIR);
         text[strcspn(text, "\r\n")] = '\0';
         if (*text == '\0')
                 return fail(reterr, -EBADMSG, "%s is empty", path);

@@ -246,11 +246,11 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
         v->job.id = w->job;
         r = examine_cluster(w, &own, v, &why);
         if (r == -ECANCELED || r == -ENOMEM || !host_facts_known(&own))
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (r < 0) {
                 view_cluster_done(&v->cluster);
                 v->cluster.error_code = r;
-                v->cluster.error = strdup(error_text(why, r));
+                v->cluster.error = error_copy(CAUSE(why, r));
         }
 
         r = find_examined_hosts(w, &own, v, reterr);

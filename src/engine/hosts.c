@@ -3,13 +3,12 @@
 #include "hosts.h"
 
 #include "basic/error.h"
-#include "basic/problem.h"
 #include "basic/threads.h"
 #include "engine/recover/lost-host.h"
 #include "engine/steps/steps.h"
 #include "notes.h"
 
-int skip_step(char **ret_why, const char *why) {
+int skip_step(Error **ret_why, const char *why) {
         (void) fail(ret_why, -EALREADY, "%s", why);
         return 0;
 }
@@ -120,7 +119,7 @@ typedef struct Thread {
         HostQuery query;
         void *userdata;
         int r;
-        char *why;
+        Error *why;
 } Thread;
 
 static void run_host_thread(void *userdata) {
@@ -173,17 +172,17 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
                 return -ENOMEM;
 
         for (Thread *t = threads; t->host; t++) {
-                const char *why = error_text(t->why, t->r);
+
                 Host *h = t->host;
 
                 if (!host_is_lost(h))
                         h->reach = !h->this_host && host_is_unreachable(t->r) ? REACH_SILENT : REACH_ANSWERS;
                 if (h->reach == REACH_SILENT && h->role == ROLE_LEFT) /* what has left the cluster holds up no job */
-                        t->r = lost_host_leave_out(w, h, why, NULL);
+                        t->r = lost_host_leave_out(w, h, CAUSE(t->why, t->r), NULL);
                 h->failed = h->failed || t->r < 0;
                 if (t->r < 0)
-                        problem_locate(t->why, h->address);
-                result = fail_also(reterr, result, t->r, why);
+                        error_locate(&t->why, h->address);
+                result = fail_also(reterr, result, t->r, t->why);
                 free(t->why);
         }
         return result;

@@ -6,7 +6,7 @@
 #include "work.h"
 
 /* For check(): there is nothing to do, and why. Returns 0. */
-int skip_step(char **ret_why, const char *why);
+int skip_step(Error **ret_why, const char *why);
 
 /* What is done to one host. It runs beside the others of its kind, each in a thread: it may use the host's client, and
  * of the job what does not change meanwhile; no transaction and no etcd client. */

@@ -2,8 +2,7 @@
 
 #include "judge.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 
 #define MESSAGES_MAX 8U /* in one refusal */
 
@@ -26,15 +25,16 @@ static int collect_refusals(const Findings *findings, Moment moment, Error **ret
         int result = 0;
 
         for (const Finding *f = findings->first; f; f = f->next) {
-                _cleanup_free_ char *message = NULL;
+                _cleanup_free_ Error *message = NULL;
 
                 if (!finding_refuses(f, moment))
                         continue;
                 if (++n > MESSAGES_MAX)
-                        return fail_also(reterr, result, f->error, advise("For more findings, see", "dhetcd doctor"));
+                        return fail(reterr, result, "%s; %s", reterr ? *reterr : NULL,
+                                    advise("For more findings, see", "dhetcd doctor"));
 
                 message = finding_to_message(f);
-                result = fail_also(reterr, result, f->error, error_text(message, f->error));
+                result = fail_also(reterr, result, f->error, message);
         }
         return result;
 }
@@ -89,14 +89,14 @@ int judge(Work *w, const View *v, Moment moment, Error **reterr) {
                 return r;
 
         for (const Finding *f = findings.first; f; f = f->next) {
-                _cleanup_free_ char *message = NULL;
+                _cleanup_free_ Error *message = NULL;
 
                 if (baseline && f->known)
                         continue;
 
                 message = finding_to_message(f);
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
-                           message ?: f->evidence);
+                           (message ?: f->evidence)->text);
         }
 
         if (sets_baseline(moment)) {

@@ -7,7 +7,7 @@
 
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cnf-status.h"
 #include "former-access.h"
 #include "notes.h"
@@ -109,8 +109,8 @@ static void leave_replacement(Site *s, const CnfStatus *cnf) {
 
         tasks_add(&s->left, "replace",
                   format("cluster.cnf lacks the member %s, which does not answer. If that is to stay, run \"%s\" and "
-                         "\"%s\". If the new node is to take its place",
-                         old, advise(NULL, "%s", keep), advise(NULL, "dhetcd add %s", new)),
+                         "\"dhetcd add %s\". If the new node is to take its place",
+                         old, keep, new),
                   format("dhetcd replace %s %s", old, new));
 }
 
@@ -143,8 +143,7 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
         hosts = strv_join(others, " ");
         if (hosts && s->job.installer_awaits_nodes)
                 tasks_add(&s->left, "add",
-                          format("Add the new nodes of cluster.cnf to the cluster, best after \"%s\"",
-                                 advise(NULL, "dhetcd rehearse")),
+                          strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
                           format("dhetcd add %s", hosts));
         else if (s->job.edited_cnf)
                 leave_surplus(s, others, ", but only if you give the new nodes up");

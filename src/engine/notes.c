@@ -58,9 +58,9 @@ static const json_t *recall(const void *work, const char *key) {
 }
 
 /* Takes the value. */
-static int remember(Work *w, const char *key, json_t *value, Error **reterr) {
+static int remember(Work *w, const char *key, json_t *value, const Error *error, Error **reterr) {
         if (w->transaction)
-                return txn_remember(w->transaction, key, value, reterr);
+                return txn_remember(w->transaction, key, value, error, reterr);
 
         return json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value)) < 0 ? -ENOMEM : 0;
 }
@@ -72,14 +72,16 @@ void *notes_read(const Work *w, const RecordType *type, void *ret) {
         return ret;
 }
 
-int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) {
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, const Error *error,
+                Error **reterr) {
         const char *key;
         json_t *value = record_write_member(type, record, offset, &key);
 
-        return remember(w, key, value, reterr);
+        return remember(w, key, value, error, reterr);
 }
 
-int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) {
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, const Error *error,
+                 Error **reterr) {
         const char *key;
         _cleanup_json_ json_t *items = record_write_member(type, record, offset, &key), *all = NULL;
         const json_t *before = recall(w, key);
@@ -88,7 +90,7 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
         if (json_array_extend(all, items) < 0)
                 return -ENOMEM;
 
-        return remember(w, key, TAKE_PTR(all), reterr);
+        return remember(w, key, TAKE_PTR(all), error, reterr);
 }
 
 int notes_share(Work *w, const RecordType *type, const void *record) {
@@ -113,15 +115,15 @@ json_t *notes_for_takeover(const Work *w) {
         return json_object_size(notes) > 0 ? TAKE_PTR(notes) : NULL;
 }
 
-int note_summary(Work *w, Error **reterr, const char *format, ...) {
-        _cleanup_free_ char *text = NULL;
-        va_list ap;
+Error *notes_error(const Work *w, const char *text) {
+        return w->transaction ? txn_recall_error(w->transaction, text) : txn_noted_error(NULL, text);
+}
 
-        va_start(ap, format);
-        text = format_args(format, ap);
-        va_end(ap);
-        if (!text)
+int notes_take_summary(Work *w, Error *summary, Error **reterr) {
+        _cleanup_free_ Error *taken = summary;
+
+        if (!taken)
                 return -ENOMEM;
 
-        return NOTE(w, job_notes, summary, text, reterr);
+        return NOTE_ERROR(w, job_notes, summary, taken, reterr);
 }

@@ -18,19 +18,29 @@ Notes *notes_free(Notes *notes);
 
 /* Writes one member durably. */
 #define NOTE(w, name, member, value, reterr)                                                                           \
-        notes_write(w, name##_type(), &(name##_struct){ .member = (value) }, offsetof(name##_struct, member), reterr)
+        notes_write(w, name##_type(), &(name##_struct){ .member = (value) }, offsetof(name##_struct, member), NULL,    \
+                    reterr)
 #define NOTE_LIST(w, name, member, items, n, reterr)                                                                   \
         notes_write(w, name##_type(), &(name##_struct){ .member = (items), .n_##member = (n) },                        \
-                    offsetof(name##_struct, member), reterr)
+                    offsetof(name##_struct, member), NULL, reterr)
 
-/* Adds an item to a member that is a list. */
-#define NOTE_APPEND(w, name, member, item, reterr)                                                                     \
+/* Writes the sentence of an error to a member, and keeps its data. notes_error() returns the error of such a sentence,
+ * or NULL for NULL. Caller frees. */
+#define NOTE_ERROR(w, name, member, error, reterr)                                                                     \
+        notes_write(w, name##_type(), &(name##_struct){ .member = (error)->text }, offsetof(name##_struct, member),    \
+                    error, reterr)
+Error *notes_error(const Work *w, const char *text);
+
+/* Adds an item to a member that is a list. `error` is NULL, or the error whose sentence stands in the item. */
+#define NOTE_APPEND(w, name, member, item, error, reterr)                                                              \
         notes_append(w, name##_type(), &(name##_struct){ .member = (item), .n_##member = 1 },                          \
-                     offsetof(name##_struct, member), reterr)
+                     offsetof(name##_struct, member), error, reterr)
 
 void *notes_read(const Work *w, const RecordType *type, void *ret);
-int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) _must_check_;
-int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, Error **reterr) _must_check_;
+int notes_write(Work *w, const RecordType *type, const void *record, size_t offset, const Error *error,
+                Error **reterr) _must_check_;
+int notes_append(Work *w, const RecordType *type, const void *record, size_t offset, const Error *error,
+                 Error **reterr) _must_check_;
 
 /* Puts notes into the roster, with which they reach a host that takes the job over. Those that it has already stay. */
 int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
@@ -39,7 +49,8 @@ int notes_share(Work *w, const RecordType *type, const void *record) _must_check
 json_t *notes_for_takeover(const Work *w);
 
 /* Sets the text with which the job ends if it succeeds. */
-int note_summary(Work *w, Error **reterr, const char *format, ...) _printf_(3, 4) _must_check_;
+#define note_summary(w, reterr, ...) notes_take_summary(w, error_new(__VA_ARGS__), reterr)
+int notes_take_summary(Work *w, Error *summary, Error **reterr) _must_check_;
 
 /* ---- the engine's own notes, beside JobNotes ---- */
 

@@ -2,23 +2,22 @@
 
 #include "other-job.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 
 int other_job_wait(Work *w, LockQuery ask, void *userdata, Error **reterr) {
         uint64_t deadline = now_boot() + w->request->wait_timeout;
 
         for (;;) {
-                _cleanup_free_ char *by = NULL;
+                _cleanup_free_ Error *by = NULL;
                 int r = ask(w, userdata, &by, reterr);
 
                 if (r <= 0)
                         return r;
                 if (!w->transaction || !w->request->wait || now_boot() >= deadline) /* a probe never waits */
-                        return fail(reterr, -EBUSY, "%s", by);
-                work_waits(w, deadline, by);
+                        return fail_with(reterr, -EBUSY, by);
+                work_waits(w, deadline, by->text);
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)
                         return r;
@@ -51,7 +50,7 @@ static bool is_unreachable(const Work *w, const char *address) {
         return r == -EHOSTUNREACH || r == -ETIMEDOUT;
 }
 
-int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, Error **reterr) {
+int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, Error **ret_by, Error **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 
@@ -66,8 +65,8 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
                 return fail(reterr, -EBUSY, "%s is locked by job %s of %s, which does not answer. %s", host, job,
                             coordinator, advise("Take it over first", "dhetcd recover --takeover %s", job));
 
-        *ret_by = format("%s is locked by job %s of %s; %s. %s", host, job, coordinator ?: "?",
-                         advise_on(coordinator, "see", "dhetcd show %s", job),
-                         advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
+        *ret_by = error_new("%s is locked by job %s of %s; %s. %s", host, job, coordinator ?: "?",
+                            advise_on(coordinator, "see", "dhetcd show %s", job),
+                            advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
         return *ret_by ? 1 : -ENOMEM;
 }

@@ -6,13 +6,13 @@
 #include "work.h"
 
 /* Returns 1 and a sentence that names the other job, or 0 if there is none. */
-typedef int (*LockQuery)(Work *w, void *userdata, char **ret_by, Error **reterr);
+typedef int (*LockQuery)(Work *w, void *userdata, Error **ret_by, Error **reterr);
 
 /* Waits until the query finds no job. Returns -EBUSY if waiting is disabled or times out. */
 int other_job_wait(Work *w, LockQuery ask, void *userdata, Error **reterr) _must_check_;
 
 /* Answers as a LockQuery, from a host's facts. */
-int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by,
+int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, Error **ret_by,
                          Error **reterr) _must_check_;
 
 /* Returns -EBUSY if the lock belongs to another job of this host: that job is stuck, and is not retried while this one

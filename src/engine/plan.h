@@ -45,9 +45,9 @@ typedef struct Plan {
         /* ---- the end; the caller frees the sentences ---- */
 
         /* Returns a sentence on what the job has not achieved, which makes it a failed one, or NULL. */
-        char *(*missing)(struct Work *w);
+        Error *(*missing)(struct Work *w);
         /* The same for a job that another host has completed, with only the steps up to "unlock". */
-        char *(*missing_after_takeover)(struct Work *w);
+        Error *(*missing_after_takeover)(struct Work *w);
         bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
         /* Returns whether the job may start those of Deephaven's processes that it has stopped. If not, *ret_why may

@@ -3,7 +3,6 @@
 #include "probe.h"
 
 #include "basic/error.h"
-#include "basic/problem.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "engine/steps/steps.h"
@@ -112,13 +111,10 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_strv_ char **hazards = NULL, **remarks = NULL;
         _cleanup_free_ Error *why = NULL;
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Problem problem = {};
+
         int r;
 
         r = forecast_or_refuse(w, &cluster, &forecast, &why);
-        if (r < 0 && problem_of(why, &pool, &problem) < 0)
-                return -ENOMEM;
 
         for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)
                 if (strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i))) < 0)
@@ -133,21 +129,12 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .forecast = r < 0 ? NULL : &forecast,
                 .refused = r < 0,
                 .cause = r < 0 ? error_text(why, r) : NULL,
-                .next = problem.next,
+                .next = r < 0 && why ? why->next : (NextCommands){},
                 .nodes = request->nodes,
                 .hazards = hazards,
                 .remarks = remarks,
         });
         return *ret ? 0 : -ENOMEM;
-}
-
-static json_t *write_failure(const char *why) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Problem problem;
-
-        if (problem_of(why, &pool, &problem) < 0)
-                return NULL;
-        return probe_failure_write(&(ProbeFailure){ .error = problem.text, .next = problem.next });
 }
 
 static int write_doctor_answer(const View *v, const Findings *findings, json_t **ret) {
@@ -163,9 +150,7 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
         if (!answer.findings)
                 return -ENOMEM;
         for (const Finding *f = findings->first; f; f = f->next)
-                answer.findings[answer.n_findings++] = finding_to_record(f);
-        FOREACH_ITEM (finding, &answer, findings)
-                if (finding_record_set_next(finding, &answer.pool) < 0)
+                if (finding_to_record(f, &answer.pool, answer.findings + answer.n_findings++) < 0)
                         return -ENOMEM;
 
         if (h) {
@@ -310,6 +295,6 @@ json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int c
 
         r = answer_request(request, lookup, dir, cancel_fd, &answer, &why);
         if (r < 0)
-                return write_failure(error_text(why, r));
+                return probe_failure_of(CAUSE(why, r));
         return answer;
 }

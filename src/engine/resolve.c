@@ -6,9 +6,8 @@
 #include <netdb.h>
 
 #include "basic/config-lists.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/node-name.h"
-#include "basic/problem.h"
 #include "gather.h"
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
@@ -90,7 +89,7 @@ static int look_up_node(const Config *config, const char *name, char ***ret, Err
         if (*ret)
                 return 0;
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         *ret = TAKE_PTR(addresses);
         return 0;
@@ -119,7 +118,7 @@ static int find_members(Work *w, const char *name, char *const *of_host, char **
         if (r < 0)
                 return r;
         if (!v.cluster.list)
-                return fail(reterr, -EHOSTDOWN, "%s", error_text(v.cluster.error, -EHOSTDOWN));
+                return fail_with(reterr, -EHOSTDOWN, v.cluster.error);
 
         FOREACH_VIEW_MEMBER (m, &v) {
                 if (!member_address(m) || (!names_member(name, m) && !strv_contains(of_host, m->address)))
@@ -167,7 +166,7 @@ int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS
                         reterr, r,
                         "'%s' is not the name of a host, and the member list cannot be read: %s. Name the member by "
                         "its address",
-                        name, error_text(why, r));
+                        name, CAUSE(why, r));
 
         return fail(reterr, -ENOENT, "'%s' is not the name or ID of a member, nor a host name; %s", name,
                     advise("see", "dhetcd cluster"));

@@ -27,7 +27,7 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
                 if (r >= 0)
                         return r;
                 if (!is_worth_retrying(retry, r) || (deadline > 0 && now_boot() >= deadline))
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
 
                 if (deadline == 0) {
                         deadline = now_boot() + retry->timeout;

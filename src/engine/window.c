@@ -58,9 +58,10 @@ int window_arm(const Work *w) {
         return 0;
 }
 
-char *window_canceled(const Work *w) {
+Error *window_canceled(const Work *w) {
         if (w->request->deadline == 0 || now_real() < w->request->deadline)
                 return NULL;
-        return strdup("the maintenance window ended before the node was promoted; try again with a later --until, or "
-                      "without it");
+        return error_new(
+                "the maintenance window ended before the node was promoted; try again with a later --until, or "
+                "without it");
 }

@@ -18,4 +18,4 @@ int window_check(Work *w, const char *step, Error **reterr) _must_check_;
 int window_arm(const Work *w) _must_check_;
 
 /* Why the transaction was canceled, as a sentence that the caller frees; NULL where it was not the window's end. */
-char *window_canceled(const Work *w);
+Error *window_canceled(const Work *w);

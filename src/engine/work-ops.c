@@ -147,10 +147,10 @@ static void pause_before_retry(void *world, uint64_t usec) {
         (void) r; /* nothing cancels any more */
 }
 
-static char *missing(void *world) {
+static Error *missing(void *world) {
         Work *w = world;
         const Plan *plan = w->plan;
-        char *text = plan->missing ? plan->missing(w) : NULL;
+        Error *text = plan->missing ? plan->missing(w) : NULL;
 
         left_to_do_report(w);
         remains_note(w);
@@ -175,18 +175,18 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
         return r < 0 ? r : 1;
 }
 
-static char *canceled(void *world) {
+static Error *canceled(void *world) {
         const Work *w = world;
-        char *text;
+        Error *text;
 
         text = window_canceled(w);
         if (text)
                 return text;
 
         /* A step may end with -ECANCELED although no signal has come, as a rescue does that only shows its plan. */
-        if (sleep_or_cancel(w->cancel_fd, 0) == 0)
+        if (sleep_or_cancel(w->cancel_fd, 0) == 0 || !work_stop_cause(w))
                 return NULL;
-        return copy_or_null(work_stop_cause(w));
+        return error_new("%s", work_stop_cause(w));
 }
 
 static int conclude(void *world, TxnState state, Error **reterr) {
@@ -211,7 +211,7 @@ static bool is_refusal(void *world) {
         return w->plan->is_refusal && w->plan->is_refusal(w);
 }
 
-static char *advice(void *world) {
+static Error *advice(void *world) {
         return quorum_advice(world);
 }
 

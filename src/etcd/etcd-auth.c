@@ -115,7 +115,7 @@ static int login(EtcdClient *c, const char *endpoint, uint64_t deadline, Error *
                         return 0;
                 }
                 if (r == -EACCES || r == -ECANCELED || now_boot() >= deadline)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
         }
         return first;
 }

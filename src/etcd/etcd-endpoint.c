@@ -185,14 +185,14 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **re
                         return 0;
                 }
                 if (r == -ECANCELED || r == -ENOMEM)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 if (result == 0 || is_silence(result))
                         result = r;
                 if (strv_append(&all, error_text(why, r)) < 0)
                         return -ENOMEM;
         }
         text = strv_join(all, "; ");
-        return fail(reterr, result, "%s", error_text(text, result));
+        return fail(reterr, result, "%s", text ?: strerror(-result));
 }
 
 int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, Error **reterr) {

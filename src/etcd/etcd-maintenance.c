@@ -230,9 +230,9 @@ int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
         r = etcd_unary(c, q, &pb__compaction_response__descriptor, &answer, &why);
         if (r >= 0)
                 return 1;
-        if (why && strstr(why, "has been compacted"))
+        if (why && strstr(why->text, "has been compacted"))
                 return 0;
-        return fail(reterr, r, "%s", error_text(why, r));
+        return fail_with(reterr, r, why);
 }
 
 static ProtobufCBinaryData binary(const char *s) {
@@ -366,11 +366,11 @@ int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t r
         free(request.key.data);
         if (r >= 0)
                 return answer->n_kvs > 0;
-        if (why && strstr(why, "has been compacted"))
+        if (why && strstr(why->text, "has been compacted"))
                 return 1;
-        if (why && strstr(why, "is a future revision"))
+        if (why && strstr(why->text, "is a future revision"))
                 return 0;
-        return fail(reterr, r, "%s", error_text(why, r));
+        return fail_with(reterr, r, why);
 }
 
 int etcd_delete(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, Error **reterr) {

@@ -468,12 +468,12 @@ int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
         if (r >= 0)
                 return r;
         if (!ch->tls.on_unknown_certificate || !is_unknown_certificate(code))
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         /* The handshake has failed, so the server has not seen the request. */
         begun = now_boot();
         if (ch->tls.on_unknown_certificate(ch->endpoint, ch->tls.userdata, &why_unknown) < 0)
-                return fail(reterr, r, "%s%s%s", error_text(why, r), why_unknown ? "; " : "", why_unknown ?: "");
+                return fail(reterr, r, "%s%s%s", CAUSE(why, r), why_unknown ? "; " : "", why_unknown);
         if (t->deadline > begun)
                 t->deadline = deadline_after(t->deadline - begun);
         return transfer_once(ch, t, &code, reterr);

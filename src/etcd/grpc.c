@@ -179,10 +179,10 @@ static int transfer_twice(GrpcChannel *ch, const GrpcCall *call, Transfer *t, Er
 
         t->tls12 = true;
         r = grpc_channel_transfer(ch, t, &why);
-        if (r == -EKEYREJECTED && why && strstr(why, "protocol version"))
+        if (r == -EKEYREJECTED && why && strstr(why->text, "protocol version"))
                 return first;
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         grpc_clear_error(reterr);
         return r;
 }

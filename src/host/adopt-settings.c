@@ -73,7 +73,7 @@ static int place_file(const Call *c, const Stage *s, const SettingsAnswer *setti
         if (is_provided(s, r >= 0 ? &etcd : NULL, path, &content))
                 return 0;
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         r = stage_path(s, DH_ETCD_LATEST, &config_dir, reterr);
         if (r < 0)

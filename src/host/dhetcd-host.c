@@ -10,7 +10,6 @@
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "defrag-copy.h"
 #include "disk/own-address.h"
@@ -101,18 +100,19 @@ static int read_unit_request(Call *c, const char *job, const char *step, MethodF
         return json_file_read(files->request, &c->json, reterr);
 }
 
-static json_t *make_result(int error, const json_t *answer, const char *why) {
+static json_t *make_result(int error, const json_t *answer, const Error *why) {
         _cleanup_json_ json_t *empty = json_object();
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Problem problem;
+        _cleanup_free_ Error *problem = NULL;
 
         if (error >= 0)
                 return method_result_write(&(MethodResult){ .answer = answer ?: empty });
 
-        script_add_evidence(error_text(why, error));
-        if (problem_of(error_text(why, error), &pool, &problem) < 0)
+        problem = error_copy(CAUSE(why, error));
+        if (!problem)
                 return NULL;
-        return method_result_write(&(MethodResult){ .error = error, .why = problem.text, .problem = &problem });
+
+        script_add_evidence(&problem);
+        return method_result_write(&(MethodResult){ .error = error, .why = problem->text, .problem = problem });
 }
 
 int main(int argc, char *argv[]) {
@@ -156,6 +156,6 @@ int main(int argc, char *argv[]) {
         if (r >= 0)
                 return EXIT_SUCCESS;
         /* Then whoever waits reads the last line of the journal. */
-        fprintf(stderr, "%s\n", why ?: error_text(unwritten, r));
+        fprintf(stderr, "%s\n", error_text(why ?: unwritten, r));
         return EXIT_FAILURE;
 }

@@ -4,9 +4,8 @@
 
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "host/scripts/join-failure.h"
 #include "stop-calls.h"
 #include "systemd/journal.h"
@@ -33,19 +32,19 @@ static const char *last_line_of_etcd(char *const *lines) {
         return NULL;
 }
 
-static int fail_with_lines(const char *verb, uint64_t begun, int error, const char *why, Error **reterr) {
-        const char *advice = advise("See", "journalctl -u dh-etcd");
-        _cleanup_free_ char *complaints = NULL;
+static int fail_with_lines(const char *verb, uint64_t begun, int error, const Error *why, Error **reterr) {
+        _cleanup_free_ Error *advice = error_new("%s", advise("See", "journalctl -u dh-etcd"));
+        _cleanup_free_ Error *complaints = NULL;
         _cleanup_strv_ char **lines = NULL;
 
         (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
         complaints = join_failure_text(begun);
         if (complaints)
-                return fail(reterr, -EIO, "%s failed: %s. %s. %s", verb, error_text(why, error), complaints, advice);
+                return fail(reterr, -EIO, "%s failed: %s. %s. %s", verb, CAUSE(why, error), complaints, advice);
         if (journal_read_unit(DH_ETCD_UNIT, begun, LINES_MAX, &lines) < 0 || !lines)
-                return fail(reterr, -EIO, "%s failed: %s. %s", verb, error_text(why, error), advice);
+                return fail(reterr, -EIO, "%s failed: %s. %s", verb, CAUSE(why, error), advice);
 
-        return fail(reterr, -EIO, "%s failed: %s. Its journal has %s. %s", verb, error_text(why, error),
+        return fail(reterr, -EIO, "%s failed: %s. Its journal has %s. %s", verb, CAUSE(why, error),
                     quote_lines(/* host= */ NULL, DH_ETCD_UNIT, lines, last_line_of_etcd(lines)), advice);
 }
 

@@ -33,6 +33,7 @@ static int check_monit_files(const AdminUser *admin, Error **reterr) {
 
 int monit_find_admin(const Call *c, AdminUser *ret, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
+
         int r;
 
         r = admin_user_read(c->bus, /* known= */ NULL, ret, reterr);
@@ -45,7 +46,7 @@ int monit_find_admin(const Call *c, AdminUser *ret, Error **reterr) {
 
         r = check_monit_files(ret, &why);
         if (r < 0 && vendor_scripts_check(NULL) < 0)
-                return fail(reterr, r, "dh_monit is not run: %s", error_text(why, r));
+                return fail(reterr, r, "dh_monit is not run: %s", CAUSE(why, r));
         return 0;
 }
 
@@ -60,6 +61,7 @@ static char *monit_unit_name(void) {
 static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ char *failure = NULL;
         int r;
 
         u.description = "Deephaven's dh_monit";
@@ -70,7 +72,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         u.writes_anywhere = true;
         r = transient_unit_run(c->bus, &u, u.start_timeout + GRACE, NULL, &why);
         if (r < 0)
-                return fail(reterr, r, "\"dh_monit %s\" failed: %s", u.argv[1], error_text(why, r));
+                return fail(reterr, r, "\"dh_monit %s\" failed: %s", u.argv[1], CAUSE(why, r));
 
         r = unit_read_state(c->bus, u.name, &state, reterr);
         if (r < 0)
@@ -82,8 +84,8 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         if (!unit_failed_in_setup(&state) && !streq(state.result, "signal"))
                 return state.exec_main_status;
 
-        why = unit_failure_text(u.name, &state);
-        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.argv[1], error_text(why, -ENOMEM));
+        failure = unit_failure_text(u.name, &state);
+        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.argv[1], failure ?: strerror(ENOMEM));
 }
 
 int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) {

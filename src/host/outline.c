@@ -11,7 +11,7 @@
 
 #define NAMES_MAX 256U
 #define ENTRIES_MAX 2048U
-#define PLAIN "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
+#define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._-"
 
 /* The folders belong to other accounts, whose links are not followed. */
 static char **plain_paths_in(const char *folder) {
@@ -29,7 +29,7 @@ static char **plain_paths_in(const char *folder) {
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = NULL;
 
-                if (**name == '.' || (*name)[strspn(*name, PLAIN)] != '\0' || strstr(*name, "dhetcd"))
+                if (**name == '.' || (*name)[strspn(*name, PLAIN_CHARACTERS)] != '\0' || strstr(*name, "dhetcd"))
                         continue;
 
                 path = format("%s/%s", folder, *name);

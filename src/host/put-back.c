@@ -2,9 +2,8 @@
 
 #include "put-back.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "disk/lock-file.h"
 #include "protocol/job-kind.h"

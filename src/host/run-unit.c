@@ -5,11 +5,10 @@
 
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "method.h"
 #include "protocol/method-files.h"
@@ -27,7 +26,7 @@ static void pause_shortly(void) {
 
 /* ---- the end ---- */
 
-static int read_result(const MethodFiles *files, const char *unit, const char *how, json_t **ret, Error **reterr) {
+static int read_result(const MethodFiles *files, const char *unit, const Error *how, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *result = NULL;
         int r = json_file_read(files->result, &result, reterr);
 
@@ -49,7 +48,7 @@ static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const 
         if ((r >= 0 || r == -ENXIO) && path_exists(files->result) == 0)
                 return 0;
 
-        r = read_result(files, unit, why ?: "waiting for its unit failed", ret, reterr);
+        r = read_result(files, unit, why ?: PLAIN("waiting for its unit failed"), ret, reterr);
         if (r < 0)
                 return r;
 
@@ -103,10 +102,10 @@ static int run_method_unit(const Call *c, const MethodFiles *files, const char *
                         continue;
                 }
                 if (r < 0 && r != -ENXIO && !result)
-                        return fail(reterr, r, "%s cannot be started: %s", unit, error_text(why, r));
+                        return fail(reterr, r, "%s cannot be started: %s", unit, CAUSE(why, r));
 
                 unit_release(c->bus, unit);
-                return read_result(files, unit, why ?: "its unit was stopped", ret, reterr);
+                return read_result(files, unit, why ?: PLAIN("its unit was stopped"), ret, reterr);
         }
 }
 

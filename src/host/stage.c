@@ -195,11 +195,16 @@ static int take_anew(const Stage *s, Error **reterr) {
 }
 
 /* A message names the files as the host has them. */
-static void forget_copies(const Stage *s, char *text) {
+static void forget_copies(const Stage *s, int error, Error **reterr) {
+        _cleanup_free_ char *text = strdup((*reterr)->text);
+        _cleanup_free_ Error *reworded = NULL;
         size_t n = strlen(s->copies);
 
-        while (text && (text = strstr(text, s->copies)))
-                memmove(text, text + n, strlen(text + n) + 1);
+        for (char *at = text; at && (at = strstr(at, s->copies));)
+                memmove(at, at + n, strlen(at + n) + 1);
+
+        reworded = error_reword(*reterr, text);
+        (void) fail_with(reterr, error, reworded);
 }
 
 static int remove_copies(const Stage *s, Error **reterr) {
@@ -218,8 +223,8 @@ static int work_on_copies(void *userdata, Error **reterr) {
         const Task *t = userdata;
         int r = t->work(t->call, t->stage, reterr);
 
-        if (r < 0 && reterr)
-                forget_copies(t->stage, *reterr);
+        if (r < 0 && reterr && *reterr)
+                forget_copies(t->stage, r, reterr);
         if (r >= 0)
                 CALL_FAILPOINT(t->call, "made");
         return r;
@@ -279,7 +284,7 @@ int stage_run(const Call *c, StageWork work, StageEnd end, Error **reterr) {
                 r = replace_host_files(c, s.snapshot, /* keep_others= */ tries >= TRIES_MAX, &why);
                 if (r != -EAGAIN || tries >= TRIES_MAX) {
                         if (r < 0)
-                                (void) fail(reterr, r, "%s", error_text(why, r));
+                                (void) fail_with(reterr, r, why);
                         break;
                 }
                 r = snapshot_undo(s.snapshot, NULL, reterr);

@@ -45,7 +45,7 @@ int stop_calls(const Call *c, Error **reterr) {
                         r = unit_run_verb(c->bus, "StopUnit", *unit, STOP_TIMEOUT, &why);
                         if (r < 0 && r != -ENOENT)
                                 return fail(reterr, r, "%s is still running and cannot be stopped: %s", *unit,
-                                            error_text(why, r));
+                                            CAUSE(why, r));
                 }
         }
         return fail(reterr, -EBUSY, "new calls of job %s keep starting on this host", c->job);

@@ -5,13 +5,13 @@
 #include <inttypes.h>
 
 #include "basic/names.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 
-static char *explain_alarm(const char *type, const char *on, int64_t revision) {
+static Error *explain_alarm(const char *type, const char *on, int64_t revision) {
         /* etcd 3.5 names member 0 where it cannot tell whose data is wrong. */
         if (streq(type, "CORRUPT") && (!on || streq(on, "0")))
-                return format(
+                return error_new(
                         "alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses reads "
                         "and writes. %s; %s",
                         advise("Compare them", DH_ETCDCTL " endpoint hashkv --cluster"),
@@ -19,37 +19,38 @@ static char *explain_alarm(const char *type, const char *on, int64_t revision) {
 
         on = on ?: "a member";
         if (streq(type, "NOSPACE"))
-                return format("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
-                              "writes. %s. %s",
-                              on,
-                              advise("To discard the keys' history, free the space and clear the alarm",
-                                     "dhetcd defrag --compact"),
-                              advise("If a job has locked the hosts, run instead",
-                                     DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL
-                                                " alarm disarm",
-                                     revision));
+                return error_new(
+                        "alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
+                        "writes. %s. %s",
+                        on,
+                        advise("To discard the keys' history, free the space and clear the alarm",
+                               "dhetcd defrag --compact"),
+                        advise("If a job has locked the hosts, run instead",
+                               DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL
+                                          " alarm disarm",
+                               revision));
         if (streq(type, "CORRUPT"))
-                return format("alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
-                              "reads and writes. %s. %s",
-                              on,
-                              advise("Remove that member, clear the alarm, and add it again with empty data",
-                                     "dhetcd remove %s && " DH_ETCDCTL
-                                     " alarm disarm && dhetcd add --move-data-aside %s",
-                                     on, on),
-                              advise("If it is the only member, or is gone, see", "dhetcd doctor"));
-        return format("alarm %s on %s. %s", type, on,
-                      advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));
+                return error_new(
+                        "alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
+                        "reads and writes. %s. %s",
+                        on,
+                        advise("Remove that member, clear the alarm, and add it again with empty data",
+                               "dhetcd remove %s && " DH_ETCDCTL " alarm disarm && dhetcd add --move-data-aside %s", on,
+                               on),
+                        advise("If it is the only member, or is gone, see", "dhetcd doctor"));
+        return error_new("alarm %s on %s. %s", type, on,
+                         advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));
 }
 
-char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
+Error *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
         _cleanup_free_ char *copy = strdup(alarms);
-        _cleanup_strv_ char **all = NULL;
+        _cleanup_free_ Error *all = NULL;
         char *saved = NULL;
 
         if (!copy)
                 return NULL;
         for (char *alarm = strtok_r(copy, ";", &saved); alarm; alarm = strtok_r(NULL, ";", &saved)) {
-                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *text = NULL;
                 char *at = strstr(alarm, " at ");
                 const char *on;
 
@@ -57,8 +58,7 @@ char *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address,
                         *at = '\0';
                 on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : NULL;
                 text = explain_alarm(alarm + (*alarm == ' '), on, revision);
-                if (!text || strv_append(&all, text) < 0)
-                        return NULL;
+                (void) fail(&all, -EUCLEAN, "%s%s%s", all, all ? ". " : "", text);
         }
-        return strv_join(all, ". ");
+        return TAKE_PTR(all);
 }

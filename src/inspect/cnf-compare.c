@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "protocol/job-kind.h"
+#include "basic/advice.h"
 
 /* ---- the jobs of this host ---- */
 

@@ -6,8 +6,7 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/history/history.h"
@@ -165,11 +164,11 @@ static char *own_endpoint(const HostFacts *own) {
         return address_url(address, DH_ETCD_CLIENT_PORT);
 }
 
-static void note_list_error(ViewCluster *c, int error, const char *why) {
+static void note_list_error(ViewCluster *c, int error, const Error *why) {
         if (c->error)
                 return;
 
-        c->error = strdup(error_text(why, error));
+        c->error = error_copy(CAUSE(why, error));
         c->error_code = error;
 }
 
@@ -188,11 +187,11 @@ static int try_list(const Inspector *in, const char *endpoint, ListSource source
                 return 0;
         }
         if (list->n == 0) {
-                note_list_error(c, -EPROTO, "the member list is empty");
+                note_list_error(c, -EPROTO, PLAIN("the member list is empty"));
                 return 0;
         }
         if (cluster_id != 0 && list->cluster_id != cluster_id) {
-                why = format("%s belongs to a different cluster from this host's member", endpoint);
+                why = error_new("%s belongs to a different cluster from this host's member", endpoint);
                 note_list_error(c, -EUCLEAN, why);
                 return 0;
         }
@@ -222,7 +221,7 @@ static int find_list_of_quorum(const Inspector *in, char *const *endpoints, uint
                 if (ret_alive && strv_append(ret_alive, *url) < 0)
                         return -ENOMEM;
                 if (sign == SIGN_NO_LEADER) {
-                        why = format("%s has no leader", *url);
+                        why = error_new("%s has no leader", *url);
                         note_list_error(c, -EHOSTDOWN, why);
                         continue;
                 }
@@ -286,7 +285,7 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
                 free(TAKE_PTR(c->error));
         else if (need_quorum)
                 return fail(reterr, c->error_code, "the cluster does not answer: %s; %s",
-                            error_text(c->error, c->error_code), advise("see", "dhetcd doctor"));
+                            CAUSE(c->error, c->error_code), advise("see", "dhetcd doctor"));
 
         return c->list ? add_listed_members(c) : assume_members(own, v);
 }
@@ -342,7 +341,7 @@ int inspect_member(const Inspector *in, View *v, ViewMember *m) {
                         (void) fail(&m->error, r, "it is running, but its status needs a login, which needs a quorum");
                 else
                         m->sign = SIGN_UNKNOWN;
-                m->error = m->error ?: strdup(strerror(-r));
+                m->error = m->error ?: error_new("%s", strerror(-r));
                 return 0;
         }
 

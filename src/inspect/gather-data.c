@@ -169,7 +169,7 @@ int inspect_data(const Inspector *in, View *v) {
                 if (r >= 0 || r == -ECANCELED || r == -ENOMEM)
                         return r;
 
-                v->cluster.data_error = strdup(error_text(why, r));
+                v->cluster.data_error = error_copy(CAUSE(why, r));
                 if (!v->cluster.data_error)
                         return -ENOMEM;
                 if (r == -ETIMEDOUT)

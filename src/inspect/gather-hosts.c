@@ -91,7 +91,7 @@ static int query_host(const Query *query) {
                 return r;
         if (r < 0) {
                 host->error_code = r;
-                host->error = host->error ?: format("%s: %s", h->address, strerror(-r));
+                host->error = host->error ?: error_new("%s: %s", h->address, strerror(-r));
                 return host->error ? 0 : -ENOMEM;
         }
 
@@ -112,7 +112,7 @@ static int query_host(const Query *query) {
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0 && !host->admin_error)
-                host->admin_error = strdup(strerror(-r));
+                host->admin_error = error_new("%s", strerror(-r));
         return 0;
 }
 

@@ -24,7 +24,7 @@ int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, Err
         *ret = SIGN_UNKNOWN;
         r = etcd_has_leader_metric(in->etcd, endpoint, LIVENESS_TIMEOUT, &why);
         if (r == -ECANCELED || etcd_error_is_transient(r))
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (r >= 0)
                 *ret = r > 0 ? SIGN_LEADER : SIGN_NO_LEADER;
         return 0;

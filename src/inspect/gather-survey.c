@@ -241,7 +241,7 @@ static int survey_host(const Survey *s) {
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {
-                host->survey_error = host->survey_error ?: strdup(strerror(-r));
+                host->survey_error = host->survey_error ?: error_new("%s", strerror(-r));
                 return host->survey_error ? 0 : -ENOMEM;
         }
 

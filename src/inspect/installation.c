@@ -4,7 +4,7 @@
 
 #include <assert.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 
 static bool has_all_etcd_nodes_of(const CnfNodes *nodes, const CnfNodes *other) {
         for (const CnfNode *node = other->items; node < other->items + other->n; node++) {

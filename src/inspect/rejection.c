@@ -2,7 +2,7 @@
 
 #include "rejection.h"
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "etcd/etcd-log.h"
 #include "protocol/deadlines.h"
 
@@ -31,9 +31,9 @@ static bool is_address_of_a_host(const View *v, const char *address) {
         return false;
 }
 
-char *rejection_describe(const char *to, char *const *journal, const char *from, const HostFacts *facts,
-                         const View *v) {
-        _cleanup_free_ char *of_stranger = NULL;
+Error *rejection_describe(const char *to, char *const *journal, const char *from, const HostFacts *facts,
+                          const View *v) {
+        _cleanup_free_ Error *of_stranger = NULL;
 
         for (size_t i = strv_length(journal); i > 0; i--) {
                 char source[ADDRESS_MAX];
@@ -42,19 +42,19 @@ char *rejection_describe(const char *to, char *const *journal, const char *from,
                 if (!words)
                         continue;
                 if (streq(source, from))
-                        return format("The etcd of %s logs about %s: %s", to, source, quote(to, "etcd", words));
+                        return error_new("The etcd of %s logs about %s: %s", to, source, quote(to, "etcd", words));
                 if (strv_contains(facts->addresses, source))
-                        return format("The connections of %s leave from its address %s, about which the etcd of %s "
-                                      "logs: %s",
-                                      from, source, to, quote(to, "etcd", words));
+                        return error_new("The connections of %s leave from its address %s, about which the etcd of %s "
+                                         "logs: %s",
+                                         from, source, to, quote(to, "etcd", words));
                 if (v && !of_stranger && !is_address_of_a_host(v, source))
-                        of_stranger = format("The etcd of %s logs about %s, which may be a NAT between the two: %s", to,
-                                             source, quote(to, "etcd", words));
+                        of_stranger = error_new("The etcd of %s logs about %s, which may be a NAT between the two: %s",
+                                                to, source, quote(to, "etcd", words));
         }
         return TAKE_PTR(of_stranger);
 }
 
-char *view_rejection(const View *v, const ViewHost *from, const char *url) {
+Error *view_rejection(const View *v, const ViewHost *from, const char *url) {
         char address[ADDRESS_MAX];
         const ViewHost *to;
         uint16_t port;

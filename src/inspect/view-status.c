@@ -13,6 +13,7 @@ static const char *role_of(const View *v, const ViewMember *m) {
 }
 
 static int describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
+        const char *silence = m->error ? m->error->text : NULL;
         static const char *const healths[] = {
                 [MEMBER_NOT_STARTED] = "not started", [MEMBER_NO_ANSWER] = "no answer", [MEMBER_OTHER] = "other member",
                 [MEMBER_NO_LEADER] = "no leader",     [MEMBER_ALARM] = "alarm",         [MEMBER_LAGGING] = "lagging",
@@ -30,7 +31,7 @@ static int describe_member(const View *v, const ViewMember *m, Pool **pool, Memb
                 .role = role_of(v, m),
                 .health = healths[member_runs_without_status(m) ? MEMBER_NO_LEADER : m->health],
                 .answers = member_answers(m),
-                .error = pool_text(pool, member_answers(m) ? s->errors : m->error),
+                .error = pool_text(pool, member_answers(m) ? s->errors : silence),
         };
         if (!member_answers(m))
                 return 0;
@@ -59,7 +60,7 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
                 [LIST_OF_ONE_MEMBER] = "one member",
                 [LIST_OF_QUORUM] = "quorum",
         };
-        _cleanup_free_ char *alarms = view_explain_alarms(v, /* by_address= */ false);
+        _cleanup_free_ Error *alarms = view_explain_alarms(v, /* by_address= */ false);
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_strv_ char **strangers = NULL;
         const ViewCluster *c = &v->cluster;
@@ -79,9 +80,9 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
                 .lost = view_quorum_is_lost(v),
                 .login_refused = view_login_is_refused(v),
                 .alarms = pool_text(&pool, c->alarms),
-                .alarms_explained = pool_text(&pool, alarms),
+                .alarms_explained = pool_text(&pool, alarms ? alarms->text : NULL),
                 .list = sources[c->source],
-                .list_error = pool_text(&pool, c->error),
+                .list_error = pool_text(&pool, c->error ? c->error->text : NULL),
                 .foreign_endpoints = pool_texts(&pool, strangers),
         };
         if (!status.members || !status.foreign_endpoints)

@@ -344,7 +344,7 @@ static const char *address_of_member(uint64_t id, const void *userdata) {
         return m ? member_address(m) : NULL;
 }
 
-char *view_explain_alarms(const View *v, bool by_address) {
+Error *view_explain_alarms(const View *v, bool by_address) {
         if (!v->cluster.alarms)
                 return NULL;
 

@@ -47,7 +47,7 @@ typedef struct ViewMember {
         EtcdStatus status; /* valid if it answers */
         uint64_t lag;
         bool silent;     /* nothing at all answers there */
-        char *error;     /* why it does not answer */
+        Error *error;    /* why it does not answer */
         MemberSign sign; /* asked only where no quorum gave the member list */
 
         bool has_metrics;
@@ -66,7 +66,7 @@ typedef struct ViewStranger {
 typedef struct ViewCluster {
         ListSource source;
         EtcdMembers *list;
-        char *error;      /* why no quorum gave the list */
+        Error *error;     /* why no quorum gave the list */
         int error_code;   /* with that text */
         bool id_is_own;   /* the list has the cluster ID of this host's member */
         char **endpoints; /* of this host's root client */
@@ -79,12 +79,12 @@ typedef struct ViewCluster {
         size_t n_strangers;
         bool auth_off; /* etcd asks nobody for a password */
         uint64_t leader;
-        char *alarms;       /* as etcd_alarms() has them; NULL: none */
-        char *alarms_error; /* why the alarms and the authentication are unknown, although a voter works */
+        char *alarms;        /* as etcd_alarms() has them; NULL: none */
+        Error *alarms_error; /* why the alarms and the authentication are unknown, although a voter works */
         int64_t revision;
 
         int64_t data_revision; /* at which the voters' data was compared */
-        char *data_error;      /* why it could not be */
+        Error *data_error;     /* why it could not be */
 } ViewCluster;
 
 typedef struct ViewHost {
@@ -96,17 +96,17 @@ typedef struct ViewHost {
         bool misses_entries; /* another host has entries of the history that this one has to catch up with */
 
         HostFacts facts; /* without an answer: `error` */
-        char *error;
+        Error *error;
         int error_code;
         int64_t clock_skew;             /* microseconds that its clock is ahead of this host's */
         char cannot_reach[ADDRESS_MAX]; /* a host that answers this one, but not that one; "": none is known */
         HostAdmin admin;                /* without a name: not asked, or `admin_error` */
-        char *admin_error;
+        Error *admin_error;
         SurveyAnswer survey; /* empty: not asked, or `survey_error` */
-        char *survey_error;
+        Error *survey_error;
         DeephavenFacts deephaven; /* empty: not asked */
-        char **journal;   /* of its etcd after the survey; only where another host's connection to it has failed */
-        char *undo_error; /* why it gave no facts for `after_undo` */
+        char **journal;    /* of its etcd after the survey; only where another host's connection to it has failed */
+        Error *undo_error; /* why it gave no facts for `after_undo` */
 } ViewHost;
 
 /* In a rehearsal the new nodes run as a cluster of their own, and stand in the view as learners. */
@@ -234,7 +234,7 @@ size_t view_fault_tolerance(const View *v);
 bool view_has_voters_apart(const View *v);
 
 /* Returns a sentence for each alarm with the commands that clear it, or NULL. Caller frees. */
-char *view_explain_alarms(const View *v, bool by_address);
+Error *view_explain_alarms(const View *v, bool by_address);
 
 /* The status borrows nothing from the view. */
 int view_cluster_status(const View *v, ClusterStatus *ret) _must_check_;

@@ -7,7 +7,6 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "doctor-metrics.h"
 #include "finding-news.h"
@@ -110,8 +109,7 @@ static int report_failure(sd_bus *bus, const char *unit, const char *cause, Erro
         if (overdue_failure_is_known(unit))
                 return 0;
 
-        text = format("%s has failed%s%s\n\n%s\n", unit, *cause ? ": " : "", cause,
-                      advise("See", "journalctl -e -u '%s'", unit));
+        text = format("%s has failed%s%s\n\nSee: journalctl -e -u '%s'\n", unit, *cause ? ": " : "", cause, unit);
         if (!text)
                 return -ENOMEM;
         return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);

@@ -64,7 +64,7 @@ int overdue_start(sd_bus *bus, OverdueFailure *on_failure, Error **reterr) {
                 if (r >= 0)
                         continue;
 
-                r = on_failure(bus, *unit, error_text(error.message, r), reterr);
+                r = on_failure(bus, *unit, error.message ?: strerror(-r), reterr);
                 if (r < 0)
                         return r;
         }

@@ -27,6 +27,3 @@ typedef struct FindingRecord {
         NextCommands next;
 } FindingRecord;
 DECLARE_RECORD(FindingRecord, finding_record);
-
-/* Fills in `next` from the other members. */
-int finding_record_set_next(FindingRecord *finding, Pool **pool) _must_check_;

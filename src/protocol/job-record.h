@@ -84,7 +84,7 @@ typedef struct JobRecord {
         const RecordedEnd *own_end;   /* how the job itself ended, once a rollback was requested */
         const JobRollback *rollbacks; /* oldest first */
         size_t n_rollbacks;
-        const Problem *problem; /* of the newest result; NULL while the job is open, and up to 1.2.0 */
+        const Error *problem; /* of the newest result; NULL while the job is open, and up to 1.2.0 */
 } JobRecord;
 DECLARE_RECORD(JobRecord, job_record);
 

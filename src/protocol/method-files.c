@@ -40,10 +40,8 @@ int method_answer(const json_t *result, json_t **ret, Error **reterr) {
         r = method_result_read(result, &read, reterr);
         if (r < 0)
                 return r;
-        if (read.error < 0) {
-                problem_received(read.why, read.problem, /* host= */ NULL);
-                return fail(reterr, read.error, "%s", error_text(read.why, read.error));
-        }
+        if (read.error < 0)
+                return fail_with(reterr, read.error, read.problem ?: PLAIN(read.why ?: strerror(-read.error)));
 
         *ret = json_incref((json_t *) read.answer);
         return 0;

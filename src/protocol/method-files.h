@@ -31,7 +31,7 @@ typedef struct MethodResult {
         const json_t *answer;
         int error; /* a negative errno, or 0 with an answer */
         const char *why;
-        const Problem *problem; /* the data of `why` */
+        const Error *problem; /* the data of `why` */
 } MethodResult;
 DECLARE_RECORD(MethodResult, method_result);
 

@@ -2,7 +2,7 @@
 #pragma once
 
 /* Reads the commands from the text of a job that a release up to 1.2.0 has ended, which stored nothing else. Newer jobs
- * store a problem; see basic/problem.h. Those releases wrote these forms:
+ * store a problem; see basic/error.h. Those releases wrote these forms:
  *
  *      ...; recover it first: dhetcd recover 0123abcd                  after a colon, to the end of the clause
  *      Stop it with "systemctl stop dh-etcd"                           in quotes or parentheses

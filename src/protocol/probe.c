@@ -63,10 +63,14 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
         FIELD(remarks));
 /* clang-format on */
 
-bool probe_failure_receive(const json_t *answer, ProbeFailure *ret) {
-        if (probe_failure_read(answer, ret, NULL) < 0)
-                return false;
+Error *probe_failure_error(const json_t *answer) {
+        _cleanup_(probe_failure_done) ProbeFailure failure = {};
 
-        problem_received(ret->error, &(Problem){ .next = ret->next }, /* host= */ NULL);
-        return true;
+        if (probe_failure_read(answer, &failure, NULL) < 0)
+                return NULL;
+        return error_copy(&(Error){ .text = failure.error, .next = failure.next });
+}
+
+json_t *probe_failure_of(const Error *error) {
+        return probe_failure_write(&(ProbeFailure){ .error = error->text, .next = error->next });
 }

@@ -31,8 +31,9 @@ typedef struct ProbeFailure {
 } ProbeFailure;
 DECLARE_RECORD(ProbeFailure, probe_failure);
 
-/* Returns whether the answer is a failure. The failure's commands then go with its message; see problem.h. */
-bool probe_failure_receive(const json_t *answer, ProbeFailure *ret);
+/* Convert between an error and such an answer. The error is NULL if the answer is no failure. Caller frees. */
+Error *probe_failure_error(const json_t *answer);
+json_t *probe_failure_of(const Error *error);
 
 typedef struct ResolveAnswer {
         Pool *pool;

@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <poll.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/problem.h"
 #include "basic/string-util.h"
@@ -34,7 +34,7 @@ struct HostClient {
         char **command;            /* the command line of ssh; NULL for the local bus */
         char *coordinator;         /* the host that drives the job, as named in each call; or NULL */
         char entry[ENTRY_ID_SIZE]; /* the history entry that each call names, or "" */
-        char *unusable;            /* why no ssh command could be made; every call fails with this text */
+        Error *unusable;           /* why no ssh command could be made; every call fails with this text */
         int cancel_fd;
         HostUnreachableHandler on_unreachable; /* or NULL */
         void *on_unreachable_userdata;
@@ -171,7 +171,7 @@ static bool is_denial(const sd_bus_error *e) {
                sd_bus_error_has_name(e, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED);
 }
 
-static const char *see_daemon(const HostClient *h) {
+static Phrase *see_daemon(const HostClient *h) {
         return advise_on(h->address, "see", "journalctl -u dhetcdd");
 }
 
@@ -255,27 +255,34 @@ static bool may_advise(const HostClient *h, const NextCommand *next, const char 
         return strncmp(next->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(next->command, ";&|<>$`\\()\n");
 }
 
-/* Remembers the data that the host has sent with the message of an error. */
-static void receive_problem(const HostClient *h, sd_bus_message *answer, const char *message) {
-        _cleanup_(problem_done) Problem problem = {};
+/* Gives an error the data that the host has sent with it. Commands without a host are for that host. */
+static int receive_problem(const HostClient *h, sd_bus_message *answer, int error, Error **reterr) {
+        const char *host = h->local ? NULL : h->address, *text;
+        _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_json_ json_t *json = NULL;
-        const char *text;
+        Error problem;
         size_t n = 0;
 
-        if (sd_bus_message_rewind(answer, true) < 0 || sd_bus_message_read(answer, "ss", NULL, &text) <= 0 ||
-            strlen(text) > ANSWER_SIZE_MAX)
-                return;
+        if (!reterr || !*reterr || sd_bus_message_rewind(answer, true) < 0 ||
+            sd_bus_message_read(answer, "ss", NULL, &text) <= 0 || strlen(text) > ANSWER_SIZE_MAX)
+                return error;
 
         json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (problem_read(json, &problem, NULL) < 0)
-                return;
+        if (record_read(problem_type(), json, &pool, &problem, NULL) < 0)
+                return error;
 
-        FOREACH_ITEM (next, &problem.next, items)
-                if (may_advise(h, next, message))
+        FOREACH_ITEM (next, &problem.next, items) {
+                next->host = next->host ?: host;
+                if (may_advise(h, next, (*reterr)->text))
                         problem.next.items[n++] = *next;
+        }
         problem.next.n_items = n;
+        FOREACH_ITEM (q, &problem, evidence)
+                q->host = q->host ?: host;
+        problem.host = problem.host ?: host;
+        problem.text = "";
 
-        problem_received(message, &problem, h->local ? NULL : h->address);
+        return fail(reterr, error, "%s%s", *reterr, &problem);
 }
 
 typedef enum HintCommand {
@@ -323,27 +330,28 @@ static const char *without_address(const HostClient *h, const char *words) {
 }
 
 /* Returns the advice for a hint. Caller frees; NULL on OOM. */
-static char *advise_on_hint(const HostClient *h, const Hint *hint, const char *ssh) {
+static Error *advise_on_hint(const HostClient *h, const Hint *hint, const char *ssh) {
         bool is_new = hint->command == HINT_FIRST_TRUST;
 
         if ((is_new || hint->command == HINT_AUTHORIZE) && !ssh_command_has_key(h->command))
-                return strdup(advise("this host has no ssh key; run", "dhetcd setup %s", h->address));
+                return error_new("%s", advise("this host has no ssh key; run", "dhetcd setup %s", h->address));
         if (is_new && ssh_command_is_of_setup(h->command))
-                return strdup(advise("its ssh host key is unknown; run", "dhetcd setup %s", h->address));
+                return error_new("%s", advise("its ssh host key is unknown; run", "dhetcd setup %s", h->address));
         if (is_new || hint->command == HINT_TRUST)
-                return strdup(advise(hint->hint, "dhetcd trust %s", h->address));
+                return error_new("%s", advise(hint->hint, "dhetcd trust %s", h->address));
         if (hint->command == HINT_AUTHORIZE)
-                return format(
+                return error_new(
                         "%s. %s", advise(hint->hint, "%s", ssh),
                         advise("If that host does not accept this host's key, run", "dhetcd setup %s", h->address));
         if (hint->command == HINT_SSH)
-                return strdup(advise(hint->hint, "%s", ssh));
-        return strdup(hint->hint);
+                return error_new("%s", advise(hint->hint, "%s", ssh));
+        return error_new("%s", hint->hint);
 }
 
 static int explain_not_reached(HostClient *h, Error **reterr) {
         const char *words = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
-        _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command), *advice = NULL;
+        _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command);
+        _cleanup_free_ Error *advice = NULL;
         const char *ssh = command ?: "ssh";
         const Hint *hint;
         int error;
@@ -488,12 +496,9 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Erro
                 return not_answered(h, call, r, reterr);
 
         e = sd_bus_message_get_error(answer);
-        if (e) {
-                r = error_answer(h, call, e, reterr);
-                if (reterr)
-                        receive_problem(h, answer, *reterr);
-                return r;
-        }
+        if (e)
+                return receive_problem(h, answer, error_answer(h, call, e, reterr), reterr);
+
         *ret = TAKE_PTR(answer);
         return 0;
 }

@@ -10,7 +10,7 @@ static int send_call(sd_bus *bus, sd_bus_message *call, uint64_t timeout, const 
                      Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
-        _cleanup_(probe_failure_done) ProbeFailure failure = {};
+        _cleanup_free_ Error *failure = NULL;
         _cleanup_json_ json_t *json = NULL;
         const char *text;
         int r;
@@ -18,15 +18,16 @@ static int send_call(sd_bus *bus, sd_bus_message *call, uint64_t timeout, const 
         r = sd_bus_call(bus, call, timeout, &error, &reply);
         if (r < 0)
                 return fail(reterr, sd_bus_error_has_name(&error, DHETCD_ERROR_BUSY) ? -EBUSY : r, "%s",
-                            error_text(error.message, r));
+                            error.message ?: strerror(-r));
 
         r = sd_bus_message_read_basic(reply, 's', &text);
         if (r < 0)
                 return r;
 
         json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (probe_failure_receive(json, &failure))
-                return fail(reterr, -EREMOTEIO, "%s", failure.error);
+        failure = probe_failure_error(json);
+        if (failure)
+                return fail_with(reterr, -EREMOTEIO, failure);
         return record_read_owned(type, json, ret, reterr);
 }
 

@@ -5,9 +5,8 @@
 #include <glob.h>
 
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "disk/add-timer.h"
 #include "disk/backup/backup-store.h"
 #include "disk/history/history.h"

@@ -134,7 +134,7 @@ static int revoke_host(Action *a, const char *account, const char *address, Erro
         if (r < 0 || a->request.dry_run)
                 return r;
         if (asked < 0)
-                return fail(reterr, asked, "%s", error_text(silent, asked));
+                return fail_with(reterr, asked, silent);
 
         r = revocation_check_files(&sshd, account, address, v.key, reterr);
         if (r < 0)

@@ -13,7 +13,7 @@ typedef struct Trial {
         const SshOptions *ssh;
         const char *address;
         int error;
-        char *why;
+        Error *why;
 } Trial;
 
 static void try_peer(void *item) {

@@ -140,7 +140,7 @@ static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answe
         int r;
 
         if (request->n_peers > SURVEY_PEERS_MAX)
-                return answer_add_failure(answer, "the peer ports", -E2BIG, "there are too many");
+                return answer_add_failure(answer, "the peer ports", -E2BIG, PLAIN("there are too many"));
 
         if (has_peers(request, /* tls= */ false)) {
                 r = tasks_start(tasks, "the ports of the new nodes", nobody, survey_peers_by_tcp, request);
@@ -152,7 +152,8 @@ static int start_peers(Tasks *tasks, const SurveyRequest *request, json_t *answe
 
         if (service_account_find(request->etcd_user ?: "etcd", request->etcd_group, request->etcd_groups, &etcd, NULL) <
             0)
-                return answer_add_failure(answer, "the peer ports", -ESRCH, "the user that etcd runs as was not found");
+                return answer_add_failure(answer, "the peer ports", -ESRCH,
+                                          PLAIN("the user that etcd runs as was not found"));
 
         return tasks_start(tasks, "the peer ports", (Account){ etcd.uid, etcd.gid, &etcd }, survey_peers_by_tls,
                            request);
@@ -284,7 +285,7 @@ static int run_trial(const TrialInput *input, TrialAnswer *answer, Error **reter
 
         if (answer->started && input->client_url) {
                 answer->error = trial_root_client(input, answer, &why);
-                answer->why = pool_text(&answer->pool, why);
+                answer->why = pool_text(&answer->pool, why ? why->text : NULL);
         }
 
         if (answer->error >= 0) {

@@ -19,7 +19,7 @@ typedef struct Try {
         const char *url;
         EtcdClient *client; /* NULL: the endpoint is skipped */
         int error;
-        char *why;
+        Error *why;
         uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
         bool learner;
         char *scratch_url;  /* where a node of a rehearsal answers for this endpoint; else NULL */
@@ -32,13 +32,13 @@ struct Folder {
         char *stamp;         /* NULL: a file of the login is missing */
         ClientFolder *files; /* NULL: they cannot be used */
         int error;
-        char *why;
+        Error *why;
         Try *tries;          /* one for each endpoint, shared by folders that connect alike */
         EtcdClient *client;  /* for the login; NULL: this folder makes none of its own */
         const Folder *login; /* the folder whose login counts for this one; NULL: none */
         bool logged_in;
         int login_error;
-        char *login_why;
+        Error *login_why;
 };
 
 typedef struct Folders {

@@ -32,7 +32,7 @@ typedef struct Peer {
         int ca_fd; /* with `trust`: the member's CAs and those */
         EtcdClient *client;
         int error;
-        char *why;
+        Error *why;
 } Peer;
 
 typedef struct Peers {

@@ -19,7 +19,7 @@
 #define ERROR_SIZE_MAX 400U
 #define WAIT_NSEC 2000000
 
-const char *error_line(SurveyAnswer *answer, int error, const char *why) {
+const char *error_line(SurveyAnswer *answer, int error, const Error *why) {
         if (error >= 0)
                 return NULL;
 
@@ -27,7 +27,7 @@ const char *error_line(SurveyAnswer *answer, int error, const char *why) {
                        ?: strerror(-error);
 }
 
-static json_t *failure_write(const char *what, int error, const char *why) {
+static json_t *failure_write(const char *what, int error, const Error *why) {
         _cleanup_(survey_answer_done) SurveyAnswer part = {};
         char *failures[] = { pool_format(&part.pool, "%s: %s", what, error_line(&part, error, why)), NULL };
 
@@ -170,7 +170,7 @@ static int merge(json_t *answer, json_t *part) {
         return 0;
 }
 
-int answer_add_failure(json_t *answer, const char *what, int error, const char *why) {
+int answer_add_failure(json_t *answer, const char *what, int error, const Error *why) {
         _cleanup_json_ json_t *part = failure_write(what, error, why);
 
         if (!part)

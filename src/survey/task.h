@@ -41,10 +41,10 @@ int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction ru
 int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) _must_check_;
 
 /* Reports in the merged answer that a part could not be tried. */
-int answer_add_failure(json_t *answer, const char *what, int error, const char *why) _must_check_;
+int answer_add_failure(json_t *answer, const char *what, int error, const Error *why) _must_check_;
 
 /* Finds the account that controls what is at a path: the owner of a link, or else of its target if that is root. */
 int account_of_path(const char *path, Account *ret) _must_check_;
 
 /* Returns an error's text as one line in the answer's pool, or NULL if `error` is not negative. */
-const char *error_line(SurveyAnswer *answer, int error, const char *why);
+const char *error_line(SurveyAnswer *answer, int error, const Error *why);

@@ -138,7 +138,7 @@ int trial_etcd_start(const TrialInput *input, TrialEtcd *etcd, TrialAnswer *answ
         }
 
         answer->error = wait_until_ready(etcd, notify, input->timeout, &why);
-        answer->why = pool_text(&answer->pool, why);
+        answer->why = pool_text(&answer->pool, why ? why->text : NULL);
         answer->started = answer->error >= 0;
         return answer->started;
 }

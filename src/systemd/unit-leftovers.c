@@ -70,5 +70,5 @@ int unit_release_leftovers(sd_bus *bus, const char *unit, Error **reterr) {
 
                 (void) (start_scope(bus, unit, &pids, &why) < 0);
         }
-        return fail(reterr, -EBUSY, "%s still has processes: %s", unit, why ?: "they keep starting others");
+        return fail(reterr, -EBUSY, "%s still has processes: %s", unit, why ?: PLAIN("they keep starting others"));
 }

@@ -127,7 +127,7 @@ static int explain_job_result(sd_bus *bus, const char *unit, const char *result,
                 state.started = begun;
 
         text = unit_failure_text(unit, &state);
-        return fail(reterr, r, "%s", error_text(text, r));
+        return fail(reterr, r, "%s", text ?: strerror(-r));
 }
 
 /* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the

@@ -424,7 +424,7 @@ static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, b
                      Error **reterr) {
         _cleanup_(tree_freep) Tree *t = calloc(1, sizeof(Tree));
         _cleanup_strv_ char **sorted = strv_copy(roots);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         Walk w = { .tree = t, .copy = copy, .contents = contents, .reterr = &why };
         int r = 0;
 
@@ -440,7 +440,7 @@ static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, b
         STRV_FOREACH (root, sorted) {
                 r = walk_root(&w, at, *root);
                 if (r < 0)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
         }
         *ret = TAKE_PTR(t);
         return 0;

@@ -19,8 +19,6 @@
 #define RESERVE (256 * 1024)
 #define SUM_SUFFIX_SIZE (strlen(",\"sum\":\"") + SUM_DIGITS + strlen("\"}"))
 
-#define PROBLEMS_MAX 16U /* of one record */
-
 struct TxnLog {
         int fd;
         char *path;
@@ -37,9 +35,9 @@ DEFINE_RECORD(TxnRecord, txn_record,
         FIELD(time),
         FIELD(step),
         FIELD(state),
-        FIELD(why),
-        FIELD(cause),
-        FIELD(advice),
+        FIELD(texts.why, .key = "why"),
+        FIELD(texts.cause, .key = "cause"),
+        FIELD(texts.advice, .key = "advice"),
         FIELD(error, .key = "errno", .empty = EMPTY_OMIT),
         FIELD(digests),
         FIELD(key),
@@ -57,8 +55,31 @@ TxnRecords *txn_records_free(TxnRecords *records) {
         return NULL;
 }
 
+/* A record has its sentences as strings, and apart from them the problems of those that have any data. */
+static const Error *stored_problem(const TxnRecord *record, const char *text) {
+        FOREACH_ITEM (problem, record, problems)
+                if (streq(problem->text, text))
+                        return problem;
+        return NULL;
+}
+
+static int restore_errors(TxnRecord *record, Pool **pool) {
+        const char *texts[] = { record->texts.why, record->texts.cause, record->texts.advice };
+        const Error **errors[] = { &record->why, &record->cause, &record->advice };
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
+                if (!texts[i])
+                        continue;
+
+                *errors[i] = pool_take(pool, error_copy(stored_problem(record, texts[i]) ?: PLAIN(texts[i])));
+                if (!*errors[i])
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
 int txn_records_add(TxnRecords *records, json_t *json) {
-        TxnRecord *items;
+        TxnRecord *items, *record;
         int r;
 
         items = reallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
@@ -68,12 +89,15 @@ int txn_records_add(TxnRecords *records, json_t *json) {
         if (!pool_take_json(&records->pool, json_incref(json)))
                 return -ENOMEM;
 
-        r = record_read(txn_record_type(), json, &records->pool, items + records->n_items, NULL);
+        record = items + records->n_items;
+        r = record_read(txn_record_type(), json, &records->pool, record, NULL);
         if (r < 0)
                 return r;
 
-        FOREACH_ITEM (problem, &items[records->n_items], problems)
-                problem_received(problem->text, problem, /* host= */ NULL);
+        r = restore_errors(record, &records->pool);
+        if (r < 0)
+                return r;
+
         records->n_items++;
         return 0;
 }
@@ -309,67 +333,39 @@ const TxnRecords *txn_log_records(const TxnLog *l) {
         return l->records;
 }
 
-/* Adds the data of `text` to the record, which has the text as `stored`. */
-static int keep_problem(TxnRecord *record, Pool **pool, const char *text, const char *stored) {
-        Problem problem;
-        int r;
+/* Sentences are cut, because the file is read with a limit. */
+static int store_errors(TxnRecord *record, Pool **pool) {
+        const Error *errors[] = { record->why, record->cause, record->advice, record->of_note };
+        const char *note, **texts[] = { &record->texts.why, &record->texts.cause, &record->texts.advice, &note };
 
-        r = problem_of(text, pool, &problem);
-        if (r < 0)
-                return r;
-        if (problem_is_plain(&problem) || record->n_problems == PROBLEMS_MAX)
-                return 0;
-
-        if (!record->problems)
-                record->problems = pool_calloc(pool, PROBLEMS_MAX, sizeof(Problem));
+        record->problems = pool_calloc(pool, ELEMENTSOF(errors), sizeof(Error));
         if (!record->problems)
                 return -ENOMEM;
 
-        problem.text = stored;
-        record->problems[record->n_problems++] = problem;
+        for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
+                Error stored;
+
+                if (!errors[i])
+                        continue;
+
+                stored = *errors[i];
+                if (errors[i] != record->of_note)
+                        stored.text = pool_take(pool, text_limit(stored.text, TXN_TEXT_MAX, /* printable= */ false));
+                if (!stored.text)
+                        return -ENOMEM;
+
+                *texts[i] = stored.text;
+                if (!error_is_plain(&stored))
+                        record->problems[record->n_problems++] = stored;
+        }
+        if (record->n_problems == 0)
+                record->problems = NULL;
         return 0;
 }
 
-/* A note may have messages at any depth. */
-static int keep_problems_of_note(TxnRecord *record, Pool **pool, const json_t *value) {
-        const char *key;
-        json_t *member;
-        int r = 0;
-
-        if (json_is_string(value))
-                return keep_problem(record, pool, json_string_value(value), json_string_value(value));
-
-        for (size_t i = 0; i < json_array_size(value); i++)
-                RET_GATHER(r, keep_problems_of_note(record, pool, json_array_get(value, i)));
-        json_object_foreach ((json_t *) value, key, member)
-                RET_GATHER(r, keep_problems_of_note(record, pool, member));
-        return r;
-}
-
-/* Texts go into a file that is read with a limit. */
-static int prepare_texts(TxnRecord *record, Pool **pool) {
-        const char **texts[] = { &record->why, &record->cause, &record->advice };
-
-        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
-                const char *text = *texts[i];
-                int r;
-
-                if (!text)
-                        continue;
-                if (strlen(text) > TXN_TEXT_MAX)
-                        *texts[i] = pool_take(pool, text_limit(text, TXN_TEXT_MAX, /* printable= */ false));
-                if (!*texts[i])
-                        return -ENOMEM;
-
-                r = keep_problem(record, pool, text, *texts[i]);
-                if (r < 0)
-                        return r;
-        }
-        return keep_problems_of_note(record, pool, record->value);
-}
-
-/* Whether a text, as it would be written, is the recorded one; both may be NULL. */
-static bool same_text(const char *recorded, const char *text) {
+/* Whether an error, as it would be written, is the recorded one; both may be NULL. */
+static bool same_text(const char *recorded, const Error *error) {
+        const char *text = error ? error->text : NULL;
         _cleanup_free_ char *cut = text && strlen(text) > TXN_TEXT_MAX ? text_limit(text, TXN_TEXT_MAX, false) : NULL;
 
         return streq(recorded, cut ?: text);
@@ -389,7 +385,7 @@ static int format_body(const TxnLog *l, const char *type, const TxnRecord *field
         next.time = (int64_t) now_real();
         if (l->size == 0)
                 next.format = RECORD_FORMAT;
-        r = prepare_texts(&next, &pool);
+        r = store_errors(&next, &pool);
         if (r < 0)
                 return r;
 
@@ -497,6 +493,19 @@ const json_t *txn_noted(const TxnRecords *records, const char *key) {
         return NULL;
 }
 
+Error *txn_noted_error(const TxnRecords *records, const char *text) {
+        if (!text)
+                return NULL;
+
+        for (size_t i = records ? records->n_items : 0; i > 0; i--) {
+                const TxnRecord *record = records->items + i - 1;
+
+                if (streq(record->type, "note") && stored_problem(record, text))
+                        return error_copy(stored_problem(record, text));
+        }
+        return error_copy(PLAIN(text));
+}
+
 TxnState txn_state_of(const TxnRecords *records) {
         TxnState state = TXN_EMPTY, end = TXN_SUCCEEDED;
         bool committed = false;
@@ -559,7 +568,7 @@ static const TxnRecord *newest_reason(const TxnRecords *records) {
         return NULL;
 }
 
-const char *txn_reason_of(const TxnRecords *records) {
+const Error *txn_reason_of(const TxnRecords *records) {
         const TxnRecord *newest = newest_reason(records);
 
         return newest ? newest->why : NULL;
@@ -569,7 +578,7 @@ static bool is_end(const TxnRecord *record) {
         return streq(record->type, "end");
 }
 
-const char *txn_last_words_of(const TxnRecords *records) {
+const Error *txn_last_words_of(const TxnRecords *records) {
         for (size_t i = records->n_items; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
 
@@ -579,16 +588,17 @@ const char *txn_last_words_of(const TxnRecords *records) {
         return NULL;
 }
 
-bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const char *why) {
+bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const Error *why) {
         FOREACH_ITEM (record, records, items)
-                if (streq(record->type, type) && streq(record->step, step) && (!why || same_text(record->why, why)))
+                if (streq(record->type, type) && streq(record->step, step) &&
+                    (!why || same_text(record->texts.why, why)))
                         return true;
         return false;
 }
 
-bool txn_was_stuck(const TxnRecords *records, const char *why, const char *advice) {
+bool txn_was_stuck(const TxnRecords *records, const Error *why, const Error *advice) {
         FOREACH_ITEM (record, records, items)
-                if (is_end(record) && same_text(record->why, why) && same_text(record->advice, advice))
+                if (is_end(record) && same_text(record->texts.why, why) && same_text(record->texts.advice, advice))
                         return true;
         return false;
 }
@@ -597,7 +607,7 @@ bool txn_is_at_end(const TxnRecords *records) {
         return records->n_items > 0 && is_end(records->items + records->n_items - 1);
 }
 
-const char *txn_cause_of(const TxnRecords *records) {
+const Error *txn_cause_of(const TxnRecords *records) {
         const TxnRecord *newest = newest_reason(records);
 
         if (!newest)
@@ -605,7 +615,7 @@ const char *txn_cause_of(const TxnRecords *records) {
         return newest->cause ?: newest->why;
 }
 
-const char *txn_advice_of(const TxnRecords *records) {
+const Error *txn_advice_of(const TxnRecords *records) {
         if (txn_state_of(records) != TXN_STUCK)
                 return NULL;
         for (size_t i = records->n_items; i > 0; i--) {

@@ -23,14 +23,20 @@ typedef struct TxnRecord {
         int64_t time;
         const char *step;
         const char *state; /* of an "end" */
-        const char *why, *cause, *advice;
+        const Error *why, *cause, *advice;
         int error;             /* a positive errno */
         const json_t *digests; /* of a "snapshot", by host */
         const char *key;       /* of a "note" */
         const json_t *value;
-        Problem *problems; /* the data of those texts above that have any; the writer collects it */
+        const Error *of_note; /* for the writer: the error whose sentence stands in the value */
+
+        /* Only the log itself sets the rest, which is how it stores the errors above. */
+        struct {
+                const char *why, *cause, *advice;
+        } texts;
+        Error *problems; /* those errors that have any data */
         size_t n_problems;
-        int format; /* only the writer sets it, in the first record */
+        int format; /* in the first record */
 } TxnRecord;
 DECLARE_RECORD_PART(TxnRecord, txn_record);
 
@@ -94,22 +100,24 @@ bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_chec
 
 /* The newest note of that key, borrowed; NULL where there is none, or `records` is NULL. */
 const json_t *txn_noted(const TxnRecords *records, const char *key);
-/* The sentence of the newest "failed", "adopted", "revert", "revert-refused" or "end" record; borrowed, NULL where
+/* Returns a sentence of a note with the data that was noted with it. Caller frees; NULL for NULL, and on OOM. */
+Error *txn_noted_error(const TxnRecords *records, const char *text);
+/* The error of the newest "failed", "adopted", "revert", "revert-refused" or "end" record; borrowed, NULL where
  * none. */
-const char *txn_reason_of(const TxnRecords *records);
+const Error *txn_reason_of(const TxnRecords *records);
 /* Why the transaction did not go on at first, without what has kept it from an end since; borrowed, NULL where none. */
-const char *txn_cause_of(const TxnRecords *records);
+const Error *txn_cause_of(const TxnRecords *records);
 /* The sentence of the newest "end"; borrowed, NULL where none. */
-const char *txn_last_words_of(const TxnRecords *records);
+const Error *txn_last_words_of(const TxnRecords *records);
 
 /* These keep days of retries, as for an unreachable host, from filling the log. They return whether such a record of
  * the step exists (`why` NULL: any); whether it ended with the same text before; whether nothing was done since it
  * ended. */
-bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const char *why);
-bool txn_was_stuck(const TxnRecords *records, const char *why, const char *advice);
+bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const Error *why);
+bool txn_was_stuck(const TxnRecords *records, const Error *why, const Error *advice);
 bool txn_is_at_end(const TxnRecords *records);
 /* The sentence on what else to do, of the newest "end"; borrowed, NULL where none. */
-const char *txn_advice_of(const TxnRecords *records);
+const Error *txn_advice_of(const TxnRecords *records);
 
 /* Returns whether the point of no return is undone. Such a transaction may still end as failed. */
 bool txn_went_back(const TxnRecords *records);

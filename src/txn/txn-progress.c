@@ -102,16 +102,20 @@ Txn *txn_free(Txn *t) {
         return NULL;
 }
 
-int txn_remember(Txn *t, const char *key, json_t *value, Error **reterr) {
+int txn_remember(Txn *t, const char *key, json_t *value, const Error *error, Error **reterr) {
         _cleanup_json_ json_t *owned = value;
 
         if (!key || !owned)
                 return -ENOMEM;
-        return txn_log_append(t->log, "note", &(TxnRecord){ .key = key, .value = owned }, reterr);
+        return txn_log_append(t->log, "note", &(TxnRecord){ .key = key, .value = owned, .of_note = error }, reterr);
 }
 
 const json_t *txn_recall(const Txn *t, const char *key) {
         return txn_noted(txn_log_records(t->log), key);
+}
+
+Error *txn_recall_error(const Txn *t, const char *text) {
+        return txn_noted_error(txn_log_records(t->log), text);
 }
 
 /* ---- asking ---- */

@@ -15,11 +15,11 @@ static _unused_ const char *phase(const Txn *t) {
 
 /* ---- writing and reporting ---- */
 
-static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
+static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const Error *why, bool again) {
         t->ops->report(t->world, &(TxnReport){ .phase = phase,
                                                .step = t->steps[i],
                                                .error = error,
-                                               .why = why,
+                                               .why = why ? why->text : NULL,
                                                .again = again,
                                                .since = t->since,
                                                .until = t->until });
@@ -31,7 +31,7 @@ static void begin_tries(Txn *t, uint64_t until) {
         t->until = until;
 }
 
-static void report_failure(Txn *t, TxnPhase phase, size_t i, int error, const char *why, bool again) {
+static void report_failure(Txn *t, TxnPhase phase, size_t i, int error, const Error *why, bool again) {
         t->since = t->since ?: now_boot();
         report_phase(t, phase, i, error, why, again);
 }
@@ -44,7 +44,7 @@ static const Step *enter_step(Txn *t, size_t i) {
 }
 
 /* Appends a record about step i; `why` may be NULL. */
-static int record(Txn *t, const char *type, size_t i, int error, const char *why, Error **reterr) {
+static int record(Txn *t, const char *type, size_t i, int error, const Error *why, Error **reterr) {
         const TxnRecord fields = { .step = t->steps[i]->name, .why = why, .error = -error };
 
         if (error < 0)
@@ -52,18 +52,20 @@ static int record(Txn *t, const char *type, size_t i, int error, const char *why
         return txn_log_append(t->log, type, &fields, reterr);
 }
 
-/* With what it was stuck before; owned, or NULL. */
-static char *last_words(const Txn *t) {
-        const char *why = txn_last_words_of(txn_log_records(t->log));
+/* The error with which the transaction was stuck before, or NULL. Caller frees. */
+static Error *last_words(const Txn *t) {
+        return error_copy(txn_last_words_of(txn_log_records(t->log)));
+}
 
-        return copy_or_null(why);
+static bool is_repeated(const Error *error, const Error *before) {
+        return before && streq(error->text, before->text);
 }
 
 /* Writes the end, unless the like of it is there already; returns the state. `cause` (may be NULL) is why it did not
  * go on at first. */
-static int write_end(Txn *t, TxnState state, const char *why, const char *cause, Error **reterr) {
+static int write_end(Txn *t, TxnState state, const Error *why, const Error *cause, Error **reterr) {
         TxnRecord fields = { .state = txn_state_to_string(state), .why = why, .cause = cause };
-        _cleanup_free_ char *advice = NULL, *text = NULL;
+        _cleanup_free_ Error *advice = NULL, *text = NULL;
         const TxnRecords *records = txn_log_records(t->log);
         bool again;
         int r;
@@ -79,9 +81,11 @@ static int write_end(Txn *t, TxnState state, const char *why, const char *cause,
         FAILPOINT(t->committed ? "forward" : "undo", "end", "after");
 
         if (advice)
-                text = format("%s. %s", why ?: "stuck", advice);
-        t->ops->report(t->world,
-                       &(TxnReport){ .phase = TXN_PHASE_END, .state = state, .why = text ?: why, .again = again });
+                text = error_new("%s. %s", why ?: PLAIN("stuck"), advice);
+        why = text ?: why;
+        t->ops->report(
+                t->world,
+                &(TxnReport){ .phase = TXN_PHASE_END, .state = state, .why = why ? why->text : NULL, .again = again });
         return state;
 }
 
@@ -89,7 +93,7 @@ static int conclude(Txn *t, TxnState state, Error **reterr) {
         return t->ops->conclude ? t->ops->conclude(t->world, state, reterr) : 0;
 }
 
-static int end_for(Txn *t, TxnState state, const char *why, const char *cause, Error **reterr) {
+static int end_for(Txn *t, TxnState state, const Error *why, const Error *cause, Error **reterr) {
         int r;
 
         r = conclude(t, state, reterr);
@@ -99,13 +103,13 @@ static int end_for(Txn *t, TxnState state, const char *why, const char *cause, E
         return write_end(t, state, why, cause, reterr);
 }
 
-int txn_end(Txn *t, TxnState state, const char *why, Error **reterr) {
+int txn_end(Txn *t, TxnState state, const Error *why, Error **reterr) {
         return end_for(t, state, why, NULL, reterr);
 }
 
 /* All is done, or undone; `why` (may be NULL) is why it went back. */
-static int end_complete(Txn *t, TxnState state, const char *why, Error **reterr) {
-        _cleanup_free_ char *missing = NULL, *text = NULL;
+static int end_complete(Txn *t, TxnState state, const Error *why, Error **reterr) {
+        _cleanup_free_ Error *missing = NULL, *text = NULL;
         int r;
 
         r = conclude(t, state, reterr);
@@ -113,7 +117,7 @@ static int end_complete(Txn *t, TxnState state, const char *why, Error **reterr)
                 return r;
 
         missing = t->ops->missing ? t->ops->missing(t->world) : NULL;
-        text = missing && why ? format("%s; %s", why, missing) : NULL;
+        text = missing && why ? error_new("%s; %s", why, missing) : NULL;
         return write_end(t, missing ? TXN_FAILED : state, text ?: missing ?: why, NULL, reterr);
 }
 
@@ -125,7 +129,7 @@ static int wait_for_retry(Txn *t, Error **reterr) {
         return 0;
 }
 
-static TxnWayOut find_way_out(const Txn *t, const char *why) {
+static TxnWayOut find_way_out(const Txn *t, const Error *why) {
         if (t->ops->give_up && t->ops->give_up(t->world))
                 return TXN_TRY_AGAIN;
         if (!t->ops->way_out)
@@ -195,7 +199,7 @@ static int finish_step(Txn *t, size_t i, Error **reterr) {
         return 0;
 }
 
-static int record_skipped(Txn *t, size_t i, const char *why, Error **reterr) {
+static int record_skipped(Txn *t, size_t i, const Error *why, Error **reterr) {
         int r;
 
         r = record(t, "skipped", i, 0, why, reterr);
@@ -218,7 +222,7 @@ static int run_step(Txn *t, size_t i, Error **reterr) {
                 r = s->check ? s->check(t->world, &text) : 1;
         }
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(text, r));
+                return fail_with(reterr, r, text);
         if (r == 0)
                 return record_skipped(t, i, text, reterr);
 
@@ -251,7 +255,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
 }
 
 /* As often as it takes until the deadline. */
-static int go_back(Txn *t, TxnState wanted, const char *why, Error **reterr) {
+static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
         int r;
 
@@ -267,7 +271,7 @@ static int go_back(Txn *t, TxnState wanted, const char *why, Error **reterr) {
 
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *text = NULL;
                 _cleanup_free_ Error *failure = NULL;
                 bool again;
 
@@ -275,14 +279,14 @@ static int go_back(Txn *t, TxnState wanted, const char *why, Error **reterr) {
                 if (r >= 0)
                         return end_complete(t, wanted, why, reterr);
                 again = txn_is_recorded(txn_log_records(t->log), "undo-failed", t->steps[t->at]->name,
-                                        error_text(failure, r));
+                                        CAUSE(failure, r));
                 if (!again)
-                        (void) (record(t, "undo-failed", t->at, r, error_text(failure, r), NULL) < 0);
-                report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, error_text(failure, r), again);
-                if (r != -ESTALE && now_boot() >= deadline && find_way_out(t, error_text(failure, r)) == TXN_TRY_AGAIN)
+                        (void) (record(t, "undo-failed", t->at, r, CAUSE(failure, r), NULL) < 0);
+                report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, CAUSE(failure, r), again);
+                if (r != -ESTALE && now_boot() >= deadline && find_way_out(t, CAUSE(failure, r)) == TXN_TRY_AGAIN)
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {
-                        text = format("%s; the rollback is incomplete: %s", why, error_text(failure, r));
+                        text = error_new("%s; the rollback is incomplete: %s", why, CAUSE(failure, r));
                         return end_for(t, TXN_STUCK, text ?: why, why, reterr);
                 }
                 r = wait_for_retry(t, reterr);
@@ -291,56 +295,56 @@ static int go_back(Txn *t, TxnState wanted, const char *why, Error **reterr) {
         }
 }
 
-static int step_failed(Txn *t, size_t i, int error, const char *why, Error **reterr) {
-        _cleanup_free_ char *canceled = NULL, *text = NULL;
+static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **reterr) {
+        _cleanup_free_ Error *canceled = NULL, *text = NULL;
         int r;
 
         if (error == -ECANCELED && t->ops->canceled && !txn_is_abandoned(t, i))
                 canceled = t->ops->canceled(t->world);
         why = canceled ?: why;
-        text = format("%s: %s", t->steps[i]->name, error_text(why, error));
+        text = error_new("%s: %s", t->steps[i]->name, CAUSE(why, error));
 
         r = record(t, "failed", i, error, text, reterr);
         if (r < 0)
                 return r;
-        report_phase(t, TXN_PHASE_FAILED, i, error, error_text(why, error), false);
-        return go_back(t, txn_end_in(t, i), text ?: t->steps[i]->name, reterr);
+        report_phase(t, TXN_PHASE_FAILED, i, error, CAUSE(why, error), false);
+        return go_back(t, txn_end_in(t, i), text ?: PLAIN(t->steps[i]->name), reterr);
 }
 
 /* ---- after the commit ---- */
 
 /* Retries one step until the deadline. *reported (owned) is the last failure that was reported. */
-static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, Error **reterr) {
+static int insist(Txn *t, size_t i, uint64_t deadline, Error **reported, Error **reterr) {
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *text = NULL;
                 _cleanup_free_ Error *why = NULL;
                 int r = run_step(t, i, &why);
 
                 if (r >= 0)
                         return 0;
                 if (r == -ESTALE || r == -ESHUTDOWN)
-                        return fail(reterr, r, "%s", r == -ESHUTDOWN ? SHUTTING_DOWN : error_text(why, r));
+                        return fail_with(reterr, r, r == -ESHUTDOWN ? PLAIN(SHUTTING_DOWN) : why);
                 if (t->steps[i]->abandon) {
-                        report_phase(t, TXN_PHASE_FAILED, i, r, error_text(why, r), false);
+                        report_phase(t, TXN_PHASE_FAILED, i, r, CAUSE(why, r), false);
                         r = record(t, "failed", i, r, why, reterr);
                         return r < 0 ? r : txn_end(t, TXN_FAILED, why, reterr);
                 }
-                text = format("the job has passed its point of no return and must be completed, but the step \"%s\" "
-                              "keeps failing: %s",
-                              t->steps[i]->title, error_text(why, r));
+                text = error_new("the job has passed its point of no return and must be completed, but the step \"%s\" "
+                                 "keeps failing: %s",
+                                 t->steps[i]->title, CAUSE(why, r));
                 if (!text)
                         return -ENOMEM;
-                report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, *reported));
+                report_failure(t, TXN_PHASE_RETRY, i, r, CAUSE(why, r), is_repeated(text, *reported));
                 free(*reported);
                 *reported = TAKE_PTR(text);
                 if (now_boot() >= deadline) {
-                        TxnWayOut way = find_way_out(t, error_text(why, r));
+                        TxnWayOut way = find_way_out(t, CAUSE(why, r));
 
                         if (way == TXN_TRY_AGAIN)
                                 continue;
                         if (way == TXN_SKIP_STEP)
-                                return record_skipped(t, i, "it keeps failing", reterr);
+                                return record_skipped(t, i, PLAIN("it keeps failing"), reterr);
                         return txn_end(t, TXN_STUCK, *reported, reterr);
                 }
 
@@ -352,7 +356,7 @@ static int insist(Txn *t, size_t i, uint64_t deadline, char **reported, Error **
 
 static int go_forward(Txn *t, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
-        _cleanup_free_ char *reported = last_words(t);
+        _cleanup_free_ Error *reported = last_words(t);
 
         t->ops->no_cancel(t->world);
         for (size_t i = txn_commit_of(t) + 1; i < t->n_steps; i++) {
@@ -374,7 +378,7 @@ static int go_forward(Txn *t, Error **reterr) {
  * nobody knows yet. */
 static int happened(Txn *t, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
-        _cleanup_free_ char *reported = NULL;
+        _cleanup_free_ Error *reported = NULL;
         size_t i = txn_commit_of(t);
 
         if (t->reverted || t->back || t->progress[i] != STEP_BEGUN || !t->steps[i]->point_of_no_return)
@@ -385,21 +389,21 @@ static int happened(Txn *t, Error **reterr) {
         reported = last_words(t);
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *text = NULL;
                 _cleanup_free_ Error *why = NULL;
                 int r = t->steps[i]->happened(t->world, &why);
 
                 if (r >= 0)
                         return r;
-                text = format("it is unknown whether the step \"%s\" took effect: %s", t->steps[i]->title,
-                              error_text(why, r));
+                text = error_new("it is unknown whether the step \"%s\" took effect: %s", t->steps[i]->title,
+                                 CAUSE(why, r));
                 if (!text)
                         return -ENOMEM;
-                report_failure(t, TXN_PHASE_RETRY, i, r, error_text(why, r), streq(text, reported));
+                report_failure(t, TXN_PHASE_RETRY, i, r, CAUSE(why, r), is_repeated(text, reported));
                 free(reported);
                 reported = TAKE_PTR(text);
                 if (now_boot() >= deadline)
-                        return fail(reterr, r, "%s", reported);
+                        return fail_with(reterr, r, reported);
                 r = wait_for_retry(t, reterr);
                 if (r < 0)
                         return r;
@@ -407,12 +411,12 @@ static int happened(Txn *t, Error **reterr) {
 }
 
 /* Forward where the point of no return happened. 0: back is the way. `cause` is why it did not go on at first. */
-static int go_forward_if_happened(Txn *t, const char *cause, Error **reterr) {
+static int go_forward_if_happened(Txn *t, const Error *cause, Error **reterr) {
         _cleanup_free_ Error *unknown = NULL;
         int r = happened(t, &unknown);
 
         if (r == -ESHUTDOWN)
-                return fail(reterr, r, "%s", unknown);
+                return fail_with(reterr, r, unknown);
         if (r < 0)
                 return end_for(t, TXN_STUCK, unknown, cause, reterr);
         if (r == 0)
@@ -422,13 +426,13 @@ static int go_forward_if_happened(Txn *t, const char *cause, Error **reterr) {
 }
 
 /* One record with a sentence. */
-static int note_why(Txn *t, const char *type, const char *why, Error **reterr) {
+static int note_why(Txn *t, const char *type, const Error *why, Error **reterr) {
         if (!why)
                 return -ENOMEM;
         return txn_log_append(t->log, type, &(TxnRecord){ .why = why }, reterr);
 }
 
-int txn_adopt(Txn *t, bool reverted, bool back, const char *why, Error **reterr) {
+int txn_adopt(Txn *t, bool reverted, bool back, const Error *why, Error **reterr) {
         int r = t->adopted ? 0 : note_why(t, "adopted", why, reterr);
 
         if (r >= 0 && reverted && !t->reverted)
@@ -455,9 +459,9 @@ int txn_run(Txn *t, Error **reterr) {
                         return go_forward(t, reterr);
                 r = error = run_step(t, i, &why);
                 if (r == -ESTALE)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 if (r < 0) {
-                        r = go_forward_if_happened(t, error_text(why, r), reterr);
+                        r = go_forward_if_happened(t, CAUSE(why, r), reterr);
                         return r != 0 ? r : step_failed(t, i, error, why, reterr);
                 }
         }
@@ -466,10 +470,11 @@ int txn_run(Txn *t, Error **reterr) {
 }
 
 /* The worker died in a step that is not tried again; it may have failed by itself before. */
-static int end_abandoned(Txn *t, const char *cause, Error **reterr) {
+static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         const Step *s = t->steps[t->at];
-        _cleanup_free_ char *text = format("%s: it was interrupted, because its worker or its host went down", s->name);
-        const char *why = txn_is_recorded(txn_log_records(t->log), "failed", s->name, NULL) ? cause : text;
+        _cleanup_free_ Error *text =
+                error_new("%s: it was interrupted, because its worker or its host went down", s->name);
+        const Error *why = txn_is_recorded(txn_log_records(t->log), "failed", s->name, NULL) ? cause : text;
         int r = why ? s->abandon(t->world, reterr) : -ENOMEM;
 
         return r < 0 ? r : t->committed ? txn_end(t, TXN_FAILED, why, reterr) : go_back(t, TXN_FAILED, why, reterr);
@@ -479,16 +484,16 @@ void txn_explain_death(Txn *t, const char *how) {
         t->death = how;
 }
 
-static char *describe_interruption(const Txn *t) {
+static Error *describe_interruption(const Txn *t) {
         if (t->death)
-                return format("the worker exited before the transaction was complete: it was %s", t->death);
-        return strdup("the worker exited before the transaction was complete");
+                return error_new("the worker exited before the transaction was complete: it was %s", t->death);
+        return error_new("the worker exited before the transaction was complete");
 }
 
 int txn_recover(Txn *t, Error **reterr) {
         TxnState state = txn_state_of(txn_log_records(t->log));
-        const char *reason = txn_cause_of(txn_log_records(t->log));
-        _cleanup_free_ char *why = reason ? strdup(reason) : describe_interruption(t);
+        const Error *reason = txn_cause_of(txn_log_records(t->log));
+        _cleanup_free_ Error *why = reason ? error_copy(reason) : describe_interruption(t);
         int r;
 
         if (!why)
@@ -517,7 +522,7 @@ int txn_begin_revert_check(Txn *t, Error **reterr) {
         return txn_log_append(t->log, "probe", NULL, reterr);
 }
 
-int txn_revert(Txn *t, const char *why, Error **reterr) {
+int txn_revert(Txn *t, const Error *why, Error **reterr) {
         int r;
 
         if (!t->committed)
@@ -530,6 +535,6 @@ int txn_revert(Txn *t, const char *why, Error **reterr) {
         return go_back(t, TXN_ROLLED_BACK, why, reterr);
 }
 
-int txn_refuse_revert(Txn *t, const char *why, Error **reterr) {
+int txn_refuse_revert(Txn *t, const Error *why, Error **reterr) {
         return note_why(t, "revert-refused", why, reterr);
 }

@@ -64,23 +64,23 @@ typedef struct TxnOps {
         /* Whether this host is shutting down: then nothing is tried again, and the next boot goes on. May be NULL. */
         bool (*going_down)(void *world);
         /* A sentence on what else to do where the transaction is stuck, or NULL; the caller frees it. May be NULL. */
-        char *(*advice)(void *world);
+        Error *(*advice)(void *world);
         /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
          * otherwise the transaction is stuck. May be NULL. */
         bool (*give_up)(void *world);
         /* Called after that, with the last failure: whether the transaction rather ends as failed than is stuck. May be
  * NULL. */
-        TxnWayOut (*way_out)(void *world, const char *why);
+        TxnWayOut (*way_out)(void *world, const Error *why);
         /* Returns a sentence on what a completed or rolled-back transaction has not achieved, which makes it failed, or
          * NULL. Caller frees. May be NULL. */
-        char *(*missing)(void *world);
+        Error *(*missing)(void *world);
         /* Called before the end is written, and before missing(). An error leaves the transaction to its recovery. May
          * be NULL. */
         int (*conclude)(void *world, TxnState state, Error **reterr);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
         int (*may_begin)(void *world, const Step *step, Error **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
-        char *(*canceled)(void *world);
+        Error *(*canceled)(void *world);
         /* Whether a transaction that goes back ends as refused, although it has begun steps that change something. May
          * be NULL. */
         bool (*is_refusal)(void *world);
@@ -115,10 +115,10 @@ void txn_explain_death(Txn *t, const char *how);
 /* The transaction was begun by another host, whose log is lost: whether its point of no return happened is asked of the
  * world; with `reverted` it was being rolled back, and is; with `back` the point of no return was undone. Only
  * txn_recover() is left to do. `why` is why it is not run to its end. */
-int txn_adopt(Txn *t, bool reverted, bool back, const char *why, Error **reterr) _must_check_;
+int txn_adopt(Txn *t, bool reverted, bool back, const Error *why, Error **reterr) _must_check_;
 
 /* Ends the transaction as it is: refused, stuck, or as another host has ended it. Returns the state. */
-int txn_end(Txn *t, TxnState state, const char *why, Error **reterr) _must_check_;
+int txn_end(Txn *t, TxnState state, const Error *why, Error **reterr) _must_check_;
 
 /* From here until txn_revert() or txn_refuse_revert() it is checked whether a transaction that succeeded can be rolled
  * back. The check may lock something: until it is over, the transaction has not ended, and who recovers it must unlock
@@ -128,9 +128,9 @@ int txn_begin_revert_check(Txn *t, Error **reterr) _must_check_;
 /* Rolls a transaction that succeeded back, as if it failed now; the caller has made sure that nothing it would undo was
  * changed since by somebody else. `why` is the sentence for it. Returns as txn_run(); -EINVAL where it has
  * not. After a crash in it, the recovery goes on backwards. */
-int txn_revert(Txn *t, const char *why, Error **reterr) _must_check_;
+int txn_revert(Txn *t, const Error *why, Error **reterr) _must_check_;
 /* Logs that a rollback was requested and refused; the transaction's outcome is unchanged. */
-int txn_refuse_revert(Txn *t, const char *why, Error **reterr) _must_check_;
+int txn_refuse_revert(Txn *t, const Error *why, Error **reterr) _must_check_;
 
 /* Whether the step may have changed something; whether it was begun, and how it ended is not known. */
 bool txn_was_begun(const Txn *t, const Step *step);
@@ -146,6 +146,8 @@ bool txn_is_back(const Txn *t);
 bool txn_is_reverted(const Txn *t);
 
 /* What a step must know again after a crash: a durable record in the log. `value` is stolen, also on failure. The
- * newest value of a key is recalled, borrowed; NULL where none. */
-int txn_remember(Txn *t, const char *key, json_t *value, Error **reterr) _must_check_;
+ * newest value of a key is recalled, borrowed; NULL where none. `error` (may be NULL) is the error whose sentence
+ * stands in the value; txn_recall_error() gives that sentence its data back, as txn_noted_error() does. */
+int txn_remember(Txn *t, const char *key, json_t *value, const Error *error, Error **reterr) _must_check_;
 const json_t *txn_recall(const Txn *t, const char *key);
+Error *txn_recall_error(const Txn *t, const char *text);

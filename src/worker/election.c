@@ -44,7 +44,7 @@ int election_call(const char *cluster_id, const char *member_id, Error **reterr)
                                               strtoull(cluster_id, NULL, 16), strtoull(member_id, NULL, 16),
                                               ETCD_TIMEOUT, &why);
                 if (r < 0 && !etcd_error_is_transient(r) && ++refusals == REFUSALS_MAX)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 (void) nanosleep(&(struct timespec){ .tv_nsec = INTERVAL_NSEC }, NULL);
         }
 }

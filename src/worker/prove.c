@@ -14,9 +14,8 @@
 #include <sys/statvfs.h>
 #include <sys/wait.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/process.h"
 #include "disk/backup/backup-file.h"
 #include "disk/restore-program.h"
@@ -193,7 +192,8 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
                 return fail(reterr, -EREMOTEIO, "%s cannot read its data; %s", program, advise("see", PROOF_JOURNAL));
 
         return fail(reterr, -ECHILD, "%s fails on this host: %s; %s", program,
-                    failure ? quote(NULL, program, failure) : "it gives no reason", advise("see", PROOF_JOURNAL));
+                    failure ? quote(NULL, program, failure) : plain_phrase("it gives no reason"),
+                    advise("see", PROOF_JOURNAL));
 }
 
 /* A request has failed with `error`. That shows damage only if etcd has crashed, and says so. */

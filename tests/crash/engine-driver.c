@@ -19,7 +19,7 @@ static const char usage[] =
         "[--share=N] [--seed=N] [--stop]\n"
         "       engine-driver ext4|xfs SCENARIO DIR [--share=N] [--seed=N] [--stop] [--killed=CALL]\n";
 
-static int told(int r, const char *why) {
+static int told(int r, const Error *why) {
         if (r < 0) {
                 (void) fprintf(stderr, "%s\n", error_text(why, r));
                 return EXIT_FAILURE;

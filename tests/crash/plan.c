@@ -396,10 +396,10 @@ bool scenario_ends_well(Scenario s) {
         if (r != (int) ends[s])
                 return complain("FAILED: undisturbed, %s ends %s", scenario_to_string(s),
                                 r < 0 ? strerror(-r) : txn_state_to_string((TxnState) r));
-        if (s == SCENARIO_ROLLBACK &&
-            (txn_log_read(in("txn"), &records, NULL, NULL) < 0 || !strstr(txn_reason_of(records), "is told to fail")))
+        if (s == SCENARIO_ROLLBACK && (txn_log_read(in("txn"), &records, NULL, NULL) < 0 ||
+                                       !strstr(error_text(txn_reason_of(records), 0), "is told to fail")))
                 return complain("FAILED: undisturbed, %s has another reason: %s", scenario_to_string(s),
-                                records ? txn_reason_of(records) : "");
+                                records ? error_text(txn_reason_of(records), 0) : "");
         return true;
 }
 
@@ -452,7 +452,7 @@ int plan_check(bool must_commit) {
         state = txn_state_of(records);
         if (torn || (state != TXN_SUCCEEDED && state != TXN_ROLLED_BACK && state != TXN_REFUSED))
                 return complain("the log ends %s, %s: %s", torn ? "torn" : "well", txn_state_to_string(state),
-                                txn_reason_of(records)),
+                                error_text(txn_reason_of(records), 0)),
                        -EUCLEAN;
         is_new = state == TXN_SUCCEEDED;
         if (must_commit && !is_new)

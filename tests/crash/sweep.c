@@ -313,9 +313,9 @@ static int recover_damaged(void *userdata) {
                 r = plan_check(must_commit);
                 return r < 0 ? NO_STATE : ENDED + r;
         }
-        said = why;
+        said = error_text(why, r);
         if (r == TXN_STUCK && txn_log_read(in("txn"), &records, NULL, NULL) >= 0)
-                said = txn_reason_of(records);
+                said = error_text(txn_reason_of(records), 0);
         if (said && (strstr(said, "not as it was") || (strstr(said, in(d->file)) && strstr(said, "Keep the file"))))
                 return ENDED + TXN_STUCK;
         (void) complain("refused without saying why: %s", said);

@@ -216,17 +216,17 @@ static int call_in_pieces(const uint8_t *data, size_t size, size_t piece, const 
         network.unsure = 0;
         r = call(c, (char) data[0], reterr);
         MUST_EXPLAIN(r, *reterr);
-        MUST(!*reterr || fuzz_is_printable(*reterr));
+        MUST(!*reterr || fuzz_is_printable((*reterr)->text));
         return r;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_free_ char *why = NULL, *why_again = NULL;
+        _cleanup_free_ Error *why = NULL, *why_again = NULL;
 
         if (size == 0)
                 return 0;
         MUST(call_in_pieces(data, size, 1 + data[size - 1] % 16, "correct horse", &why) ==
              call_in_pieces(data, size, SIZE_MAX, "battery staple", &why_again));
-        MUST(streq(why, why_again));
+        MUST(streq(error_text(why, 0), error_text(why_again, 0)));
         return 0;
 }

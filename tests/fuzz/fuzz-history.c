@@ -8,7 +8,8 @@
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-        _cleanup_free_ char *text = strndup((const char *) data, size), *why = NULL;
+        _cleanup_free_ char *text = strndup((const char *) data, size);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(history_entry_done) HistoryEntry sent = {},
                                                    next = { .job = "0badcafe", .kind = "add", .outcome = "failed" };
         _cleanup_(history_done) History h = {}, copy = {};

@@ -58,7 +58,7 @@ static char *write_log(const char *text, size_t size, size_t *ret_size) {
 static void ask_records(const TxnRecords *records) {
         TxnState state = txn_state_of(records);
         _cleanup_(job_view_done) JobView view = {};
-        const char *why = txn_reason_of(records);
+        const Error *why = txn_reason_of(records);
 
         MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (records->n_items == 0));
         MUST(!txn_is_at_end(records) || state >= TXN_SUCCEEDED);

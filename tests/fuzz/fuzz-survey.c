@@ -8,16 +8,21 @@
 
 static void check_findings(const View *v, Moment moment) {
         _cleanup_(findings_done) Findings findings = {};
-        _cleanup_json_ json_t *list = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
 
         MUST(checks_run(v, moment, NULL, &findings) >= 0);
         for (const Finding *f = findings.first; f; f = f->next) {
-                MUST(fuzz_is_printable(f->evidence));
+                _cleanup_json_ json_t *json = NULL;
+                FindingRecord record;
+
+                MUST(fuzz_is_printable(f->evidence->text));
                 /* Nothing of the answer becomes a part of a command that a shell would expand. */
-                MUST(!f->command || !strpbrk(f->command, "$`"));
+                MUST(!f->command || !strpbrk(f->command->text, "$`"));
+
+                MUST(finding_to_record(f, &pool, &record) >= 0);
+                json = finding_record_write(&record);
+                MUST(json);
         }
-        list = findings_to_json(&findings);
-        MUST(list);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {

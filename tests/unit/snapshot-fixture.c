@@ -111,7 +111,7 @@ void take(const char *name, char ret_digest[static DIGEST_HEX_SIZE]) {
         int r = snapshot_take(in_store(name), roots, "a note", ret_digest, &why);
 
         if (r != 1)
-                print_error("%s\n", why);
+                print_error("%s\n", text_of(why));
         assert_int_equal(r, 1);
 }
 
@@ -121,7 +121,7 @@ void undo(const char *name) {
         int r = snapshot_undo(in_store(name), &kept, &why);
 
         if (r < 0 || kept)
-                print_error("%i %s %s\n", r, why, kept ? kept[0] : "");
+                print_error("%i %s %s\n", r, text_of(why), kept ? kept[0] : "");
         assert_true(r >= 0);
         assert_null(kept);
 }
@@ -131,7 +131,7 @@ void made(const char *name) {
         int r = snapshot_take_copy(in_store(name), "", NULL, &why);
 
         if (r != 1)
-                print_error("%i %s\n", r, why);
+                print_error("%i %s\n", r, text_of(why));
         assert_int_equal(r, 1);
 }
 
@@ -144,7 +144,7 @@ void make_copies(const char *name, void (*make)(void)) {
         assert_int_equal(remove_tree(copies), 0);
         r = snapshot_copy(in_store(name), copies, &why);
         if (r < 0)
-                print_error("%s\n", why);
+                print_error("%s\n", text_of(why));
         assert_int_equal(r, 0);
 
         strcpy(saved_dir, dir);
@@ -167,7 +167,7 @@ void make_copies(const char *name, void (*make)(void)) {
 
         r = snapshot_take_copy(in_store(name), copies, NULL, &why);
         if (r != 1)
-                print_error("%i %s\n", r, why);
+                print_error("%i %s\n", r, text_of(why));
         assert_int_equal(r, 1);
         assert_int_equal(remove_tree(copies), 0);
 }
@@ -178,7 +178,7 @@ void expect_digest(const char *expected) {
         int r = snapshot_digest_now(roots, digest, &why);
 
         if (r < 0)
-                print_error("%s\n", why);
+                print_error("%s\n", text_of(why));
         assert_int_equal(r, 0);
         if (!streq(digest, expected)) {
                 _cleanup_strv_ char **d = NULL;

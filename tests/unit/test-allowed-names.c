@@ -57,12 +57,13 @@ static void test_lists(void **state) {
 }
 
 static void test_cost_of_restart(void **state) {
-        _cleanup_free_ char *all_alive = NULL, *one_dead = NULL;
+        _cleanup_free_ Error *one_dead = NULL;
+        _cleanup_free_ Error *all_alive = NULL;
 
         assert_int_equal(check("[\"a\"]", NODES("a", "a", "a"), false, &all_alive), -EKEYREJECTED);
-        assert_null(strstr(all_alive, "no quorum"));
+        assert_null(strstr(text_of(all_alive), "no quorum"));
         assert_int_equal(check("[\"a\"]", NODES("a", "a", "a"), true, &one_dead), -EKEYREJECTED);
-        assert_non_null(strstr(one_dead, "no quorum"));
+        assert_non_null(strstr(text_of(one_dead), "no quorum"));
 }
 
 int main(void) {

@@ -135,7 +135,8 @@ static void test_damaged(void **state) {
         cases[2] = flipped;
         cases[3] = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_free_ char *found = NULL, *why = NULL;
+                _cleanup_free_ char *found = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 assert_int_equal(authorities_of(cases[i], &found, &why), -EBADMSG);
                 assert_non_null(why);
@@ -155,7 +156,7 @@ static void test_missing(void **state) {
 }
 
 static void test_validity(void **state) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         uint64_t from, to;
 
         assert_int_equal(certificate_validity(leaf, &from, &to, NULL), 0);
@@ -172,7 +173,8 @@ static void put(const char *name, const char *text) {
 
 static void test_credentials(void **state) {
         _cleanup_free_ char *bundle = format("%s%s", ca_old, ca_new), *below = format("%s/below", dir), *cert, *key;
-        _cleanup_free_ char *why = NULL, *fifo = format("%s/fifo", dir);
+        _cleanup_free_ char *fifo = format("%s/fifo", dir);
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(client_credentials_find(dir, &cert, &key, NULL), 0);
         assert_null(cert);
@@ -198,7 +200,7 @@ static void test_credentials(void **state) {
 
         put("7-broken", "-----BEGIN CERTIFICATE-----\n");
         assert_int_equal(client_credentials_find(dir, &(char *){ NULL }, &(char *){ NULL }, &why), -EBADMSG);
-        assert_non_null(strstr(why, "7-broken"));
+        assert_non_null(strstr(text_of(why), "7-broken"));
 }
 
 int main(void) {

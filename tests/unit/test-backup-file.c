@@ -51,8 +51,8 @@ static int open_and_check(const char *path, const char *words) {
         r = backup_open(path, &b, &why);
         if (r >= 0)
                 r = backup_check(b, NULL, &why);
-        if (r < 0 && !strstr(why, words))
-                fail_msg("%s", why);
+        if (r < 0 && !strstr(text_of(why), words))
+                fail_msg("%s", text_of(why));
         if (r >= 0)
                 assert_string_equal(b->sha256, sha256);
         return r;

@@ -5,6 +5,7 @@
 #include "issue-certificate.h"
 #include "test-util.h"
 #include "view-fixture.h"
+#include "basic/advice.h"
 
 #define CHANGES_MAX 8U
 #define F "hosts.1.facts."
@@ -44,10 +45,18 @@ static void run(json_t *facts, Moment moment, const json_t *baseline, Findings *
 }
 
 static json_t *examine(json_t *facts) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        json_t *list = json_array();
         _cleanup_(findings_done) Findings findings = {};
 
         run(facts, MOMENT_DOCTOR, NULL, &findings);
-        return findings_to_json(&findings);
+        for (const Finding *f = findings.first; f; f = f->next) {
+                FindingRecord record;
+
+                assert_int_equal(finding_to_record(f, &pool, &record), 0);
+                assert_int_equal(json_array_append_new(list, finding_record_write(&record)), 0);
+        }
+        return list;
 }
 
 /* Returns the messages of all findings that stop a job. */
@@ -57,10 +66,10 @@ static char *refusals(json_t *facts, Moment moment, const json_t *baseline, json
 
         run(facts, moment, baseline, &findings);
         for (const Finding *f = findings.first; f; f = f->next) {
-                _cleanup_free_ char *message = finding_to_message(f);
+                _cleanup_free_ Error *message = finding_to_message(f);
 
                 if (finding_refuses(f, moment))
-                        assert_int_equal(strv_append(&messages, message), 0);
+                        assert_int_equal(strv_append(&messages, message->text), 0);
         }
         if (ret_baseline)
                 *ret_baseline = TAKE_PTR(findings.baseline);
@@ -1029,9 +1038,9 @@ static char *messages_of(const char *id, Moment moment, const Change set[static 
 
         run(facts, moment, NULL, &findings);
         for (const Finding *f = findings.first; f; f = f->next) {
-                _cleanup_free_ char *message = finding_to_message(f);
+                _cleanup_free_ Error *message = finding_to_message(f);
                 _cleanup_free_ char *line =
-                        format("%s: %s", finding_refuses(f, moment) ? "refused" : "warned", message);
+                        format("%s: %s", finding_refuses(f, moment) ? "refused" : "warned", message->text);
 
                 if (streq(f->check->id, id))
                         assert_int_equal(strv_append(&messages, line), 0);
@@ -1162,7 +1171,7 @@ static void test_next_boot(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 _cleanup_json_ json_t *facts = view_of_job(MOMENT_PREFLIGHT, rows[i].set);
                 _cleanup_(findings_done) Findings findings = {};
-                _cleanup_free_ char *said = NULL;
+                _cleanup_free_ Error *said = NULL;
 
                 run(facts, MOMENT_PREFLIGHT, NULL, &findings);
                 for (const Finding *f = findings.first; f; f = f->next) {
@@ -1173,7 +1182,7 @@ static void test_next_boot(void **state) {
                         assert_false(finding_refuses(f, MOMENT_PREFLIGHT));
                         said = finding_to_message(f);
                 }
-                assert_refusal(i, said ?: "", rows[i].words);
+                assert_refusal(i, text_of(said) ?: "", rows[i].words);
         }
 }
 
@@ -1426,6 +1435,32 @@ static void test_quorum_without_list(void **state) {
         assert_false(view_quorum_is_lost(&v));
 }
 
+/* Returns the commands of a finding with that fix as "[HOST|COMMAND|PURPOSE]...". Takes the fix. */
+static const char *commands_of(Pool **pool, Error *fix) {
+        _cleanup_(findings_done) Findings findings = { .baseline = json_object() };
+        Examiner e = { .check = checks, .findings = &findings };
+        Finding *f = finding_add(&e, NULL, NULL, "a file is named \"%s\"", "see: dhetcd renew");
+        const char *text = "";
+        FindingRecord record;
+
+        finding_take_command(f, "10.0.0.2", fix);
+        assert_int_equal(finding_to_record(f, pool, &record), 0);
+        FOREACH_ITEM (one, &record.next, items)
+                text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command, one->text);
+        return text;
+}
+
+/* A comment begins where the shell would find one. The evidence may quote what other accounts have named. */
+static void test_commands_of_a_finding(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+
+        assert_string_equal(commands_of(&pool, error_new("true # if so; %s", advise("or", "dhetcd list"))),
+                            "[10.0.0.2|true|if so; or: dhetcd list][|dhetcd list|or]");
+        assert_string_equal(commands_of(&pool, error_new("rm -r %s # it's old", SHELL_QUOTED("/a # b's # c"))),
+                            "[10.0.0.2|rm -r '/a # b'\\''s # c'|it's old]");
+        assert_string_equal(commands_of(&pool, error_new("ls \"/a # b\"")), "[10.0.0.2|ls \"/a # b\"|]");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_healthy),
@@ -1436,6 +1471,7 @@ int main(void) {
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_next_boot),
+                cmocka_unit_test(test_commands_of_a_finding),
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_every_row),

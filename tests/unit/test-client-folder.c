@@ -79,13 +79,13 @@ static void test_refused(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 ClientFolder *folder = NULL;
 
                 put(table[i][0], table[i][1]);
                 assert_true(client_folder_read(dir, NULL, &folder, &why) < 0);
-                assert_non_null(strstr(why, table[i][2]));
-                assert_null(strstr(why, "CONTENT"));
+                assert_non_null(strstr(text_of(why), table[i][2]));
+                assert_null(strstr(text_of(why), "CONTENT"));
                 put(table[i][0], table[i][3]);
         }
 }

@@ -46,7 +46,7 @@ static ClusterCnf *parse(const char *text) {
         int r = cluster_cnf_parse(text, strlen(text), &c, &why);
 
         if (r < 0)
-                fail_msg("%s: %s", text, why ? why : strerror(-r));
+                fail_msg("%s: %s", text, why ? text_of(why) : strerror(-r));
         return c;
 }
 
@@ -59,7 +59,7 @@ static char **words(const char *text) {
         return list;
 }
 
-static int add(const ClusterCnf *c, const char *hosts, const char *roles, const char *key, char **ret, char **why) {
+static int add(const ClusterCnf *c, const char *hosts, const char *roles, const char *key, char **ret, Error **why) {
         _cleanup_strv_ char **h = words(hosts), **r = words(roles);
 
         return cluster_cnf_add(c, &(CnfAddition){ .hosts = h, .roles = r, .host_key = key, .resolver = &resolver }, ret,
@@ -68,10 +68,11 @@ static int add(const ClusterCnf *c, const char *hosts, const char *roles, const 
 
 static void expect(const char *before, const char *hosts, const char *roles, const char *key, const char *after) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(before), *again = NULL;
-        _cleanup_free_ char *why = NULL, *got = NULL;
+        _cleanup_free_ char *got = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (add(c, hosts, roles, key, &got, &why) < 0)
-                fail_msg("%s: %s", before, why);
+                fail_msg("%s: %s", before, text_of(why));
         assert_string_equal(got, after);
         again = parse(got);
         assert_null(cluster_cnf_error(again));
@@ -80,12 +81,13 @@ static void expect(const char *before, const char *hosts, const char *roles, con
 
 static void refuse(const char *text, const char *hosts, const char *key, const char *says) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(text);
-        _cleanup_free_ char *why = NULL, *now = NULL;
+        _cleanup_free_ char *now = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(add(c, hosts, "", key, &now, &why), strstr(says, "NAME=") ? -ENXIO : -EINVAL);
         assert_non_null(why);
-        if (!strstr(why, says))
-                fail_msg("'%s' does not say '%s'", why, says);
+        if (!strstr(text_of(why), says))
+                fail_msg("'%s' does not say '%s'", text_of(why), says);
         assert_null(now);
 }
 
@@ -306,8 +308,8 @@ static void test_removed(void **state) {
                 int r = cluster_cnf_remove(c, &(CnfRemoval){ hosts, cases[i].all_roles, &resolver }, &got, &why);
 
                 if (r != (cases[i].after ? 0 : -EINVAL) || !streq(got, cases[i].after) ||
-                    (r < 0 && !strstr(why, cases[i].says)))
-                        fail_msg("case %zu: %s", i, got ?: why);
+                    (r < 0 && !strstr(text_of(why), cases[i].says)))
+                        fail_msg("case %zu: %s", i, got ?: text_of(why));
         }
 }
 
@@ -370,11 +372,12 @@ static void test_roles(void **state) {
 }
 
 static void test_no_text(void **state) {
-        _cleanup_free_ char *why = NULL, *large = calloc(1, CNF_SIZE_MAX + 1);
+        _cleanup_free_ char *large = calloc(1, CNF_SIZE_MAX + 1);
+        _cleanup_free_ Error *why = NULL;
         ClusterCnf *c = NULL;
 
         assert_int_equal(cluster_cnf_parse("A=1\0B=2\n", 8, &c, &why), -EINVAL);
-        assert_non_null(strstr(why, "NUL"));
+        assert_non_null(strstr(text_of(why), "NUL"));
         memset(large, '\n', CNF_SIZE_MAX + 1);
         assert_int_equal(cluster_cnf_parse(large, CNF_SIZE_MAX + 1, &c, NULL), -EINVAL);
         assert_int_equal(cluster_cnf_parse(large, CNF_SIZE_MAX, &c, NULL), -EINVAL);

@@ -13,7 +13,7 @@ static json_t *settings_of(const char *text, const char *hostname) {
         json_t *settings = NULL;
 
         if (config_settings_read(text, strlen(text), hostname, &settings, &why) < 0)
-                fail_msg("%s: %s", text, why);
+                fail_msg("%s: %s", text, text_of(why));
         return settings;
 }
 
@@ -33,7 +33,7 @@ static void adopts(const char *member, const char *generated, const char *expect
         size_t size;
 
         if (config_settings_apply(generated, strlen(generated), "dh2", settings, &text, &size, &why) < 0)
-                fail_msg("%s: %s", generated, why);
+                fail_msg("%s: %s", generated, text_of(why));
         assert_string_equal(text, expected);
         now = settings_of(text, "dh2");
         assert_int_equal(config_settings_summarize(settings, &before), 0);

@@ -24,7 +24,7 @@ static void expect(const char *before, const ConfigEdit *edits, size_t n, const 
         int r = config_yaml_edit(before, strlen(before), edits, n, &text, &size, &why);
 
         if (r < 0)
-                fail_msg("%s: %s", before, why);
+                fail_msg("%s: %s", before, text_of(why));
         if (!streq(text, after))
                 print_error("before: %s\n", before);
         assert_string_equal(text, after);
@@ -249,7 +249,7 @@ static void test_refused(void **state) {
                 int r = config_yaml_edit(cases[i].text, strlen(cases[i].text), &edit, 1, &text, &size, &why);
 
                 if (r != cases[i].error)
-                        print_error("%s: %s\n", cases[i].text, why ?: text);
+                        print_error("%s: %s\n", cases[i].text, text_of(why) ?: text);
                 assert_int_equal(r, cases[i].error);
                 assert_non_null(why);
                 assert_null(text);
@@ -276,7 +276,8 @@ static void test_three_edits(void **state) {
 static void test_file(void **state) {
         static const ConfigEdit edit = { "initial-cluster-state", "existing" };
         char dir[] = "/tmp/test-config-yaml-XXXXXX";
-        _cleanup_free_ char *path = NULL, *link = NULL, *why = NULL, *text = NULL;
+        _cleanup_free_ char *path = NULL, *link = NULL, *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         struct stat before, after;
         char value[8];
 
@@ -302,7 +303,7 @@ static void test_file(void **state) {
 
         assert_int_equal(write_file_durable(path, "a: [\n", 5, 0640, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(config_yaml_edit_file(path, &edit, 1, &why), -EBADMSG);
-        assert_non_null(strstr(why, path));
+        assert_non_null(strstr(text_of(why), path));
         assert_int_equal(remove_tree(dir), 0);
 }
 
@@ -353,7 +354,7 @@ static void test_lines_that_etcd_ignores(void **state) {
                 size_t size;
 
                 if (config_yaml_edit(table[i].text, strlen(table[i].text), &one, 1, &result, &size, &why) != 1)
-                        fail_msg("%s: %s", table[i].text, why ?: "unchanged");
+                        fail_msg("%s: %s", table[i].text, text_of(why) ?: "unchanged");
                 assert_string_equal(result, table[i].result);
         }
 }

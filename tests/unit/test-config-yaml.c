@@ -77,7 +77,7 @@ static void test_parse_refuses(void **state) {
                 int r = config_yaml_parse(cases[i].text, strlen(cases[i].text), &c, &why);
 
                 if (r != cases[i].error)
-                        print_error("case %zu: \"%s\": %s\n", i, cases[i].text, why);
+                        print_error("case %zu: \"%s\": %s\n", i, cases[i].text, text_of(why));
                 assert_int_equal(r, cases[i].error);
                 assert_non_null(why);
                 assert_null(c);
@@ -122,14 +122,15 @@ static void test_spellings(void **state) {
                 _cleanup_free_ Error *why = NULL;
 
                 if (config_yaml_parse(cases[i], strlen(cases[i]), &c, &why) < 0)
-                        fail_msg("%s: %s", cases[i], why);
+                        fail_msg("%s: %s", cases[i], text_of(why));
                 assert_string_equal(c->initial_cluster, NAMES);
         }
 }
 
 /* An alias counts as all that it stands for. */
 static void test_expansion_limits(void **state) {
-        _cleanup_free_ char *text = strdup("a0: &a0 [x, x, x, x, x, x, x, x]\n"), *why = NULL;
+        _cleanup_free_ char *text = strdup("a0: &a0 [x, x, x, x, x, x, x, x]\n");
+        _cleanup_free_ Error *why = NULL;
         ConfigYaml *c;
 
         for (unsigned i = 1; i < 12; i++) {
@@ -223,7 +224,7 @@ static void test_cluster_entries(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(cluster_entries_freep) ClusterEntries *bad = NULL;
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 assert_int_equal(cluster_entries_parse(cases[i].text, &bad, &why), cases[i].error);
                 assert_non_null(why);
@@ -271,7 +272,7 @@ static void test_read_as_etcd_does(void **state) {
                 _cleanup_free_ Error *why = NULL;
 
                 if (config_yaml_parse(cases[i].text, strlen(cases[i].text), &c, &why) < 0)
-                        fail_msg("%s: %s", cases[i].text, why);
+                        fail_msg("%s: %s", cases[i].text, text_of(why));
                 if (!streq(c->name, cases[i].name) || strv_length(c->ignored) != (cases[i].ignored ? 1U : 0U) ||
                     (c->ignored && !strstr(c->ignored[0], cases[i].ignored)))
                         fail_msg("%s: %s; %s", cases[i].text, c->name ?: "no name", c->ignored ? c->ignored[0] : "");
@@ -291,14 +292,15 @@ static void test_repeated_section_replaces(void **state) {
 static void test_utf16_is_only_read(void **state) {
         static const char text[] = "\xFF\xFEn\0a\0m\0e\0:\0 \0a\0\n";
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
-        _cleanup_free_ char *edited = NULL, *why = NULL;
+        _cleanup_free_ char *edited = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t size;
 
         assert_int_equal(config_yaml_parse(text, sizeof(text), &c, NULL), 0);
         assert_string_equal(c->name, "a");
         assert_int_equal(config_yaml_edit(text, sizeof(text), &(ConfigEdit){ "name", "b" }, 1, &edited, &size, &why),
                          -EINVAL);
-        assert_non_null(strstr(why, "save it as UTF-8"));
+        assert_non_null(strstr(text_of(why), "save it as UTF-8"));
 }
 
 int main(void) {

@@ -32,7 +32,7 @@ static int teardown(void **state) {
 static void test_defaults(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
 
         assert_int_equal(config_load("/nonexistent", &c, &warnings, &error), 0);
         assert_null(error);
@@ -112,7 +112,7 @@ static void test_page(void **state) {
         }
         put(CONFIG_FILE, text);
         if (config_load(dir, &c, &warnings, &error) < 0 || warnings)
-                fail_msg("%s%s", error ?: "", warnings ? warnings[0] : "");
+                fail_msg("%s%s", text_of(error) ?: "", warnings ? warnings[0] : "");
         assert_int_equal(config_each(c, is_set, NULL), 0);
 }
 
@@ -138,7 +138,7 @@ static void test_installed_file_has_the_defaults(void **state) {
 static void test_all_keys_and_dropins(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
 
         put("dhetcd.conf",
             "# a comment\n[ssh]\nUser=dhadmin\nIdentityFile=/a/key\nKnownHostsFile=/a/known\nPort=2222\n"
@@ -237,7 +237,8 @@ static void test_comment_after_a_value(void **state) {
 
 static void test_lists_and_line_ends(void **state) {
         _cleanup_(config_freep) Config *c = NULL, *refused = NULL;
-        _cleanup_free_ char *variables = NULL, *why = NULL;
+        _cleanup_free_ char *variables = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         put("dhetcd.conf", "[ssh]\rHostName=10.0.0.2 old\rHostName=10.0.0.2\tnew\r\nHostName=FD00:0::3 fd01::3\r"
                            "[scripts]\rEnvironment=GONE=1\rEnvironment=\rEnvironment=A=1 \"B=2 3\" C='\"'\r"
@@ -254,8 +255,9 @@ static void test_lists_and_line_ends(void **state) {
 
         put("dhetcd.conf", "[ssh]\nHostName=10.0.0.2\n[scripts]\nEnvironment=A='secret\nAnswer=secret\n");
         assert_int_equal(config_load(dir, &refused, NULL, &why), -EINVAL);
-        assert_true(strstr(why, ":2: HostName=") && strstr(why, ":4: Environment=") && strstr(why, ":5: Answer="));
-        assert_null(strstr(why, "secret"));
+        assert_true(strstr(text_of(why), ":2: HostName=") && strstr(text_of(why), ":4: Environment=") &&
+                    strstr(text_of(why), ":5: Answer="));
+        assert_null(strstr(text_of(why), "secret"));
 }
 
 static void test_values_as_for_systemd(void **state) {
@@ -308,7 +310,8 @@ static void test_dropped_value_is_noted(void **state) {
 static void test_unknown_is_noted(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
         _cleanup_strv_ char **warnings = NULL;
-        _cleanup_free_ char *error = NULL, *first = NULL, *second = NULL;
+        _cleanup_free_ char *first = NULL, *second = NULL;
+        _cleanup_free_ Error *error = NULL;
 
         put("dhetcd.conf", "[ssh]\n\nColour=red\n[Jobs]\nRestart=always\n");
         assert_int_equal(config_load(dir, &c, &warnings, &error), 0);
@@ -350,20 +353,20 @@ static void test_wrong_values(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(config_freep) Config *c = NULL;
-                _cleanup_free_ char *error = NULL;
+                _cleanup_free_ Error *error = NULL;
 
                 put("dhetcd.conf", table[i].text);
                 assert_int_equal(config_load(dir, &c, NULL, &error), -EINVAL);
                 assert_null(c);
                 assert_non_null(error);
-                if (!strstr(error, table[i].line) || !strstr(error, table[i].about))
-                        fail_msg("%s: \"%s\"", table[i].text, error);
+                if (!strstr(text_of(error), table[i].line) || !strstr(text_of(error), table[i].about))
+                        fail_msg("%s: \"%s\"", table[i].text, text_of(error));
         }
 }
 
 static void test_all_errors_are_told(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         char line[400];
 
         memset(line, 'x', sizeof(line) - 1);
@@ -372,15 +375,15 @@ static void test_all_errors_are_told(void **state) {
         put("dhetcd.conf", line);
         put("dhetcd.conf.d/a.conf", "[job]\nRestart=x\n");
         assert_int_equal(config_load(dir, &c, NULL, &error), -EINVAL);
-        assert_non_null(strstr(error, "dhetcd.conf:2: "));
-        assert_non_null(strstr(error, "dhetcd.conf:3: the line is too long"));
-        assert_non_null(strstr(error, "a.conf:2: "));
+        assert_non_null(strstr(text_of(error), "dhetcd.conf:2: "));
+        assert_non_null(strstr(text_of(error), "dhetcd.conf:3: the line is too long"));
+        assert_non_null(strstr(text_of(error), "a.conf:2: "));
 }
 
 /* None is left out silently. */
 static void test_too_many_dropins(void **state) {
         _cleanup_(config_freep) Config *c = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         char name[64];
 
         for (unsigned i = 0; i < 256; i++) {
@@ -391,7 +394,7 @@ static void test_too_many_dropins(void **state) {
         c = config_free(c);
         put("dhetcd.conf.d/one-more.conf", "");
         assert_int_equal(config_load(dir, &c, NULL, &error), -E2BIG);
-        assert_non_null(strstr(error, "more than 256 files"));
+        assert_non_null(strstr(text_of(error), "more than 256 files"));
 }
 
 int main(void) {

@@ -84,7 +84,8 @@ static void expect_state(DataDirectoryState expected) {
 }
 
 static void test_state(void **state) {
-        _cleanup_free_ char *link = format("%s/link", dir), *why = NULL, *file = format("%s/plain", dir);
+        _cleanup_free_ char *link = format("%s/link", dir), *file = format("%s/plain", dir);
+        _cleanup_free_ Error *why = NULL;
         DataDirectoryState s;
 
         expect_state(DATA_DIRECTORY_ABSENT);
@@ -95,7 +96,7 @@ static void test_state(void **state) {
         assert_int_equal(s, DATA_DIRECTORY_EMPTY);
         assert_int_equal(write_file_durable(file, "", 0, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(data_directory_state(file, &s, &why), -ENOTDIR);
-        assert_non_null(strstr(why, file));
+        assert_non_null(strstr(text_of(why), file));
         assert_int_equal(data_directory_state("relative", &s, &why), -EINVAL);
         assert_int_equal(data_directory_move_aside(data, "a/b", &why), -EINVAL);
         assert_int_equal(data_directory_move_aside(data, "", &why), -EINVAL);
@@ -250,7 +251,8 @@ static void test_fill(void **state) {
         static const char script[] = "mkdir \"$2\" && printf made > \"$2/file\"";
         char *const program[] = { (char *) "/bin/sh", (char *) "-c", (char *) script, (char *) "sh", NULL };
         char *const failing[] = { (char *) "/bin/false", NULL };
-        _cleanup_free_ char *below = format("%s/member", aside), *link = format("%s/link", below), *why = NULL;
+        _cleanup_free_ char *below = format("%s/member", aside), *link = format("%s/link", below);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_free_ char *staging = format("%s/.dhetcd-fill", dir);
         struct stat before, after;
 

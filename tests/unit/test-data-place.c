@@ -154,7 +154,8 @@ static void test_in_use(void **state) {
 static void test_symlink(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         const PlaceNote *was = NULL;
-        _cleanup_free_ char *link = format("%s/link", parent), *why = NULL;
+        _cleanup_free_ char *link = format("%s/link", parent);
+        _cleanup_free_ Error *why = NULL;
         DataPlace p;
 
         make(parent);
@@ -169,7 +170,7 @@ static void test_symlink(void **state) {
 
         assert_int_equal(lchown(link, 1234, 4321), 0);
         assert_int_equal(data_place_find(link, &p, &why), -EPERM);
-        assert_non_null(strstr(why, "is not owned by root"));
+        assert_non_null(strstr(text_of(why), "is not owned by root"));
         assert_null(data_place_inspect(link, false, &pool));
         spoil(data);
         assert_true(data_place_restore(was, NULL) < 0);

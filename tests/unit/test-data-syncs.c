@@ -21,10 +21,10 @@ static void test_nearest_parent_stays_empty(void **state) {
 
 static void test_no_folder(void **state) {
         _cleanup_(data_syncs_done) DataSyncs syncs = DATA_SYNCS_NONE;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(data_syncs_start("/dev/null/c1", &syncs, &why), -ENOTDIR);
-        assert_non_null(strstr(why, "/dev/null/c1 cannot be opened"));
+        assert_non_null(strstr(text_of(why), "/dev/null/c1 cannot be opened"));
 }
 
 static void test_stalls_do_not_count(void **state) {

@@ -42,7 +42,7 @@
 /* Runs a call that wants `reterr` as `&why`, and compares its result; prints the text of each expected error once. */
 #define CHECK_CALL(call, want)                                                                                         \
         do {                                                                                                           \
-                _cleanup_free_ char *why = NULL;                                                                       \
+                _cleanup_free_ Error *why = NULL;                                                                      \
                 int _r = (call), _want = (want);                                                                       \
                 if (_r != _want) {                                                                                     \
                         fprintf(stderr, "%s:%d: %s gave %d (%s), not %d\n", __FILE__, __LINE__, #call, _r,             \
@@ -50,9 +50,9 @@
                         exit(EXIT_FAILURE);                                                                            \
                 }                                                                                                      \
                 CHECK(!why == (_r >= 0));                                                                              \
-                CHECK(!why || !strstr(why, PASSWORD));                                                                 \
+                CHECK(!why || !strstr(error_text(why, 0), PASSWORD));                                                  \
                 if (why)                                                                                               \
-                        printf("  as expected: %s\n", why);                                                            \
+                        printf("  as expected: %s\n", error_text(why, 0));                                             \
         } while (false)
 
 #define CONTROL(...) ETCDCTL("--endpoints", first.endpoint, "--cacert", ca_file, __VA_ARGS__)
@@ -102,7 +102,7 @@ static void await_ready(EtcdClient *c, const Node *n) {
                 if (etcd_status(c, n->endpoint, SEC, &s, &why) >= 0 && s.leader != 0)
                         return;
                 if (now_boot() > end)
-                        fprintf(stderr, "%s\n", why ?: "no leader");
+                        fprintf(stderr, "%s\n", why ? why->text : "no leader");
                 CHECK(now_boot() <= end);
                 sleep_msec(50);
         }
@@ -253,8 +253,8 @@ static void test_learner(EtcdClient *root) {
                 _cleanup_free_ Error *why = NULL;
 
                 r = etcd_hash_kv(fresh, second.endpoint, 0, PATIENCE, &h, &why); /* with a voter's token */
-                printf("  HashKV at a learner: %d %s\n", r, why ?: "");
-                CHECK(r == 0 || (r == -EOPNOTSUPP && !strstr(why, "Authenticate")));
+                printf("  HashKV at a learner: %d %s\n", r, why ? why->text : "");
+                CHECK(r == 0 || (r == -EOPNOTSUPP && !strstr(error_text(why, 0), "Authenticate")));
         }
         CHECK_CALL(etcd_move_leader(root, first.endpoint, id, PATIENCE, &why), -EREMOTEIO);
 

@@ -98,13 +98,14 @@ static void test_remove_any_tree(void **state) {
 }
 
 static void test_limit_is_named(void **state) {
-        _cleanup_free_ char *path = format("%s/job.json", dir), *why = NULL;
+        _cleanup_free_ char *path = format("%s/job.json", dir);
+        _cleanup_free_ Error *why = NULL;
         json_t *v = NULL;
 
         assert_return_code(write_file_durable(path, "", 0, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_return_code(truncate(path, 8 * 1024 * 1024 + 1), 0);
         assert_int_equal(json_file_read(path, &v, &why), -EFBIG);
-        assert_non_null(strstr(why, "job.json cannot be read: it is larger than the limit of 8 MiB"));
+        assert_non_null(strstr(text_of(why), "job.json cannot be read: it is larger than the limit of 8 MiB"));
 }
 
 int main(void) {

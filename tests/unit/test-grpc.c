@@ -384,12 +384,13 @@ static void test_scenarios(void **state) {
                         Collected c = {};
                         int r = call_server(ch, s, &c, &status, &why);
 
-                        print_message("%s: %d, status %u %s%s\n", s->name, r, status.code, status.message, why ?: "");
+                        print_message("%s: %d, status %u %s%s\n", s->name, r, status.code, status.message,
+                                      why ? why->text : "");
                         assert_int_equal(r, s->want);
                         assert_int_equal(status.code, s->want_code);
                         assert_true(!why == (r >= 0));
                         if (s->want_text)
-                                assert_non_null(strstr(why ?: status.message, s->want_text));
+                                assert_non_null(strstr(why ? why->text : status.message, s->want_text));
                         if (r >= 0 && s->want_code == 0)
                                 assert_string_equal(c.text, s->stream && !s->body ? ""
                                                             : s->stream           ? "hello||x|"
@@ -408,7 +409,8 @@ static void test_hostile_token(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(each); i++) {
                 _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
-                _cleanup_free_ char *endpoint = NULL, *why = NULL;
+                _cleanup_free_ char *endpoint = NULL;
+                _cleanup_free_ Error *why = NULL;
                 EtcdMembers *members = NULL;
                 pid_t pid = start_server(each[i], &endpoint);
 
@@ -419,8 +421,8 @@ static void test_hostile_token(void **state) {
                                                  &c, &why),
                                  0);
                 assert_int_equal(etcd_member_list(c, endpoint, true, 20 * USEC_PER_SEC, &members, &why), -EPROTO);
-                assert_non_null(strstr(why, "Authenticate"));
-                assert_null(strstr(why, "geheim"));
+                assert_non_null(strstr(error_text(why, 0), "Authenticate"));
+                assert_null(strstr(error_text(why, 0), "geheim"));
                 stop_server(pid);
         }
 }
@@ -451,7 +453,7 @@ static void test_hostile_members(void **state) {
 
                 assert_int_equal(etcd_client_new(&(EtcdOptions){ .ca_file = ca_file, .cancel_fd = -1 }, &c, &why), 0);
                 r = etcd_member_list(c, endpoint, true, 20 * USEC_PER_SEC, &members, &why);
-                print_message("%s: %s\n", table[i].name, why ?: "accepted");
+                print_message("%s: %s\n", table[i].name, why ? why->text : "accepted");
                 assert_int_equal(r, streq(table[i].name, "good") ? 0 : -EPROTO);
                 stop_server(pid);
         }

@@ -53,7 +53,8 @@ static void test_last_words(void **state) {
 static void test_connect_early(void **state) {
         static const char script[] = "#!/bin/sh\necho >>\"$0.runs\"; echo run $(wc -l <\"$0.runs\") >&2\n";
         char dir[] = "/tmp/test-host-connection-XXXXXX";
-        _cleanup_free_ char *ssh = format("%s/ssh", mkdtemp(dir)), *why = NULL;
+        _cleanup_free_ char *ssh = format("%s/ssh", mkdtemp(dir));
+        _cleanup_free_ Error *why = NULL;
         _cleanup_(host_client_freep) HostClient *h = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
 
@@ -64,13 +65,13 @@ static void test_connect_early(void **state) {
         /* The call uses that connection, and reports its failure. */
         host_client_connect(h);
         assert_int_equal(host_describe(h, 30 * USEC_PER_SEC, &facts, &why), -EHOSTUNREACH);
-        assert_string_equal(why, "10.0.0.1: ssh: run 1");
+        assert_string_equal(text_of(why), "10.0.0.1: ssh: run 1");
 
         /* One that has lain unused is replaced. */
         host_client_connect(h);
         sleep(3);
         assert_int_equal(host_describe(h, 30 * USEC_PER_SEC, &facts, &why), -EHOSTUNREACH);
-        assert_string_equal(why, "10.0.0.1: ssh: run 3");
+        assert_string_equal(text_of(why), "10.0.0.1: ssh: run 3");
         assert_int_equal(remove_tree(dir), 0);
 }
 

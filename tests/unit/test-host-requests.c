@@ -66,11 +66,11 @@ static void test_wrong_types_are_refused(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_json_ json_t *json = parse(cases[i][1]);
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 _cleanup_(host_request_done) HostRequest got = {};
 
                 assert_int_equal(host_request_read(cases[i][0], json, &got, &why), -EINVAL);
-                assert_string_equal(why, cases[i][2]);
+                assert_string_equal(text_of(why), cases[i][2]);
         }
 }
 

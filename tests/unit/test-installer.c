@@ -48,13 +48,13 @@ static void expect(const char *says) {
 
         if (!says) {
                 if (r < 0)
-                        fail_msg("%s", why);
+                        fail_msg("%s", text_of(why));
                 assert_int_equal(i.uid, getuid());
                 return;
         }
         assert_true(r < 0);
-        if (!why || !strstr(why, says))
-                fail_msg("'%s' does not say '%s'", why ? why : "", says);
+        if (!why || !strstr(text_of(why), says))
+                fail_msg("'%s' does not say '%s'", why ? text_of(why) : "", says);
 }
 
 static void expect_outdated(void) {
@@ -91,7 +91,7 @@ static void test_odd_cnf(void **state) {
 static void test_jar_is_needed(void **state) {
         _cleanup_free_ char *script = at("master_install.sh"), *jar = at("Installer-1.jar");
         _cleanup_(installer_done) Installer i = {};
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         put("cluster.cnf", CNF, 0644);
         assert_int_equal(unlink(script), 0);
@@ -217,7 +217,7 @@ static void check_path(uid_t uid, gid_t gid, int is) {
         int r = installer_check_path(path, S_IFREG, uid, gid, &why);
 
         if (r != is)
-                fail_msg("%d: %s", r, why ? why : "");
+                fail_msg("%d: %s", r, why ? text_of(why) : "");
 }
 
 /* Somebody who can rename a folder above can change what is in it. */

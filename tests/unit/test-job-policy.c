@@ -54,13 +54,13 @@ static void test_admission(void **state) {
                 _cleanup_json_ json_t *options = json_loads(cases[i].options, 0, NULL);
                 HostLock lock = { .job = cases[i].locked_by, .coordinator = "10.0.0.1" };
                 _cleanup_(job_queue_done) JobQueue q = {};
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 (void) make(&q, "add", cases[i].present);
                 assert_int_equal(job_admit(&q, job_kind_from_string(cases[i].kind), options, &lock, &why),
                                  cases[i].result);
                 if (cases[i].words)
-                        assert_has(why, cases[i].words);
+                        assert_has(text_of(why), cases[i].words);
         }
 }
 
@@ -124,19 +124,19 @@ static void test_cancel(void **state) {
 }
 
 static void test_ending(void **state) {
-        static const struct {
+        const struct {
                 JobResult result;
                 JobState state;
                 const char *words;
                 bool cancel, revert;
         } cases[] = {
                 { { TXN_SUCCEEDED }, JOB_SUCCEEDED, "10.0.0.2: added to the etcd cluster" },
-                { { TXN_SUCCEEDED, .summary = "its own words" }, JOB_SUCCEEDED, "its own words" },
+                { { TXN_SUCCEEDED, .summary = PLAIN("its own words") }, JOB_SUCCEEDED, "its own words" },
                 { { TXN_SUCCEEDED, .skipped_lock = true }, JOB_SUCCEEDED, "nothing was changed" },
                 { { TXN_SUCCEEDED }, JOB_SUCCEEDED, "added", .cancel = true },
-                { { TXN_ROLLED_BACK, "no room" }, JOB_ROLLED_BACK, "no room", .cancel = true },
-                { { TXN_FAILED, "no room" }, JOB_FAILED, "no room" },
-                { { TXN_REFUSED, "no room" }, JOB_REFUSED, "no room" },
+                { { TXN_ROLLED_BACK, PLAIN("no room") }, JOB_ROLLED_BACK, "no room", .cancel = true },
+                { { TXN_FAILED, PLAIN("no room") }, JOB_FAILED, "no room" },
+                { { TXN_REFUSED, PLAIN("no room") }, JOB_REFUSED, "no room" },
                 { { TXN_REFUSED }, JOB_CANCELED, "before anything was changed", .cancel = true },
                 { { TXN_EMPTY }, JOB_REFUSED, "the worker exited" },
                 { { TXN_EMPTY }, JOB_CANCELED, "before it started", .cancel = true },
@@ -145,9 +145,12 @@ static void test_ending(void **state) {
                 { { TXN_UNDOING }, JOB_STUCK, "dhetcd recover " ID },
                 { { TXN_FORWARD }, JOB_STUCK, "dhetcd recover " ID, .cancel = true },
                 { { TXN_ROLLED_BACK }, JOB_ROLLED_BACK, "removed from the cluster: 10.0.0.2", .revert = true },
-                { { TXN_SUCCEEDED, "no quorum" }, JOB_SUCCEEDED, "rollback was refused: no quorum", .revert = true },
+                { { TXN_SUCCEEDED, PLAIN("no quorum") },
+                  JOB_SUCCEEDED,
+                  "rollback was refused: no quorum",
+                  .revert = true },
                 { { TXN_FAILED }, JOB_FAILED, "rollback was refused", .revert = true },
-                { { TXN_FAILED, "a check", .went_back = true },
+                { { TXN_FAILED, PLAIN("a check"), .went_back = true },
                   JOB_FAILED,
                   "cluster: 10.0.0.2; a check",
                   .revert = true },
@@ -157,12 +160,12 @@ static void test_ending(void **state) {
         Job *j = make(&q, "add", JOB_RUNNING);
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_free_ char *text = NULL;
+                _cleanup_free_ Error *text = NULL;
 
                 j->cancel = cases[i].cancel;
                 j->revert = cases[i].revert;
                 assert_int_equal(job_ending(j, &cases[i].result, &text), cases[i].state);
-                assert_has(text, cases[i].words);
+                assert_has(text_of(text), cases[i].words);
         }
 }
 

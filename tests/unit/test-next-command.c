@@ -3,7 +3,7 @@
 #include "test-util.h"
 
 #include "basic/string-util.h"
-#include "protocol/finding.h"
+
 #include "protocol/next-command.h"
 
 static const char *to_string(const NextCommands *next, Pool **pool) {
@@ -44,23 +44,8 @@ static void test_messages(void **state) {
         }
 }
 
-/* The evidence may quote what other accounts have named, so it advises nothing. */
-static void test_finding(void **state) {
-        _cleanup_free_ char *line = format("true # if so; %s", advise("or", "dhetcd list"));
-        _cleanup_(finding_record_done) FindingRecord finding = {
-                .evidence = "see: dhetcd renew",
-                .command = line,
-                .where = "10.0.0.2",
-                .fixable = true,
-        };
-
-        assert_int_equal(finding_record_set_next(&finding, &finding.pool), 0);
-        assert_string_equal(to_string(&finding.next, &finding.pool),
-                            "[|dhetcd doctor --fix|][10.0.0.2|true|if so; or: dhetcd list][|dhetcd list|or]");
-}
-
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_messages), cmocka_unit_test(test_finding) };
+        const struct CMUnitTest tests[] = { cmocka_unit_test(test_messages) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

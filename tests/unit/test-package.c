@@ -148,10 +148,10 @@ static void expect_refused(const char *what) {
         int r = inspect(&info, &why);
 
         if (r != -EBADMSG)
-                print_error("%s: %i %s\n", what, r, why);
+                print_error("%s: %i %s\n", what, r, text_of(why));
         assert_int_equal(r, -EBADMSG);
         assert_non_null(why);
-        assert_non_null(strstr(why, package));
+        assert_non_null(strstr(text_of(why), package));
 }
 
 /* As `tar -czf x dh-etcd/` packs it, and as `tar -czf x ./` does. */
@@ -561,7 +561,8 @@ static void set_trap(Trap trap, const char *user_dir, const char *password) {
 static void test_merge_refuses(void **state) {
         static const Item items[] = { { .path = "dh-etcd/client/root/password", .data = "generated" } };
         _cleanup_free_ char *user_dir = format("%s/root", clients), *password = format("%s/password", user_dir);
-        _cleanup_free_ char *none = format("%s/none", dir), *why = NULL, *max = calloc(1, 4096);
+        _cleanup_free_ char *none = format("%s/none", dir), *max = calloc(1, 4096);
+        _cleanup_free_ Error *why = NULL;
 
         pack(items, 1);
         for (Trap trap = 0; trap < _TRAP_MAX; trap++) {
@@ -570,7 +571,7 @@ static void test_merge_refuses(void **state) {
                 set_trap(trap, user_dir, password);
                 assert_int_equal(digest_file(package, before), 0);
                 assert_true(package_merge(package, clients, &(Membership){}, &why) < 0);
-                assert_non_null(strstr(why, "'root'"));
+                assert_non_null(strstr(text_of(why), "'root'"));
                 assert_int_equal(digest_file(package, after), 0);
                 assert_string_equal(before, after);
                 assert_int_equal(remove_tree(user_dir), 0);

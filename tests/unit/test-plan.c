@@ -219,7 +219,7 @@ static void test_hosts(void **state) {
                 unsigned number = 0;
 
                 if (preflight_plan_hosts(w, members, &why) < 0)
-                        fail_msg("row %zu: %s", i, why);
+                        fail_msg("row %zu: %s", i, text_of(why));
                 new = find_new(w, 1);
                 first = work_initial_cluster(w, new);
                 last = work_initial_cluster(w, NULL);
@@ -265,11 +265,11 @@ static void test_hosts_refused(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 _cleanup_(etcd_members_freep) EtcdMembers *members = make_members(table[i].members);
                 _cleanup_(work_freep) Work *w = make_addition(table[i].nodes, "{}");
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 assert_int_equal(preflight_plan_hosts(w, members, &why), table[i].error);
-                if (!strstr(why, table[i].words))
-                        fail_msg("row %zu: %s", i, why);
+                if (!strstr(text_of(why), table[i].words))
+                        fail_msg("row %zu: %s", i, text_of(why));
         }
 }
 

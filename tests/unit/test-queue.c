@@ -230,7 +230,7 @@ static int teardown(void **state) {
 static void test_on_disk(void **state) {
         _cleanup_json_ json_t *options = json_pack("{s:s, s:I}", "restart", "always", "wait-timeout", (json_int_t) 7);
         _cleanup_(job_freep) Job *a = NULL, *b = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
 
         assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, options, 1000, &a), 0);
         assert_int_equal(job_set_text(a, "a \"text\" – of it"), 0);
@@ -256,7 +256,7 @@ static void test_on_disk(void **state) {
 static void test_long_text(void **state) {
         _cleanup_json_ json_t *options = json_object();
         _cleanup_(job_freep) Job *a = NULL, *b = NULL;
-        _cleanup_free_ char *error = NULL;
+        _cleanup_free_ Error *error = NULL;
         static char text[2000000];
 
         memset(text, 1, sizeof(text) - 1);
@@ -284,13 +284,13 @@ static void test_damaged_on_disk(void **state) {
 
         assert_int_equal(mkdir_durable(job, 0700), 1);
         for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
-                _cleanup_free_ char *error = NULL;
+                _cleanup_free_ Error *error = NULL;
                 Job *j = NULL;
 
                 assert_int_equal(write_file_durable(path, texts[i], strlen(texts[i]), 0600, (uid_t) -1, (gid_t) -1), 0);
                 assert_int_equal(job_load(dir, "0123abcd", &j, &error), -EBADMSG);
                 assert_null(j);
-                assert_non_null(strstr(error, path));
+                assert_non_null(strstr(text_of(error), path));
         }
 }
 
@@ -313,7 +313,7 @@ static void test_kinds(void **state) {
 static void log_end(const Job *j, const char *type, const char *end) {
         _cleanup_free_ char *own = job_dir(j, dir);
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        const TxnRecord *fields = end ? &(TxnRecord){ .state = end, .why = "because" } : NULL;
+        const TxnRecord *fields = end ? &(TxnRecord){ .state = end, .why = PLAIN("because") } : NULL;
 
         assert_true(mkdir_durable(own, 0700) >= 0);
         assert_int_equal(txn_log_open(own, true, &l, NULL), 0);
@@ -396,7 +396,8 @@ static void test_remove_keeps_record(void **state) {
 
 static void test_log_state(void **state) {
         _cleanup_(job_freep) Job *j = make(NULL, JOB_QUEUED, 1);
-        _cleanup_free_ char *none = NULL, *why = NULL;
+        _cleanup_free_ Error *none = NULL;
+        _cleanup_free_ Error *why = NULL;
         TxnState found;
 
         assert_int_equal(job_log_state(j, dir, &found, &none, NULL), 0);
@@ -410,14 +411,15 @@ static void test_log_state(void **state) {
         log_end(j, "end", "refused");
         assert_int_equal(job_log_state(j, dir, &found, &why, NULL), 0);
         assert_int_equal(found, TXN_REFUSED);
-        assert_string_equal(why, "because");
+        assert_string_equal(text_of(why), "because");
 }
 
 /* What to do besides is told only as long as the transaction is stuck. */
 static void test_advice(void **state) {
         _cleanup_json_ json_t *options = json_object();
-        const TxnRecord *fields = &(TxnRecord){ .state = "stuck", .why = "because", .advice = "Run it" };
-        _cleanup_free_ char *stuck = NULL, *recovered = NULL, *own = NULL;
+        const TxnRecord *fields = &(TxnRecord){ .state = "stuck", .why = PLAIN("because"), .advice = PLAIN("Run it") };
+        _cleanup_free_ Error *stuck = NULL, *recovered = NULL;
+        _cleanup_free_ char *own = NULL;
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
         _cleanup_(job_freep) Job *j = NULL;
         TxnState found;
@@ -429,13 +431,13 @@ static void test_advice(void **state) {
         assert_int_equal(txn_log_append(l, "end", fields, NULL), 0);
         assert_int_equal(job_log_state(j, dir, &found, &stuck, NULL), 0);
         assert_int_equal(found, TXN_STUCK);
-        assert_string_equal(stuck, "because. Run it");
+        assert_string_equal(text_of(stuck), "because. Run it");
 
         l = txn_log_free(l);
         log_end(j, "end", "rolled-back");
         assert_int_equal(job_log_state(j, dir, &found, &recovered, NULL), 0);
         assert_int_equal(found, TXN_ROLLED_BACK);
-        assert_string_equal(recovered, "because");
+        assert_string_equal(text_of(recovered), "because");
 }
 
 int main(void) {

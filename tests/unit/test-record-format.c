@@ -38,7 +38,8 @@ static void make_newer(const char *path, const char *marker) {
 
 static void test_json_file(void **state) {
         _cleanup_json_ json_t *written = json_pack("{ss}", "job", "x"), *read = NULL, *unmarked = NULL, *none = NULL;
-        _cleanup_free_ char *path = format("%s/record.json", dir), *why = NULL;
+        _cleanup_free_ char *path = format("%s/record.json", dir);
+        _cleanup_free_ Error *why = NULL;
         static const char *const invalid[] = { "0", "-1", "\"1\"", "1.5", "null", "[1]" };
 
         assert_int_equal(json_file_write(path, written, NULL), 0);
@@ -49,7 +50,7 @@ static void test_json_file(void **state) {
         make_newer(path, "\"format\": 1");
         assert_int_equal(json_file_read(path, &none, &why), -EPROTONOSUPPORT);
         assert_null(none);
-        assert_non_null(strstr(why, "record.json has format 9"));
+        assert_non_null(strstr(text_of(why), "record.json has format 9"));
 
         put(path, "{\"job\": \"x\"}");
         assert_int_equal(json_file_read(path, &unmarked, NULL), 0);
@@ -98,14 +99,15 @@ static void test_schedule(void **state) {
 
 static void test_snapshot(void **state) {
         _cleanup_free_ char *root = format("%s/etc", dir), *path = format("%s/snapshots/first", dir),
-                            *info = format("%s/info", path), *why = NULL;
+                            *info = format("%s/info", path);
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
 
         assert_int_equal(mkdir_durable(root, 0700), 1);
         assert_true(snapshot_take(path, (char *[]){ root, NULL }, NULL, digest, NULL) >= 0);
         make_newer(info, "\"format\": 1");
         assert_int_equal(snapshot_describe(path, digest, NULL, &why), -EPROTONOSUPPORT);
-        assert_non_null(strstr(why, "info has format 9"));
+        assert_non_null(strstr(text_of(why), "info has format 9"));
 }
 
 int main(void) {

@@ -143,12 +143,12 @@ static void test_invalid(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 Whole w;
 
                 assert_int_equal(read_whole(table[i][0], &w, &why), -EBADMSG);
-                if (!strstr(why, table[i][1]))
-                        fail_msg("%s: %s", table[i][0], why);
+                if (!strstr(text_of(why), table[i][1]))
+                        fail_msg("%s: %s", table[i][0], text_of(why));
                 assert_true(!w.pool && !w.flat.name);
         }
 }
@@ -180,7 +180,8 @@ static void test_single_members(void **state) {
 
 static void test_file(void **state) {
         _cleanup_(whole_done) Whole w = {}, loaded = {}, none = {};
-        _cleanup_free_ char *path = NULL, *why = NULL;
+        _cleanup_free_ char *path = NULL;
+        _cleanup_free_ Error *why = NULL;
         char dir[] = "/tmp/test-record-XXXXXX";
 
         assert_non_null(mkdtemp(dir));
@@ -194,7 +195,7 @@ static void test_file(void **state) {
 
         assert_int_equal(whole_save(path, &(Whole){}, NULL), 0);
         assert_int_equal(whole_load(path, &none, &why), -EBADMSG);
-        assert_non_null(strstr(why, "whole.json is damaged"));
+        assert_non_null(strstr(text_of(why), "whole.json is damaged"));
         assert_int_equal(remove_tree(dir), 0);
 }
 

@@ -37,7 +37,8 @@ static void test_choice(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
                 char dir[] = "/var/tmp/dhetcd-test-restore-XXXXXX";
-                _cleanup_free_ char *path = NULL, *why = NULL;
+                _cleanup_free_ char *path = NULL;
+                _cleanup_free_ Error *why = NULL;
 
                 assert_non_null(mkdtemp(dir));
                 install(dir, "etcd", table[i].etcd);
@@ -45,8 +46,8 @@ static void test_choice(void **state) {
                 install(dir, "etcdctl", table[i].etcdctl);
                 assert_int_equal(restore_program_find((const char *const[]){ "/nonexistent", dir, NULL }, &path, &why),
                                  table[i].result);
-                if (!strstr(path ?: why, table[i].words))
-                        fail_msg("row %zu: %s", i, path ?: why);
+                if (!strstr(path ?: text_of(why), table[i].words))
+                        fail_msg("row %zu: %s", i, path ?: text_of(why));
                 assert_return_code(remove_tree(dir), 0);
         }
 }

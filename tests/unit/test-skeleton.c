@@ -67,7 +67,7 @@ static void write_notes(Work *w) {
         assert_return_code(NOTE(w, engine_notes, failed_checks, "taken back", NULL), 0);
         assert_return_code(NOTE(w, engine_notes, failed_checks, NULL, NULL), 0);
         for (VoterCount count = { .voters = 1 }; count.voters <= 2; count.voters++)
-                assert_return_code(NOTE_APPEND(w, job_notes, voter_history, &count, NULL), 0);
+                assert_return_code(NOTE_APPEND(w, job_notes, voter_history, &count, NULL, NULL), 0);
         check_notes(w);
 }
 

@@ -21,7 +21,8 @@ static void overwrite(const char *path, const char *text) {
 }
 
 static void test_damaged_content(void **state) {
-        _cleanup_free_ char *why = NULL, *text = NULL, *kept_at = NULL;
+        _cleanup_free_ char *text = NULL, *kept_at = NULL;
+        _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **kept = NULL;
         char digest[DIGEST_HEX_SIZE];
 
@@ -33,7 +34,7 @@ static void test_damaged_content(void **state) {
         overwrite(kept_at, "kez");
         assert_int_equal(snapshot_copy(in_store("before"), at("copy"), &why), -EBADMSG);
         assert_int_equal(snapshot_undo(in_store("before"), &kept, &why), -EBADMSG);
-        assert_non_null(strstr(why, "same.key"));
+        assert_non_null(strstr(text_of(why), "same.key"));
         assert_int_equal(read_file(at("tree/c2ca0c898/same.key"), 100, false, &text, NULL), 0);
         assert_string_equal(text, "new");
 
@@ -59,7 +60,8 @@ static void expect_changed_or_undone(const char *changed) {
 
 /* The next snapshot has a copy of its own. */
 static void test_damaged_before(void **state) {
-        _cleanup_free_ char *why = NULL, *kept_at = NULL;
+        _cleanup_free_ char *kept_at = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
 
         take("first", digest);
@@ -86,7 +88,8 @@ static void test_not_read(void **state) {
 }
 
 static void test_lost_root(void **state) {
-        _cleanup_free_ char *why = NULL, *kept_at = NULL;
+        _cleanup_free_ char *kept_at = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE], changed[DIGEST_HEX_SIZE];
 
         take("before", digest);
@@ -96,7 +99,7 @@ static void test_lost_root(void **state) {
         kept_at = format("%s/files%s", in_store("before"), lone);
         assert_int_equal(unlink(kept_at), 0);
         assert_int_equal(snapshot_undo(in_store("before"), NULL, &why), -EBADMSG);
-        assert_non_null(strstr(why, "lone"));
+        assert_non_null(strstr(text_of(why), "lone"));
         expect_digest(changed);
 }
 

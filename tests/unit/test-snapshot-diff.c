@@ -7,7 +7,7 @@ static void test_diff(void **state) {
         static const char *const shown[] = { "lone", NULL };
         _cleanup_json_ json_t *list = NULL, *expected = NULL;
         char digest[DIGEST_HEX_SIZE];
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         put("lone", "a\nb\n", 0600, 7);
         put("tree/secret", "a\n", 0600, 7);

@@ -32,7 +32,7 @@ static void change_and_undo(void) {
                         continue;
                 make_copies("before", c->make);
                 if (snapshot_change(in_store("before"), NULL, &why) <= 0)
-                        print_error("%s: %s\n", c->what, why);
+                        print_error("%s: %s\n", c->what, text_of(why));
                 assert_null(why);
                 undo("before");
                 expect_digest(digest);
@@ -63,7 +63,7 @@ static void test_directory_is_mount_point(void **state) {
 }
 
 static void test_file_is_mount_point(void **state) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
 
         if (!own_mounts())
@@ -73,7 +73,7 @@ static void test_file_is_mount_point(void **state) {
         take("before", digest);
         make_copies("before", change_content);
         assert_int_equal(snapshot_change(in_store("before"), NULL, &why), -EBUSY);
-        assert_non_null(strstr(why, "mount point"));
+        assert_non_null(strstr(text_of(why), "mount point"));
         expect_digest(digest);
         assert_int_equal(umount(at("tree/c2ca0c898/config.yaml")), 0);
 }

@@ -19,7 +19,8 @@
 
 static void test_take(void **state) {
         char first[DIGEST_HEX_SIZE], again[DIGEST_HEX_SIZE], described[DIGEST_HEX_SIZE];
-        _cleanup_free_ char *note = NULL, *why = NULL;
+        _cleanup_free_ char *note = NULL;
+        _cleanup_free_ Error *why = NULL;
         struct stat st;
 
         take("job-1.first", first);
@@ -60,7 +61,8 @@ static bool has_sentence(char *const *sentences, const char *part) {
 
 /* Whether the roots are now what was made of the copies. The time of a directory is that of its last change. */
 static void expect_made(const char *name) {
-        _cleanup_free_ char *other = format("%s" SNAPSHOT_MADE, name), *why = NULL;
+        _cleanup_free_ char *other = format("%s" SNAPSHOT_MADE, name);
+        _cleanup_free_ Error *why = NULL;
         _cleanup_strv_ char **differences = NULL;
 
         assert_true(snapshot_compare(in_store(other), &differences, &why) >= 0);
@@ -84,7 +86,7 @@ static void test_change_and_undo(void **state) {
                 make_copies("before", c->make);
                 expect_digest(digest);
                 if (snapshot_change(in_store("before"), NULL, &why) <= 0)
-                        print_error("%s: %s\n", c->what, why);
+                        print_error("%s: %s\n", c->what, text_of(why));
                 expect_made("before");
                 assert_int_equal(snapshot_change(in_store("before"), NULL, &why), 0);
                 undo("before");
@@ -152,14 +154,15 @@ static void test_in_place(void **state) {
 static void test_changed_by_others(void **state) {
         char digest[DIGEST_HEX_SIZE], changed[DIGEST_HEX_SIZE];
         _cleanup_strv_ char **kept = NULL;
-        _cleanup_free_ char *why = NULL, *text = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         take("before", digest);
         make_copies("before", make_three);
         put("lone", "somebody else's", 0600, 7);
         assert_int_equal(snapshot_digest_now(roots, changed, NULL), 0);
         assert_int_equal(snapshot_change(in_store("before"), NULL, &why), -EAGAIN);
-        assert_non_null(strstr(why, "lone"));
+        assert_non_null(strstr(text_of(why), "lone"));
         expect_digest(changed); /* nothing was changed */
 
         /* One that is as it was, or as it is to be, is no obstacle. */
@@ -236,7 +239,7 @@ static void test_several(void **state) {
 
 /* Found before anything is changed. */
 static void test_immutable(void **state) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
         int flags = FS_IMMUTABLE_FL, fd = open(lone, O_RDONLY | O_CLOEXEC);
 
@@ -247,7 +250,7 @@ static void test_immutable(void **state) {
                 skip();
         }
         assert_int_equal(snapshot_change(in_store("before"), NULL, &why), -EPERM);
-        assert_non_null(strstr(why, "chattr -ia"));
+        assert_non_null(strstr(text_of(why), "chattr -ia"));
         expect_digest(digest);
         flags = 0;
         assert_int_equal(ioctl(fd, FS_IOC_SETFLAGS, &flags), 0);
@@ -382,7 +385,7 @@ static void test_security_xattr(void **state) {
 
 static void test_refused(void **state) {
         char digest[DIGEST_HEX_SIZE], *bad[3] = { tree, NULL, NULL };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         bad[1] = at("tree/a");
         assert_int_equal(snapshot_take(in_store("x"), bad, NULL, digest, &why), -EINVAL);
@@ -436,7 +439,7 @@ static void test_hard_link(void **state) {
 
 static void test_directories(void **state) {
         _cleanup_strv_ char **list = NULL, **none = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         char digest[DIGEST_HEX_SIZE];
 
         take("before", digest);

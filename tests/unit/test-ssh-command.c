@@ -174,7 +174,7 @@ static void test_refused(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 char **argv = NULL;
 
                 assert_int_equal(ssh_command(cases[i].address, &cases[i].options, &argv, &why), -EINVAL);

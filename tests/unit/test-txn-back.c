@@ -58,7 +58,7 @@ static int take_back(void) {
         _cleanup_(txn_freep) Txn *t = NULL;
 
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        return txn_revert(t, "asked for", NULL);
+        return txn_revert(t, PLAIN("asked for"), NULL);
 }
 
 /* As long as the point of no return may be in force, nothing that it stands on is undone. */
@@ -134,12 +134,12 @@ static void test_refuse_revert(void **state) {
         new_world();
         assert_int_equal(drive(false, 0), TXN_SUCCEEDED);
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        assert_int_equal(txn_refuse_revert(t, "somebody changed it", NULL), 0);
+        assert_int_equal(txn_refuse_revert(t, PLAIN("somebody changed it"), NULL), 0);
         assert_true(txn_was_begun(t, plan[STEPS - 1]));
         t = txn_free(t);
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
         assert_int_equal(txn_state_of(records), TXN_SUCCEEDED);
-        assert_string_equal(txn_reason_of(records), "somebody changed it");
+        assert_string_equal(text_of(txn_reason_of(records)), "somebody changed it");
 }
 
 static TxnState logged_state(bool *ret_looking) {
@@ -163,15 +163,15 @@ static void test_look(void **state) {
         assert_int_equal(txn_begin_revert_check(t, NULL), 0);
         assert_int_equal(logged_state(&looking), TXN_FORWARD);
         assert_true(looking);
-        assert_int_equal(txn_end(t, TXN_STUCK, "a host is away", NULL), TXN_STUCK);
+        assert_int_equal(txn_end(t, TXN_STUCK, PLAIN("a host is away"), NULL), TXN_STUCK);
         assert_int_equal(logged_state(&looking), TXN_STUCK);
         assert_true(looking);
-        assert_int_equal(txn_refuse_revert(t, "too late", NULL), 0);
+        assert_int_equal(txn_refuse_revert(t, PLAIN("too late"), NULL), 0);
         assert_int_equal(logged_state(&looking), TXN_SUCCEEDED);
         assert_false(looking);
 
         assert_int_equal(txn_begin_revert_check(t, NULL), 0);
-        assert_int_equal(txn_revert(t, "asked for", NULL), TXN_ROLLED_BACK);
+        assert_int_equal(txn_revert(t, PLAIN("asked for"), NULL), TXN_ROLLED_BACK);
         assert_int_equal(logged_state(&looking), TXN_ROLLED_BACK);
         assert_false(looking);
         assert_int_equal(bits(), 0);

@@ -11,6 +11,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "txn/txn-log.h"
+#include "basic/advice.h"
 
 static char dir[] = "/tmp/test-txn-log-XXXXXX";
 
@@ -75,11 +76,11 @@ static void test_absent(void **state) {
 
 static void test_one_writer(void **state) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL, *other = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
         assert_int_equal(txn_log_open(dir, true, &other, &why), -EBUSY);
-        assert_non_null(strstr(why, "locked by another process"));
+        assert_non_null(strstr(text_of(why), "locked by another process"));
 }
 
 /* Which record, from 0, the byte at `offset` belongs to. */
@@ -135,7 +136,7 @@ static void test_flip_everywhere(void **state) {
                                 assert_int_equal(records->n_items, 2);
                         } else {
                                 assert_int_equal(r, -EBADMSG);
-                                assert_non_null(strstr(why, dir));
+                                assert_non_null(strstr(text_of(why), dir));
                         }
                 }
 }
@@ -173,7 +174,8 @@ static void limit_files(rlim_t size) {
 static void test_heals(void **state) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_free_ char *path = log_file(), *why = NULL;
+        _cleanup_free_ char *path = log_file();
+        _cleanup_free_ Error *why = NULL;
         bool torn = true;
         struct stat st;
 
@@ -184,7 +186,7 @@ static void test_heals(void **state) {
 
         limit_files((rlim_t) st.st_size + 10);
         assert_int_equal(txn_log_append(l, "done", NULL, &why), -EFBIG);
-        assert_non_null(strstr(why, path));
+        assert_non_null(strstr(text_of(why), path));
         assert_int_equal(txn_log_append(l, "done", NULL, NULL), -EFBIG);
         limit_files(RLIM_INFINITY);
 
@@ -201,13 +203,13 @@ static size_t count(const TxnLog *l) {
 }
 
 static void append_failure(TxnLog *l, const char *step, const char *why) {
-        const TxnRecord *fields = &(TxnRecord){ .step = step, .why = why };
+        const TxnRecord *fields = &(TxnRecord){ .step = step, .why = why ? PLAIN(why) : NULL };
 
         assert_int_equal(txn_log_append_failure(l, "undo-failed", fields, NULL), 0);
 }
 
 static void append_end(TxnLog *l, const char *end, const char *why) {
-        const TxnRecord *fields = &(TxnRecord){ .state = end, .why = why };
+        const TxnRecord *fields = &(TxnRecord){ .state = end, .why = why ? PLAIN(why) : NULL };
 
         assert_int_equal(txn_log_append_end(l, false, fields, NULL), 0);
 }
@@ -222,12 +224,12 @@ static void test_does_not_fill_up(void **state) {
         memset(why, 'w', sizeof(why) - 1);
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
         append_failure(l, "unpack", why);
-        assert_int_equal(strlen(txn_log_records(l)->items[0].why), TXN_TEXT_MAX);
-        assert_true(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", why));
+        assert_int_equal(strlen(txn_log_records(l)->items[0].why->text), TXN_TEXT_MAX);
+        assert_true(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", PLAIN(why)));
         append_end(l, "stuck", why);
-        assert_true(txn_was_stuck(txn_log_records(l), why, NULL));
+        assert_true(txn_was_stuck(txn_log_records(l), PLAIN(why), NULL));
         why[0] = 'x';
-        assert_false(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", why));
+        assert_false(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", PLAIN(why)));
         assert_false(txn_log_is_full(l));
         while (!txn_log_is_full(l))
                 append_failure(l, "unpack", why);
@@ -242,6 +244,31 @@ static void test_does_not_fill_up(void **state) {
         assert_int_equal(count(l), n + 2);
         append_end(l, "rolled-back", "at last");
         assert_int_equal(count(l), n + 3);
+}
+
+/* Another process gets the data of the errors back, also where a sentence was cut. */
+static void test_errors_keep_their_data(void **state) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_(txn_log_freep) TxnLog *l = NULL;
+        _cleanup_free_ Error *why = error_new("%*s%s", (int) TXN_TEXT_MAX, "", advise("see", "dhetcd list"));
+        _cleanup_free_ Error *noted = error_new("%s", advise("see", "dhetcd doctor")), *read = NULL, *other = NULL;
+        _cleanup_json_ json_t *value = json_string(noted->text);
+
+        assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
+        assert_int_equal(txn_log_append(l, "note", &(TxnRecord){ .key = "a", .value = value, .of_note = noted }, NULL),
+                         0);
+        assert_int_equal(
+                txn_log_append(l, "end", &(TxnRecord){ .state = "stuck", .why = why, .advice = PLAIN("wait") }, NULL),
+                0);
+
+        assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
+        assert_true(error_advises(txn_reason_of(records), "dhetcd list"));
+        assert_true(error_is_plain(txn_advice_of(records)));
+
+        read = txn_noted_error(records, json_string_value(txn_noted(records, "a")));
+        assert_true(error_advises(read, "dhetcd doctor"));
+        other = txn_noted_error(records, "a file is named see: dhetcd doctor");
+        assert_true(error_is_plain(other));
 }
 
 static void test_state(void **state) {
@@ -273,7 +300,7 @@ static void test_state(void **state) {
                 _cleanup_(txn_records_freep) TxnRecords *records = records_of(table[i].records);
 
                 assert_string_equal(txn_state_to_string(txn_state_of(records)), txn_state_to_string(table[i].state));
-                assert_true(streq(txn_reason_of(records), table[i].reason));
+                assert_true(streq(text_of(txn_reason_of(records)), table[i].reason));
                 assert_int_equal(txn_was_committed(records), strstr(table[i].records, "commit") != NULL);
         }
 }
@@ -288,6 +315,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_order, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_heals, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_does_not_fill_up, make_dir, drop_dir),
+                cmocka_unit_test_setup_teardown(test_errors_keep_their_data, make_dir, drop_dir),
                 cmocka_unit_test(test_state),
         };
 

@@ -159,12 +159,12 @@ static void test_final_reverted(void **state) {
         assert_int_equal(drive(true, 0), TXN_FAILED);
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
         assert_int_equal(txn_begin_revert_check(t, NULL), 0);
-        assert_int_equal(txn_refuse_revert(t, "no", NULL), 0);
+        assert_int_equal(txn_refuse_revert(t, PLAIN("no"), NULL), 0);
         t = txn_free(t);
         assert_int_equal(drive(true, 0), TXN_FAILED);
 
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        assert_int_equal(txn_revert(t, "asked for", NULL), TXN_ROLLED_BACK);
+        assert_int_equal(txn_revert(t, PLAIN("asked for"), NULL), TXN_ROLLED_BACK);
         assert_int_equal(bits(), 0);
 }
 
@@ -174,8 +174,8 @@ static void test_remembers(void **state) {
         new_world();
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
         assert_null(txn_recall(t, "id"));
-        assert_int_equal(txn_remember(t, "id", json_integer(7), NULL), 0);
-        assert_int_equal(txn_remember(t, "id", json_integer(8), NULL), 0);
+        assert_int_equal(txn_remember(t, "id", json_integer(7), NULL, NULL), 0);
+        assert_int_equal(txn_remember(t, "id", json_integer(8), NULL, NULL), 0);
         t = txn_free(t);
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
         assert_int_equal(json_integer_value(txn_recall(t, "id")), 8);
@@ -194,7 +194,8 @@ static void test_adopts(void **state) {
 
                         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
                         assert_int_equal(
-                                txn_adopt(t, /* reverted= */ false, /* back= */ false, "its host is gone", NULL), 0);
+                                txn_adopt(t, /* reverted= */ false, /* back= */ false, PLAIN("its host is gone"), NULL),
+                                0);
                 }
                 assert_end(drive(true, 0), succeeded ? TXN_SUCCEEDED : TXN_ROLLED_BACK);
                 for (unsigned i = 0; i <= COMMIT; i++)
@@ -213,7 +214,8 @@ static void test_adopts_reverted(void **state) {
                 _cleanup_(txn_freep) Txn *t = NULL;
 
                 assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-                assert_int_equal(txn_adopt(t, /* reverted= */ true, /* back= */ false, "its host is gone", NULL), 0);
+                assert_int_equal(txn_adopt(t, /* reverted= */ true, /* back= */ false, PLAIN("its host is gone"), NULL),
+                                 0);
         }
         assert_end(drive(true, 0), TXN_ROLLED_BACK);
 }
@@ -226,7 +228,7 @@ static void test_adopts_what_is_back(void **state) {
         w->bit[0] = w->bit[1] = true;
         w->unknown = true;
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        assert_int_equal(txn_adopt(t, /* reverted= */ false, /* back= */ true, "its host is gone", NULL), 0);
+        assert_int_equal(txn_adopt(t, /* reverted= */ false, /* back= */ true, PLAIN("its host is gone"), NULL), 0);
         t = txn_free(t);
         assert_end(drive(true, 0), TXN_ROLLED_BACK);
 }
@@ -236,7 +238,7 @@ static void test_ends(void **state) {
 
         new_world();
         assert_int_equal(txn_new(dir, plan, STEPS, &ops, &(TxnLimits){}, NULL, &t, NULL), 0);
-        assert_int_equal(txn_end(t, TXN_ROLLED_BACK, "by another host", NULL), TXN_ROLLED_BACK);
+        assert_int_equal(txn_end(t, TXN_ROLLED_BACK, PLAIN("by another host"), NULL), TXN_ROLLED_BACK);
         t = txn_free(t);
         assert_int_equal(w->ended, TXN_ROLLED_BACK);
         assert_int_equal(drive(true, 0), TXN_ROLLED_BACK);

@@ -199,7 +199,8 @@ static int teardown(void **state) {
 /* Starts the unit, or waits for job 7. */
 static void expect(Fixture *f, const char *method, uint64_t timeout, int error, const char *word, const char *says) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_free_ char *result = NULL, *why = NULL;
+        _cleanup_free_ char *result = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_true(sd_bus_message_new_method_call(f->client, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                                    method) >= 0);
@@ -213,7 +214,7 @@ static void expect(Fixture *f, const char *method, uint64_t timeout, int error, 
         else
                 assert_null(result);
         if (error < 0)
-                assert_non_null(strstr(why, says));
+                assert_non_null(strstr(text_of(why), says));
         else
                 assert_null(why);
 }

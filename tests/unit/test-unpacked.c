@@ -133,10 +133,10 @@ static void test_nothing_to_compare(void **state) {
         static const char *const files[] = { "dh-etcd/client/acl-ro/password", "secret", NULL };
         static const char *const none[] = { "dh-etcd/server/1/config.yaml", "x", NULL };
         _cleanup_strv_ char **list = NULL;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(unpacked_check_clients(package, clients, &list, &why), -ENOENT);
-        assert_non_null(strstr(why, package));
+        assert_non_null(strstr(text_of(why), package));
         assert_int_equal(write_file_durable(package, "no archive", 10, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(unpacked_check_clients(package, clients, &list, NULL), -EBADMSG);
         assert_null(list);

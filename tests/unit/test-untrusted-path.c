@@ -47,14 +47,16 @@ static void make_link(const char *target, const char *name, bool etcds) {
 }
 
 static void expect_resolved(const char *name, const char *expected) {
-        _cleanup_free_ char *real = NULL, *why = NULL;
+        _cleanup_free_ char *real = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(untrusted_path_resolve(at(name), &real, &why), 0);
         assert_string_equal(real, at(expected));
 }
 
 static void test_resolve(void **state) {
-        _cleanup_free_ char *real = NULL, *why = NULL;
+        _cleanup_free_ char *real = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(mkdir(at("a"), 0755), 0);
         assert_int_equal(mkdir(at("a/b"), 0755), 0);
@@ -92,7 +94,8 @@ static void test_make_and_remove(void **state) {
 }
 
 static void test_others_link(void **state) {
-        _cleanup_free_ char *real = NULL, *why = NULL;
+        _cleanup_free_ char *real = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (geteuid() != 0)
                 skip();
@@ -102,7 +105,7 @@ static void test_others_link(void **state) {
         assert_int_equal(untrusted_path_resolve(at("data"), &real, &why), -EPERM);
         assert_int_equal(untrusted_path_resolve(at("data/below"), &real, &why), -EPERM);
         assert_int_equal(untrusted_path_resolve(at("roots"), &real, &why), -EPERM);
-        assert_non_null(strstr(why, at("data")));
+        assert_non_null(strstr(text_of(why), at("data")));
 }
 
 static void test_open(void **state) {
@@ -162,7 +165,7 @@ static int find(const char *path, const char *elsewhere) {
         _cleanup_free_ Error *why = NULL;
         int r = data_path_find(path, elsewhere, &real, &why);
 
-        assert_true(r >= 0 || why);
+        assert_true(r >= 0 || text_of(why));
         return r;
 }
 
@@ -208,18 +211,19 @@ static void test_data_directory(void **state) {
 }
 
 static void test_writable(void **state) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         assert_int_equal(data_path_check_writable(at("a/b/c"), &why), 0);
         assert_int_equal(write_file_durable(at("file"), "", 0, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(data_path_check_writable(at("file/a/b"), &why), -ENOTDIR);
-        assert_non_null(strstr(why, "ReadWritePaths="));
+        assert_non_null(strstr(text_of(why), "ReadWritePaths="));
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, make_dir, drop_dir)
 
 static void expect_read(const char *name, int expected) {
-        _cleanup_free_ char *text = NULL, *why = NULL;
+        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *why = NULL;
         size_t size = 0;
 
         assert_int_equal(untrusted_path_read(at(name), 16, &text, &size, &why), expected);
@@ -229,10 +233,10 @@ static void expect_read(const char *name, int expected) {
                 return;
         }
         assert_null(text);
-        assert_non_null(strstr(why, dir));
-        assert_null(strstr(why, "secret"));
+        assert_non_null(strstr(text_of(why), dir));
+        assert_null(strstr(text_of(why), "secret"));
         if (expected == -EFBIG)
-                assert_non_null(strstr(why, "it is larger than the limit of 16 bytes"));
+                assert_non_null(strstr(text_of(why), "it is larger than the limit of 16 bytes"));
 }
 
 /* Who may not read a file does not have root read it for him. */
@@ -266,7 +270,7 @@ static void test_read(void **state) {
 
 /* Sets the owner or the mode of one path, expects that to be named, and restores it. */
 static void expect_refused(const char *name, uid_t uid, mode_t mode, const char *checked) {
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
         struct stat st;
 
         assert_int_equal(lstat(at(name), &st), 0);
@@ -274,7 +278,7 @@ static void expect_refused(const char *name, uid_t uid, mode_t mode, const char 
         if (!S_ISLNK(st.st_mode))
                 assert_int_equal(chmod(at(name), mode), 0);
         assert_int_equal(root_owned_check(at(checked), &why), -EPERM);
-        assert_non_null(strstr(why, at(name)));
+        assert_non_null(strstr(text_of(why), at(name)));
         assert_int_equal(lchown(at(name), 0, 0), 0);
         if (!S_ISLNK(st.st_mode))
                 assert_int_equal(chmod(at(name), st.st_mode & 07777), 0);
@@ -291,7 +295,7 @@ static void test_roots_alone(void **state) {
                         uint32_t id;
                 } entries[5];
         } acl = { 2, { { 1, 7, ~0U }, { 2, 7, ETCD }, { 4, 5, ~0U }, { 16, 7, ~0U }, { 32, 5, ~0U } } };
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (geteuid() != 0)
                 skip();

@@ -79,13 +79,13 @@ static int happened(unsigned i, Error **reterr) {
 }
 
 #define STEP_FUNCTIONS(i)                                                                                              \
-        static int check##i(void *world, char **e) {                                                                   \
+        static int check##i(void *world, Error **e) {                                                                  \
                 return check(i, e);                                                                                    \
         }                                                                                                              \
-        static int apply##i(void *world, char **e) {                                                                   \
+        static int apply##i(void *world, Error **e) {                                                                  \
                 return apply(i, e);                                                                                    \
         }                                                                                                              \
-        static int prove##i(void *world, char **e) {                                                                   \
+        static int prove##i(void *world, Error **e) {                                                                  \
                 return prove(i, e);                                                                                    \
         }
 STEP_FUNCTIONS(0)
@@ -158,8 +158,8 @@ static bool give_up(void *world) {
         return given_up;
 }
 
-static char *missing(void *world) {
-        return w->missing ? strdup("one is missing") : NULL;
+static Error *missing(void *world) {
+        return w->missing ? error_new("one is missing") : NULL;
 }
 
 const TxnOps ops = {

@@ -105,6 +105,12 @@ static int index_of(const char *word, const char *const *words) {
         return 0;
 }
 
+static Error *read_error(const json_t *object, const char *key) {
+        const char *text = json_get_string(object, key);
+
+        return text ? error_new("%s", text) : NULL;
+}
+
 static void read_member(const json_t *entry, ViewMember *m) {
         static const char *const healths[] = { "not started", "no answer", "other member", "no leader",
                                                "alarm",       "lagging",   "healthy",      NULL };
@@ -119,7 +125,7 @@ static void read_member(const json_t *entry, ViewMember *m) {
                 .health = (MemberHealth) index_of(json_get_string(entry, "health"), healths),
                 .data = (MemberData) index_of(json_get_string(entry, "data"), data),
                 .lag = (uint64_t) json_get_integer(entry, "lag", 0),
-                .error = copy_or_null(json_get_string(entry, "error")),
+                .error = read_error(entry, "error"),
                 .status.cluster_id = (uint64_t) json_get_integer(entry, "cluster_id", CLUSTER_ID),
                 .status.db_size = (uint64_t) json_get_integer(entry, "db_size", 1000),
                 .status.db_size_in_use = (uint64_t) json_get_integer(entry, "db_size_in_use", 0),
@@ -141,12 +147,12 @@ static void read_host(const json_t *entry, ViewHost *h) {
         *h = (ViewHost){
                 .this_host = streq(json_get_string(entry, "address"), "10.0.0.1"),
                 .role = (HostRole) json_get_integer(entry, "role", ROLE_BYSTANDER),
-                .error = copy_or_null(json_get_string(entry, "error")),
+                .error = read_error(entry, "error"),
                 .changed = json_is_true(json_object_get(entry, "changed")),
                 .clock_skew = json_get_integer(entry, "skew", 0) * (int64_t) USEC_PER_SEC,
                 .admin = { copy_or_null(json_get_string(admin, "user")), (uint32_t) json_get_integer(admin, "uid", 0),
                            (uint32_t) json_get_integer(admin, "gid", 0) },
-                .admin_error = copy_or_null(json_get_string(entry, "admin_error")),
+                .admin_error = read_error(entry, "admin_error"),
         };
         strcpy(h->cannot_reach, json_get_string(entry, "cannot_reach") ?: "");
         snprintf(h->address, sizeof(h->address), "%s", json_get_string(entry, "address") ?: "");
@@ -155,7 +161,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
         (void) (host_facts_read(json_object_get(entry, "facts"), &h->facts, NULL) < 0);
         (void) (survey_answer_read(json_object_get(entry, "survey"), &h->survey, NULL) < 0);
         (void) (deephaven_facts_read(json_object_get(entry, "deephaven"), &h->deephaven, NULL) < 0);
-        h->survey_error = copy_or_null(json_get_string(entry, "survey_error"));
+        h->survey_error = read_error(entry, "survey_error");
         if (json_get_string(entry, "logs"))
                 assert_int_equal(strv_append(&h->journal, json_get_string(entry, "logs")), 0);
 }
@@ -171,7 +177,7 @@ void fixture_view(json_t *description, View *ret) {
                 .cluster = {
                         .source = (ListSource) index_of(json_get_string(description, "list"), sources),
                         .list = calloc(1, sizeof(EtcdMembers)),
-                        .error = copy_or_null(json_get_string(description, "list_error")),
+                        .error = read_error(description, "list_error"),
                         .id_is_own = json_is_true(json_object_get(description, "id_is_own")),
                         .members = calloc(json_array_size(members) + 1, sizeof(ViewMember)),
                         .n_members = json_array_size(members),
@@ -179,8 +185,8 @@ void fixture_view(json_t *description, View *ret) {
                         .leader = 0xa1,
                         .auth_off = json_is_true(json_object_get(description, "auth_off")),
                         .alarms = copy_or_null(json_get_string(description, "alarms")),
-                        .alarms_error = copy_or_null(json_get_string(description, "alarms_error")),
-                        .data_error = copy_or_null(json_get_string(description, "data_error")),
+                        .alarms_error = read_error(description, "alarms_error"),
+                        .data_error = read_error(description, "data_error"),
                 },
                 .hosts = calloc(json_array_size(hosts) + 1, sizeof(ViewHost)),
                 .n_hosts = json_array_size(hosts),

@@ -14,7 +14,7 @@ static inline Work *work_fixture(const char *kind, const char *const *nodes, con
 
         assert_non_null(json);
         if (work_new_probe(&order, plan_find, dir, /* cancel_fd= */ -1, &w, &why) < 0)
-                fail_msg("%s", why);
+                fail_msg("%s", text_of(why));
         return w;
 }
 

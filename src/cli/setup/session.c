@@ -10,8 +10,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "terminal.h"
 
@@ -169,7 +168,7 @@ Session *session_free(Session *s) {
         return NULL;
 }
 
-const char *output_quote(const char *source, const char *output) {
+Phrase *output_quote(const char *source, const char *output) {
         _cleanup_free_ char *copy = strdup(output), *shown = NULL;
         _cleanup_strv_ char **lines = NULL;
         char *rest = NULL;
@@ -180,7 +179,7 @@ const char *output_quote(const char *source, const char *output) {
                 (void) (strv_append(&lines, line) < 0);
         }
         if (!lines)
-                return "it printed nothing";
+                return plain_phrase("it printed nothing");
 
         n = strv_length(lines);
         shown = strv_join(lines + (n > SHOWN_LINES ? n - SHOWN_LINES : 0), " ");
@@ -564,7 +563,7 @@ static bool ssh_has_failed(const Session *s) {
         return WIFEXITED(s->status) && WEXITSTATUS(s->status) == 255;
 }
 
-static const char *quote_ssh(const Session *s) {
+static Phrase *quote_ssh(const Session *s) {
         return output_quote("ssh", *s->messages ? s->messages : s->output);
 }
 
@@ -638,7 +637,7 @@ int session_open(Login *login, const char *destination, const char *address, Ses
                 r = explain_login(login, destination, s, r, &why);
                 if (!root_may_try(login, s, r) ||
                     attempt_login(login, (Attempt){ destination, address, .as_root = true }, s) < 0)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
         }
 
         s->messages[0] = '\0';

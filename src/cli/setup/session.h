@@ -50,4 +50,4 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
                 Error **reterr) _must_check_;
 
 /* Returns the last lines of a program's output as a part of a message, as quote() does. */
-const char *output_quote(const char *source, const char *output);
+Phrase *output_quote(const char *source, const char *output);

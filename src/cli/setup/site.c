@@ -3,9 +3,8 @@
 #include "site.h"
 
 #include "basic/config-lists.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/node-name.h"
-#include "basic/problem.h"
 #include "cli/cli.h"
 
 #define REQUEST_SECONDS 180U
@@ -220,7 +219,8 @@ static int resolve_typed(const Site *site, char *const *typed, char ***ret) {
 
                 if (!address_canonical(name, address)) {
                         if (!address_canonical(*resolved++, address) || address_check(address) < 0)
-                                return site_report(NULL, PURPOSE("%s has no address that a node can have", name), 0);
+                                return site_report(NULL, PLAIN(PURPOSE("%s has no address that a node can have", name)),
+                                                   0);
                         if (!args.quiet)
                                 fprintf(stderr, "%s is %s.\n", name, address);
                 }
@@ -247,8 +247,8 @@ static int add_named(Site *site, const char *word, const char *address) {
 
 static int add_revoked(Site *site, const char *address) {
         if (site_find(site, address) && site_find(site, address)->member) {
-                fprintf(stderr, "dhetcd: %s is a member, and needs its key; %s\n", address,
-                        advise("to take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
+                say_error("dhetcd: %s is a member, and needs its key; %s\n", address,
+                          advise("to take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
                 return EXIT_FAILED;
         }
         if (!strv_contains(site->revoked, address) && strv_append(&site->revoked, address) < 0)
@@ -320,11 +320,11 @@ int site_gather(Site *site, char **typed) {
         return EXIT_DONE;
 }
 
-int site_report(const SiteHost *h, const char *why, int error) {
+int site_report(const SiteHost *h, const Error *why, int error) {
         fputs("dhetcd: ", stderr);
         if (h)
                 fprintf(stderr, "%s: ", h->address);
-        print_clean(stderr, error_text(why, error));
+        print_cause(why, error);
         fputc('\n', stderr);
         return EXIT_FAILED;
 }
@@ -374,7 +374,7 @@ int site_open_host(Site *site, SiteHost *h, Error **reterr) {
 
 static bool is_complaint(const char *line) {
         return strncmp(line, "E: ", 3) == 0 || strncmp(line, "Err:", 4) == 0 || strcasestr(line, "error:") ||
-               strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Problem");
+               strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Error");
 }
 
 /* The last lines of a package manager only sum up. The cause is at its first complaint, or in the output of a package's

@@ -51,7 +51,7 @@ int site_gather(Site *site, char **typed);
 int site_share_settings(Site *site) _must_check_;
 
 /* Prints a failure, of a host unless that is NULL, and returns the exit code for it. */
-int site_report(const SiteHost *h, const char *why, int error);
+int site_report(const SiteHost *h, const Error *why, int error);
 
 /* Logs in, and finds out which dhetcd the host has. */
 int site_open_host(Site *site, SiteHost *h, Error **reterr) _must_check_;

@@ -6,8 +6,7 @@
 #include <netdb.h>
 
 #include "basic/config-lists.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cli/cli.h"
 #include "disk/login-keys.h"
 
@@ -243,7 +242,7 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
                              "reload sshd:",
                              cause)
                     : NULL;
-        (void) site_report(h, why, -ENOMEM);
+        (void) site_report(h, why ? PLAIN(why) : NULL, -ENOMEM);
         print_match_block(account, sshd, reads);
         return EXIT_FAILED;
 }

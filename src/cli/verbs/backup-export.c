@@ -8,10 +8,9 @@
 
 #include "backup-verbs.h"
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/waiting.h"
@@ -200,7 +199,7 @@ int backup_export_verb(const char *job) {
         r = export_job(job ?: made, &why);
         if (r < 0) {
                 fputs("dhetcd: The backup was not exported: ", stderr);
-                print_clean(stderr, error_text(why, r));
+                print_cause(why, r);
                 fputc('\n', stderr);
                 return EXIT_FAILED;
         }

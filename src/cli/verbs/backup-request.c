@@ -83,7 +83,7 @@ static int request_stream(const char *name) {
         r = spool_stream(name, &why);
         waiting_end(waiting);
         if (r < 0) {
-                fprintf(stderr, "dhetcd: The backup cannot be read: %s\n", error_text(why, r));
+                say_error("dhetcd: The backup cannot be read: %s\n", CAUSE(why, r));
                 return EXIT_FAILED;
         }
 

@@ -2,7 +2,7 @@
 
 /* dhetcd cancel, dhetcd rollback, dhetcd watch, dhetcd recover: verbs about a job that is there. */
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
@@ -135,7 +135,7 @@ int verb_watch(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (!running) {
-                fprintf(stderr, "No job is running. See \"%s\" for finished jobs.\n", advise(NULL, "dhetcd list"));
+                say_error("No job is running. See \"%s\" for finished jobs.\n", advise(NULL, "dhetcd list"));
                 return args.json != JSON_OFF ? print_json(json_null()) : EXIT_DONE;
         }
         return follow_job(running->job, 0, FOLLOW_WATCH);

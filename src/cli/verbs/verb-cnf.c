@@ -5,9 +5,8 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/text-diff.h"
 #include "cli/cli.h"
@@ -37,9 +36,9 @@ static char *choose_path(const char *dir) {
         return dir ? format("%s/" CNF_FILE, dir) : strdup(CNF_INSTALLED);
 }
 
-static int say_failed(const char *path, const char *what, int error, const char *why) {
+static int say_failed(const char *path, const char *what, int error, const Error *why) {
         fprintf(stderr, "dhetcd: %s %s: ", path, what);
-        print_clean(stderr, error_text(why, error));
+        print_cause(why, error);
         fputc('\n', stderr);
         return EXIT_FAILED;
 }
@@ -64,7 +63,7 @@ static int open_file(const char *path, CnfFile *ret) {
         r = read_file(ret->path, CNF_SIZE_MAX, /* follow= */ false, &ret->data, &ret->size);
         if (r < 0) {
                 r = fail_to_read(&why, r, ret->path, CNF_SIZE_MAX);
-                fprintf(stderr, "dhetcd: %s\n", error_text(why, r));
+                say_error("dhetcd: %s\n", CAUSE(why, r));
                 return EXIT_FAILED;
         }
         r = cluster_cnf_parse(ret->data, ret->size, &ret->cnf, &why);
@@ -111,12 +110,12 @@ static int write_with_backup(const CnfFile *f, const char *text, size_t size, ch
                 return say_failed(f->path, "has too many backup copies, or memory ran out", -EEXIST, NULL);
         r = stat(f->path, &st) < 0 ? -errno : check_unchanged(f);
         if (r == -EBUSY)
-                return say_failed(f->path, "was not changed", r, "somebody else has just changed it; try again");
+                return say_failed(f->path, "was not changed", r, PLAIN("somebody else has just changed it; try again"));
         if (r >= 0)
                 r = write_file_durable(backup, f->data, f->size, st.st_mode, st.st_uid, st.st_gid);
         if (r < 0)
                 return say_failed(f->path, "was not changed, because its backup copy cannot be written", r,
-                                  r == -EPERM ? "only its owner or root may change it" : NULL);
+                                  r == -EPERM ? PLAIN("only its owner or root may change it") : NULL);
         r = replace_file_durable(f->path, text, size);
         if (r < 0) {
                 (void) (unlink_durable(backup) < 0);
@@ -133,7 +132,7 @@ static int append_role(const char *text, size_t size, char ***roles) {
         int r = word ? cluster_cnf_role(word, &role, &why) : -ENOMEM;
 
         if (r == -EINVAL) {
-                fprintf(stderr, "dhetcd: %s\n", error_text(why, r));
+                say_error("dhetcd: %s\n", CAUSE(why, r));
                 return EXIT_USAGE;
         }
         if (r >= 0)
@@ -177,7 +176,7 @@ static int print_result(const CnfFile *f, const char *diff, const char *backup) 
 
 static int refuse_errors(const CnfFile *f) {
         const CnfFinding *wrong = cluster_cnf_error(f->cnf);
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (!wrong)
                 return EXIT_DONE;
@@ -289,6 +288,14 @@ static int show_json(const CnfFile *f, const CnfNodes *resolved) {
         return v ? print_json(v) : client_fail(-ENOMEM);
 }
 
+static void print_fix(FILE *f, const char *sed, const char *path) {
+        _cleanup_free_ Error *fix = error_new("; %s", advise("run", "sed -i '%s' '%s'", sed, path));
+
+        if (f == stderr)
+                json_failure_advise(fix);
+        fputs(fix ? fix->text : "", f);
+}
+
 static void print_cnf_findings(const CnfFile *file, FILE *f, int fd) {
         const ClusterCnf *c = file->cnf;
 
@@ -301,7 +308,7 @@ static void print_cnf_findings(const CnfFile *file, FILE *f, int fd) {
                 fprintf(f, "%s: ", found->error ? "error" : "warning");
                 print_clean(f, found->text);
                 if (found->sed)
-                        fprintf(f, "; %s", advise("run", "sed -i '%s' '%s'", found->sed, file->path));
+                        print_fix(f, found->sed, file->path);
                 fprintf(f, "%s\n", colour_off(fd));
         }
 }

@@ -217,7 +217,7 @@ static int test_notification(void) {
         waiting_end(waiting);
         if (r < 0) {
                 fputs("dhetcd: The test message was not sent: ", stderr);
-                print_clean(stderr, error_text(why, r));
+                print_cause(why, r);
                 fputc('\n', stderr);
                 return EXIT_FAILED;
         }

@@ -2,7 +2,7 @@
 
 /* dhetcd report: all that is known of a job, as one page for whoever was not there. */
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/journal-follow.h"
@@ -67,8 +67,8 @@ int verb_report(int argc, char **argv) {
         int k, r;
 
         if (args.json == JSON_OFF && isatty(STDOUT_FILENO)) {
-                fprintf(stderr, "dhetcd: %s\n",
-                        advise("The report is a page for a browser", "dhetcd report %s > FILE.html", argv[1]));
+                say_error("dhetcd: %s\n",
+                          advise("The report is a page for a browser", "dhetcd report %s > FILE.html", argv[1]));
                 return EXIT_USAGE;
         }
         k = client_open(&bus);

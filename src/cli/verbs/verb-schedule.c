@@ -6,7 +6,7 @@
 #include <systemd/sd-daemon.h>
 #include <time.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/record-array.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
@@ -135,11 +135,11 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
         if (!args.quiet)
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
-                fprintf(stderr, "%s: scheduled%s. %s. %s\n", all ?: "?", args.retry ? ", until it succeeds" : ", once",
-                        window > 0 ? "If the host is down at that time, the addition begins when it boots within the "
-                                     "window"
-                                   : "If the host is down at that time, the addition is reported as missed",
-                        advise("To remove the schedule", "dhetcd unschedule %s", nodes[0]));
+                say_error("%s: scheduled%s. %s. %s\n", all ?: "?", args.retry ? ", until it succeeds" : ", once",
+                          window > 0 ? "If the host is down at that time, the addition begins when it boots within the "
+                                       "window"
+                                     : "If the host is down at that time, the addition is reported as missed",
+                          advise("To remove the schedule", "dhetcd unschedule %s", nodes[0]));
         return EXIT_DONE;
 }
 
@@ -222,8 +222,8 @@ static void print_remarks(const ScheduleEntry *entry) {
                 putchar('\n');
         }
         if (entry->last && entry->last->missed && job_id_is_valid(entry->last->job))
-                printf("The schedule of %s for %s was missed; %s\n", node, SCHEDULE_DATE(entry->last->date_usec),
-                       advise("see", "dhetcd show %s", entry->last->job));
+                printf("The schedule of %s for %s was missed; see: dhetcd show %s\n", node,
+                       SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
 }
 
 int schedules_print(const ScheduleList *schedules) {
@@ -306,14 +306,14 @@ int verb_unschedule(int argc, char **argv) {
 /* ---- at the date ---- */
 
 /* Prints the failure, and makes it the unit's status, which dhetcd-failed@.service sends to the recipients. */
-static int fail_unit(char *owned_text) {
-        _cleanup_free_ char *text = owned_text;
+static int fail_unit(Error *taken) {
+        _cleanup_free_ Error *text = taken;
 
         if (!text)
                 return client_fail(-ENOMEM);
 
-        fprintf(stderr, "dhetcd: %s\n", text);
-        (void) sd_notifyf(0, "STATUS=%s", text);
+        say_error("dhetcd: %s\n", text);
+        (void) sd_notifyf(0, "STATUS=%s", text->text);
         return EXIT_FAILED;
 }
 
@@ -369,8 +369,8 @@ static int remove_if_started(sd_bus *bus, const char *node) {
 /* The timer may elapse for a date that already has a job: the clock was set back, or the job was started late. */
 static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char *node) {
         if (!schedule_is_spent(entry) && (!entry->last || entry->last->usec + SCHEDULE_LATE_MAX < now_real()))
-                return fail_unit(format("%s is scheduled for '%s', which is not now. %s", node, entry->schedule.on,
-                                        advise("To add the node now", "dhetcd add %s", node)));
+                return fail_unit(error_new("%s is scheduled for '%s', which is not now. %s", node, entry->schedule.on,
+                                           advise("To add the node now", "dhetcd add %s", node)));
 
         printf("The date %s already has job %s; nothing was started.\n", SCHEDULE_DATE(entry->last->date_usec),
                entry->last->job);
@@ -394,14 +394,15 @@ int schedules_start(sd_bus *bus, const char *node) {
         entry = schedule_list_find(&schedules, node);
         if (!entry)
                 return fail_unit(
-                        format("%s is not scheduled; %s", node, advise("to add it now", "dhetcd add %s", node)));
+                        error_new("%s is not scheduled; %s", node, advise("to add it now", "dhetcd add %s", node)));
         if (entry->unreadable)
-                return fail_unit(format("The schedule of %s cannot be read: %s", node, entry->unreadable));
+                return fail_unit(error_new("The schedule of %s cannot be read: %s", node, entry->unreadable));
 
         r = schedule_due(entry, since, /* asked= */ true, &due);
         if (r < 0)
-                return fail_unit(format("systemd-analyze cannot tell whether '%s' is now, so nothing was started. %s",
-                                        entry->schedule.on, advise("To add the node now", "dhetcd add %s", node)));
+                return fail_unit(
+                        error_new("systemd-analyze cannot tell whether '%s' is now, so nothing was started. %s",
+                                  entry->schedule.on, advise("To add the node now", "dhetcd add %s", node)));
         if (r == 0)
                 return end_without_date(bus, entry, node);
 

@@ -4,8 +4,7 @@
  * new keys, and every login is tried, before any host is told to use its key. So wherever it is interrupted, the logins
  * that worked before still work. */
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cli/cli.h"
 #include "cli/setup/site.h"
 #include "cli/setup/terminal.h"
@@ -34,7 +33,7 @@ static int stop(Pass pass) {
         return EXIT_FAILED;
 }
 
-static int report_stop(const SiteHost *h, const char *why, int error, Pass pass) {
+static int report_stop(const SiteHost *h, const Error *why, int error, Pass pass) {
         (void) site_report(h, why, error);
         return stop(pass);
 }
@@ -331,7 +330,7 @@ static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal 
                                    way_port(site, to)));
         else if (site_ask(site, to, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) >= 0)
                 STRV_FOREACH (line, log.notes)
-                        print_line(to, PURPOSE("sshd's log says: %s", quote(to->address, "sshd", *line)));
+                        print_line(to, PURPOSE("sshd's log says: \"%s\"", *line));
 }
 
 /* Marks the hosts whose new key does not open all others. */
@@ -384,15 +383,15 @@ static int check_complete(Site *site) {
 
         FOREACH_SITE_HOST (h, site) {
                 if (h->keep_login)
-                        k = site_report(h, "it cannot log in to every other host with its new key", 0);
+                        k = site_report(h, PLAIN("it cannot log in to every other host with its new key"), 0);
                 else if (h->dead)
                         continue;
                 else if (!h->session && (h->member || args.remove))
-                        k = site_report(h, "it was left out, because the login failed", 0);
+                        k = site_report(h, PLAIN("it was left out, because the login failed"), 0);
                 else if (!h->session)
-                        print_line(h, PURPOSE("An earlier setup has prepared this node. %s",
-                                              advise("If it will not be added, revoke its key",
-                                                     "dhetcd setup --remove %s", h->address)));
+                        print_line(h, PURPOSE("An earlier setup has prepared this node. If it will not be added, "
+                                              "revoke its key: dhetcd setup --remove %s",
+                                              h->address));
         }
         if (k != EXIT_DONE)
                 fputs("The other hosts are done. Once the cause is fixed, run the same command again.\n", stderr);
@@ -455,11 +454,11 @@ static int revoke_on_host(Site *site, SiteHost *h) {
         if (r < 0)
                 return site_report(h, why, r);
         if (!answer.checked)
-                return site_report(h, "its dhetcd is too old to check that the access is gone; upgrade it", 0);
+                return site_report(h, PLAIN("its dhetcd is too old to check that the access is gone; upgrade it"), 0);
 
         if (answer.has_timers)
-                print_line(h, advise("Its timers are still enabled, and need a key. To end them, run there",
-                                     "systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
+                print_line(h, "Its timers are still enabled, and need a key. To end them, run there: systemctl disable "
+                              "--now dhetcd-backup.timer dhetcd-doctor.timer");
         return EXIT_DONE;
 }
 
@@ -558,7 +557,8 @@ int verb_setup(int argc, char **argv) {
         if (r < 0)
                 return client_fail(r);
         if (operator_is_denied_a_shell(&site.login.operator))
-                return site_report(NULL, "setup needs root's login, or an account whose sudo allows /bin/sh", -EPERM);
+                return site_report(NULL, PLAIN("setup needs root's login, or an account whose sudo allows /bin/sh"),
+                                   -EPERM);
 
         site.login.remedy = find_remedy(&site.login.operator);
 

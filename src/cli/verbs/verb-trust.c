@@ -10,10 +10,9 @@
 
 #include "basic/config-lists.h"
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/process.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
@@ -89,7 +88,7 @@ static int find_out(Trust *t) {
                 return EXIT_FAILED;
         }
         if (r == -ETIMEDOUT || t->offered.n == 0) {
-                fprintf(stderr,
+                say_error(
                         "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections. If "
                         "it listens at another address or port, set HostName= or HostPort= of dhetcd.conf(5), or let "
                         "\"dhetcd setup\" find them; %s\n",
@@ -157,12 +156,11 @@ static int refuse_changed(const Trust *t, const KnownKey *known) {
         print_keys(stderr, &t->offered, "  ");
 
         if (pinned && known->hosts[0] != '|') /* not hashed */
-                fprintf(stderr, "Nothing was changed. %s\n",
-                        advise(IF_NEW_KEY, "dhetcd trust --remove %s", t->address));
+                say_error("Nothing was changed. %s\n", advise(IF_NEW_KEY, "dhetcd trust --remove %s", t->address));
         else
-                fprintf(stderr, "Nothing was changed. %s\n",
-                        advise(IF_NEW_KEY, "ssh-keygen -R '%s' -f %s", t->name,
-                               pinned ? t->config->ssh_known_hosts_file : GLOBAL_KNOWN_HOSTS));
+                say_error("Nothing was changed. %s\n",
+                          advise(IF_NEW_KEY, "ssh-keygen -R '%s' -f %s", t->name,
+                                 pinned ? t->config->ssh_known_hosts_file : GLOBAL_KNOWN_HOSTS));
         return EXIT_FAILED;
 }
 
@@ -196,7 +194,8 @@ static int confirm_keys(Trust *t) {
         if (args.yes)
                 return EXIT_DONE;
         if (!isatty(STDIN_FILENO)) {
-                fprintf(stderr, "dhetcd: There is no terminal to ask for confirmation; nothing was changed. %s\n",
+                say_error(
+                        "dhetcd: There is no terminal to ask for confirmation; nothing was changed. %s\n",
                         advise("Give the expected fingerprint", "dhetcd trust %s --fingerprint=SHA256:…", t->address));
                 return EXIT_FAILED;
         }
@@ -246,8 +245,8 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
                             : write_file_durable(path, edited, strlen(edited), 0644, (uid_t) -1, (gid_t) -1);
         if (r >= 0)
                 return EXIT_DONE;
-        fprintf(stderr, "dhetcd: %s could not be changed: %s\n", path,
-                r == -EWOULDBLOCK ? "another \"dhetcd trust\" is running; try again" : error_text(why, r));
+        say_error("dhetcd: %s could not be changed: %s\n", path,
+                  r == -EWOULDBLOCK ? PLAIN("another \"dhetcd trust\" is running; try again") : CAUSE(why, r));
         return EXIT_FAILED;
 }
 
@@ -336,8 +335,8 @@ static int check_forgotten(Trust *t) {
                         return client_fail(r);
 
                 if (t->known.n > 0 && !has_authority_key(&t->known)) {
-                        fprintf(stderr, "dhetcd: The key of %s was not stored by dhetcd. %s\n", t->name,
-                                advise("To remove it, run", "ssh-keygen -R '%s' -f %s", t->name, files[i]));
+                        say_error("dhetcd: The key of %s was not stored by dhetcd. %s\n", t->name,
+                                  advise("To remove it, run", "ssh-keygen -R '%s' -f %s", t->name, files[i]));
                         return EXIT_FAILED;
                 }
         }
@@ -370,7 +369,7 @@ static int list_file(const char *path, json_t *array) {
 
         r = read_known_hosts(path, &text, &why);
         if (r < 0) {
-                fprintf(stderr, "dhetcd: %s\n", error_text(why, r));
+                say_error("dhetcd: %s\n", CAUSE(why, r));
                 return EXIT_FAILED;
         }
         r = known_keys_read(text, &keys);
@@ -450,7 +449,7 @@ int verb_trust(int argc, char **argv) {
         _cleanup_free_ Error *why = NULL;
 
         if (config_load(NULL, &config, NULL, &why) < 0) {
-                fprintf(stderr, "dhetcd: The configuration is invalid: %s\n", error_text(why, -EINVAL));
+                say_error("dhetcd: The configuration is invalid: %s\n", CAUSE(why, -EINVAL));
                 return EXIT_FAILED;
         }
 

@@ -167,7 +167,7 @@ int root_client_endpoints(char ***ret, Error **reterr) {
                         reterr, r,
                         "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
                         "node with an etcd member",
-                        error_text(why, r));
+                        CAUSE(why, r));
         r = endpoints_split(text, &endpoints);
         if (r < 0)
                 return r;

@@ -6,8 +6,7 @@
 #include <stdarg.h>
 #include <strings.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 
@@ -82,14 +81,15 @@ static int find_correctable(ClusterCnf *c, size_t line, const char *sed, const c
         return 0;
 }
 
-char *cnf_finding_describe(const CnfFinding *finding, const char *path) {
+Error *cnf_finding_describe(const CnfFinding *finding, const char *path) {
         char line[32] = "";
 
         if (finding->line > 0)
                 (void) snprintf(line, sizeof(line), "line %zu: ", finding->line);
         if (finding->sed)
-                return format("%s%s; %s", line, finding->text, advise("run", "sed -i '%s' '%s'", finding->sed, path));
-        return format("%s%s", line, finding->text);
+                return error_new("%s%s; %s", line, finding->text,
+                                 advise("run", "sed -i '%s' '%s'", finding->sed, path));
+        return error_new("%s%s", line, finding->text);
 }
 
 /* ---- one line ---- */

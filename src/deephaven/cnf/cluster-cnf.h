@@ -63,7 +63,7 @@ DEFINE_CLEANUP(ClusterCnf *, cluster_cnf_free)
 const CnfFinding *cluster_cnf_error(const ClusterCnf *c);
 
 /* "line 3: TEXT", and the command that corrects the file at `path`, if there is one. NULL on OOM. */
-char *cnf_finding_describe(const CnfFinding *finding, const char *path);
+Error *cnf_finding_describe(const CnfFinding *finding, const char *path);
 
 static inline bool cluster_cnf_has_generated(const ClusterCnf *c) {
         return c->text[c->generated] != '\0';

@@ -6,9 +6,8 @@
 
 #include <unistd.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "disk/history/compare.h"
 #include "disk/lock-file.h"
 #include "protocol/deadlines.h"

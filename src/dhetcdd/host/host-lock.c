@@ -8,7 +8,7 @@
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/history/history.h"
 #include "host-operation.h"
 #include "systemd/stopped-member.h"

@@ -180,26 +180,21 @@ static int send_answer(const HostOperation *op, sd_bus_message *caller) {
 }
 
 /* The problem follows the message as a second argument, which earlier releases do not read. */
-static int send_error(sd_bus_message *call, const char *name, const char *message) {
+static int send_error(sd_bus_message *call, const char *name, const Error *error) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ char *text = NULL;
-        Problem problem;
         int r;
 
-        r = problem_of(message, &pool, &problem);
-        if (r < 0)
-                return r;
-        if (problem_is_plain(&problem))
-                return sd_bus_reply_method_errorf(call, name, "%s", message);
+        if (error_is_plain(error))
+                return sd_bus_reply_method_errorf(call, name, "%s", error->text);
 
-        json = problem_write(&problem);
+        json = record_write(problem_type(), error);
         text = json ? json_to_text(json, JSON_COMPACT) : NULL;
         if (!text)
                 return -ENOMEM;
 
-        r = sd_bus_message_new_method_errorf(call, &m, name, "%s", message);
+        r = sd_bus_message_new_method_errorf(call, &m, name, "%s", error->text);
         if (r < 0)
                 return r;
 
@@ -219,7 +214,7 @@ static void answer_all(HostOperation *op, int r) {
                 if (k >= 0)
                         continue;
                 /* A text that is no UTF-8 cannot be sent, and a caller without an answer waits for ever. */
-                if (send_error(op->callers[i], name, error_text(op->why, k)) < 0)
+                if (send_error(op->callers[i], name, CAUSE(op->why, k)) < 0)
                         (void) sd_bus_reply_method_errorf(op->callers[i], name, "%s failed: %s", op->method->name,
                                                           strerror(-k));
         }
@@ -242,14 +237,14 @@ void host_operation_end(HostOperation *op, int r) {
 }
 
 int host_operation_refuse(HostOperation *op, const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
         va_list ap;
 
-        free(op->why);
         va_start(ap, fmt);
-        op->why = format_args(fmt, ap);
+        text = format_args(fmt, ap);
         va_end(ap);
         op->error_name = DHETCD_ERROR_REFUSED;
-        return -EINVAL;
+        return fail(&op->why, -EINVAL, "%s", text ?: strerror(EINVAL));
 }
 
 /* ---- logging ---- */

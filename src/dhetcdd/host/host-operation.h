@@ -71,7 +71,7 @@ struct HostOperation {
         HostProcess process;
 
         json_t *answer; /* an object; NULL: an empty one */
-        char *why;
+        Error *why;
         const char *error_name; /* DHETCD_ERROR_FAILED where NULL */
 };
 

@@ -8,7 +8,7 @@
 #include <sys/wait.h>
 
 #include "basic/fs.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/process.h"
 #include "host-operation.h"
 #include "protocol/method-files.h"
@@ -85,7 +85,7 @@ static int spawn_host_process(HostOperation *op) {
         if (r >= 0)
                 r = sd_event_add_time(op->host->event, &p->timer, CLOCK_BOOTTIME, now_boot() + timeout, 0,
                                       on_process_timeout, op);
-        return r < 0 ? fail(&op->why, r, "dhetcd-host cannot be started: %s", error_text(op->why, r)) : 0;
+        return r < 0 ? fail(&op->why, r, "dhetcd-host cannot be started: %s", CAUSE(op->why, r)) : 0;
 }
 
 int host_process_start(HostOperation *op) {

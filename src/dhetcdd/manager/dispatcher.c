@@ -5,7 +5,7 @@
 #include <assert.h>
 
 #include "basic/event.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/time-of-day.h"
 #include "dhetcdd/account-deephaven.h"
 #include "dhetcdd/job-policy.h"
@@ -38,7 +38,7 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
 
         lock = job_view_find_step(scratch, "lock");
         result->skipped_lock = lock && streq(lock->state, "skipped");
-        result->summary = notes.summary;
+        result->summary = pool_take(&scratch->pool, txn_noted_error(records, notes.summary));
         result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
         result->already_members = notes.already_members;
@@ -53,13 +53,14 @@ static void end_displaced(JobStore *s, const Job *j, TxnState log) {
                 return;
 
         text = j->kind->stuck_job_text(j->id);
-        job_end(s, stuck, JOB_RESCUED, text ?: job_state_to_string(JOB_RESCUED));
+        job_end(s, stuck, JOB_RESCUED, PLAIN(text ?: job_state_to_string(JOB_RESCUED)));
 }
 
-static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reason) {
+static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reason) {
         _cleanup_(job_view_done) JobView scratch = {};
         JobResult result = { .state = log, .reason = reason };
-        _cleanup_free_ char *text = NULL, *warning = NULL, *warned = NULL;
+        _cleanup_free_ Error *text = NULL, *warned = NULL;
+        _cleanup_free_ char *warning = NULL;
         Dispatcher *d = userdata;
         JobStore *s = d->store;
         JobState state;
@@ -77,13 +78,13 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const char *reaso
         if (j->revert && (state == JOB_SUCCEEDED || state == JOB_FAILED)) {
                 j->revert = false;
                 if (!result.went_back)
-                        return job_end_refused_rollback(s, j, state, text ?: "the rollback was refused");
+                        return job_end_refused_rollback(s, j, state, text ?: PLAIN("the rollback was refused"));
         }
 
         /* The text is all that a list of jobs or a chat shows. */
         warning = job_describe_missing(scratch.deephaven);
-        warned = text && warning ? format("%s. %s", warning, text) : NULL;
-        job_end(s, j, state, warned ?: text ?: job_state_to_string(state));
+        warned = text && warning ? error_new("%s. %s", warning, text) : NULL;
+        job_end(s, j, state, warned ?: text ?: PLAIN(job_state_to_string(state)));
 }
 
 /* Reports to each queued job what it waits for; logs an event only when that has changed. */
@@ -124,7 +125,7 @@ static char *present_text(const Job *j) {
 
 static bool end_behind_stuck(JobStore *s, Job *j) {
         _cleanup_(host_lock_done) HostLock lock = {};
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *text = NULL;
         const Job *stuck;
 
         if (host_lock_read(&lock, NULL) <= 0)
@@ -134,9 +135,9 @@ static bool end_behind_stuck(JobStore *s, Job *j) {
         if (!stuck)
                 return false;
 
-        text = format("job %s is stuck, and its hosts are locked; %s", stuck->id,
-                      advise("recover it first", "dhetcd recover %s", stuck->id));
-        job_end(s, j, JOB_REFUSED, text ?: "another job is stuck");
+        text = error_new("job %s is stuck, and its hosts are locked; %s", stuck->id,
+                         advise("recover it first", "dhetcd recover %s", stuck->id));
+        job_end(s, j, JOB_REFUSED, text ?: PLAIN("another job is stuck"));
         return true;
 }
 
@@ -160,7 +161,7 @@ static void advance(Dispatcher *d, Job *j) {
                 return;
         free(text);
         text = format("its worker could not be started: %s", strerror(-r));
-        job_end(s, j, begun ? JOB_STUCK : JOB_REFUSED, text ?: strerror(-r));
+        job_end(s, j, begun ? JOB_STUCK : JOB_REFUSED, PLAIN(text ?: strerror(-r)));
 }
 
 static int on_wait_over(sd_event_source *source, uint64_t usec, void *userdata) {
@@ -185,7 +186,7 @@ static void end_expired(Dispatcher *d) {
                         format("timed out after %llu s in the queue; nothing was changed. It was %s",
                                (unsigned long long) (j->wait_timeout_usec / USEC_PER_SEC), j->text);
 
-                job_end(d->store, j, JOB_REFUSED, text ?: "timed out in the queue");
+                job_end(d->store, j, JOB_REFUSED, PLAIN(text ?: "timed out in the queue"));
         }
         d->wait_source = sd_event_source_unref(d->wait_source);
         if (next != UINT64_MAX)
@@ -217,7 +218,7 @@ void dispatcher_cancel(Dispatcher *d, Job *j) {
         assert(job_state_is_open(j->state));
 
         if (j->state == JOB_QUEUED)
-                return job_end(s, j, JOB_CANCELED, "canceled while it was queued; nothing was changed");
+                return job_end(s, j, JOB_CANCELED, PLAIN("canceled while it was queued; nothing was changed"));
 
         j->cancel = true;
         text = format("canceling: %s", j->text);

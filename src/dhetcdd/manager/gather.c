@@ -138,7 +138,7 @@ static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdat
                 if (set_nodes(g, j, &nodes, &error) < 0)
                         log_event(EVENT_JOB_NOTE, LOG_WARNING, &(EventContext){ .job = j->id },
                                   "The nodes of job %s are added in the order in which they were requested: %s", j->id,
-                                  error ?: "out of memory");
+                                  error_text(error, -ENOMEM));
         }
         j->gathers = false;
         store_wake(g->store);

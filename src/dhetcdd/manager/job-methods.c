@@ -299,7 +299,7 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
         if (!known) {
                 r = takeover_read_plan(id, &plan, &text);
                 if (r < 0)
-                        return manager_set_error(error, r, error_text(text, r));
+                        return manager_set_error(error, r, CAUSE(text, r));
         }
         r = manager_ask(m, message, POLKIT_ROLLBACK, known ? known->nodes : plan.job.nodes,
                         (const char *const[]){ "job", id, NULL }, manager_method_take_over, error);
@@ -312,7 +312,7 @@ int manager_method_take_over(sd_bus_message *message, void *userdata, sd_bus_err
 
         r = takeover_request(&m->store, id, &caller.requester, &text);
         if (r < 0)
-                return manager_set_error(error, r, error_text(text, r));
+                return manager_set_error(error, r, CAUSE(text, r));
 
         return sd_bus_reply_method_return(message, NULL);
 }

@@ -2,10 +2,9 @@
 
 #include "probes.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "reply.h"
 #include "systemd/signal-sender.h"
 #include "systemd/unit-failure.h"
@@ -52,13 +51,15 @@ void probes_done(Probes *all) {
 }
 
 /* Answers and frees it. */
-static void finish_probe(Probe *probe, const char *answer, const char *error) {
+static void finish_probe(Probe *probe, const char *answer, const Error *why) {
+        _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         Probes *all = probe->all;
 
-        if (error)
-                (void) sd_bus_reply_method_errorf(probe->message, DHETCD_ERROR_FAILED, "%s; see \"%s\"", error,
-                                                  advise(NULL, "journalctl -u dhetcd-probe-%s", probe->id));
-        else
+        if (why) {
+                (void) manager_fail(&error, -EIO, "%s; see \"%s\"", why,
+                                    advise(NULL, "journalctl -u dhetcd-probe-%s", probe->id));
+                (void) sd_bus_reply_method_error(probe->message, &error);
+        } else
                 (void) sd_bus_reply_method_return(probe->message, "s", answer);
         if (sd_bus_is_open(all->bus) > 0)
                 unit_release(all->bus, probe->unit);
@@ -90,7 +91,7 @@ static int read_probe_answer(const Probe *probe, char **ret, Error **reterr) {
                 return r;
 
         failure = unit_failure_text(probe->unit, &state);
-        return fail(reterr, -EIO, "the check ended without an answer: %s", error_text(failure, -ENOMEM));
+        return fail(reterr, -EIO, "the check ended without an answer: %s", failure ?: strerror(ENOMEM));
 }
 
 static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
@@ -105,12 +106,12 @@ static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_e
                 return 0;
 
         r = read_probe_answer(probe, &answer, &why);
-        finish_probe(probe, answer, r < 0 ? error_text(why, r) : NULL);
+        finish_probe(probe, answer, r < 0 ? CAUSE(why, r) : NULL);
         return 0;
 }
 
 static int on_probe_timeout(sd_event_source *source, uint64_t usec, void *userdata) {
-        finish_probe(userdata, NULL, "the check timed out");
+        finish_probe(userdata, NULL, PLAIN("the check timed out"));
         return 0;
 }
 

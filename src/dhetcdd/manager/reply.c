@@ -3,6 +3,11 @@
 #include "reply.h"
 
 #include "basic/names.h"
+#include "basic/string-util.h"
+
+#define SENT_MAX 128U
+
+static Error *sent[SENT_MAX]; /* the newest comes first */
 
 static const char *error_name(int r) {
         switch (r) {
@@ -18,10 +23,23 @@ static const char *error_name(int r) {
         }
 }
 
-int manager_set_error(sd_bus_error *error, int r, const char *text) {
-        if (!text)
+int manager_set_error(sd_bus_error *error, int r, const Error *why) {
+        if (!why)
                 return sd_bus_error_set_errno(error, r);
-        return sd_bus_error_set(error, error_name(r), text);
+
+        if (why->next.n_items > 0) {
+                free(sent[SENT_MAX - 1]);
+                memmove(sent + 1, sent, (SENT_MAX - 1) * sizeof(Error *));
+                sent[0] = error_copy(why);
+        }
+        return sd_bus_error_set(error, error_name(r), why->text);
+}
+
+const Error *manager_sent_error(const char *text) {
+        for (size_t i = 0; i < SENT_MAX; i++)
+                if (sent[i] && streq(sent[i]->text, text))
+                        return sent[i];
+        return NULL;
 }
 
 int manager_reply_json(sd_bus_message *message, const json_t *v) {

@@ -3,10 +3,9 @@
 #include "request.h"
 
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/node-name.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "dhetcdd/v0/v0-records.h"

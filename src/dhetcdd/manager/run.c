@@ -2,11 +2,10 @@
 
 #include "run.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "dhetcdd/job-policy.h"
 #include "systemd/signal-sender.h"
@@ -27,7 +26,7 @@ struct JobRun {
         void *userdata;
         char *unit;
         const char *verb; /* of the unit started last, as dhetcd-worker takes it; NULL: found running */
-        char *error;      /* why the unit could not be started */
+        Error *error;     /* why the unit could not be started */
         bool alive;       /* the unit was seen or started: its absence now means that it has ended */
         bool starting;    /* a unit of that name still exists */
         unsigned exists_retries;
@@ -64,8 +63,8 @@ static void remove_unfinished_of(const JobRun *t) {
 }
 
 /* Frees `t`: the job is over, as far as this daemon can take it. */
-static void finish_run(JobRun *t, TxnState state, const char *reason) {
-        _cleanup_free_ char *copy = copy_or_null(reason);
+static void finish_run(JobRun *t, TxnState state, const Error *reason) {
+        _cleanup_free_ Error *copy = error_copy(reason);
 
         remove_unfinished_of(t);
         t->ended(t->userdata, t->job, state, copy);
@@ -164,14 +163,13 @@ static void explain_unit_end(JobRun *t) {
                 return;
 
         failure = unit_failure_text(t->unit, &t->end);
-        (void) fail(&t->error, -EIO, "%s; see \"%s\"", error_text(failure, -ENOMEM),
+        (void) fail(&t->error, -EIO, "%s; see \"%s\"", failure ?: strerror(ENOMEM),
                     advise(NULL, "journalctl -u %s", t->unit));
 }
 
 /* There is no unit (any more): the log says what to do. */
 static void decide_from_log(JobRun *t) {
-        _cleanup_free_ char *reason = NULL;
-        _cleanup_free_ Error *error = NULL;
+        _cleanup_free_ Error *reason = NULL, *error = NULL;
         TxnState state = TXN_EMPTY;
         Job *j = t->job;
         const char *verb;
@@ -181,7 +179,7 @@ static void decide_from_log(JobRun *t) {
                 return;
         r = job_log_state(j, t->store->dir, &state, &reason, &error);
         if (r < 0)
-                return finish_run(t, TXN_STUCK, error_text(error, r));
+                return finish_run(t, TXN_STUCK, CAUSE(error, r));
 
         verb = job_next_verb(j, state);
         if (streq(verb, "retry"))
@@ -211,7 +209,7 @@ static void start_job_unit(JobRun *t) {
                 return arm_run_timer(t, EXISTS_RETRY_USEC);
         }
         if (r < 0 && r != -ETIMEDOUT) { /* systemd answers in order: a later check finds the result */
-                (void) fail(&t->error, r, "%s could not be started: %s", t->unit, error_text(why, r));
+                (void) fail(&t->error, r, "%s could not be started: %s", t->unit, CAUSE(why, r));
                 return decide_from_log(t);
         }
         t->alive = true;

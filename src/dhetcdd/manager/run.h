@@ -12,7 +12,7 @@
 typedef struct JobRun JobRun;
 
 /* Called from the event loop when no further worker is due. It frees the run. */
-typedef void JobRunEnded(void *userdata, Job *j, TxnState state, const char *reason);
+typedef void JobRunEnded(void *userdata, Job *j, TxnState state, const Error *reason);
 
 int job_run_begin(JobStore *s, Job *j, JobRunEnded *ended, void *userdata, JobRun **ret) _must_check_;
 void job_run_cancel(JobRun *t);

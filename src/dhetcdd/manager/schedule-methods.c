@@ -3,7 +3,7 @@
 #include "schedule-methods.h"
 
 #include "basic/names.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/record-array.h"
 #include "basic/time-of-day.h"
 #include "caller.h"
@@ -157,8 +157,8 @@ static int find_schedule(sd_bus_message *message, ScheduleList *all, const Sched
 
         *ret = schedule_list_find(all, node);
         if (!*ret)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "%s is not scheduled; see \"%s\"", SHORT(node),
-                                         advise(NULL, "dhetcd schedule"));
+                return manager_fail(error, -EINVAL, "%s is not scheduled; see \"%s\"", SHORT(node),
+                                    advise(NULL, "dhetcd schedule"));
         return job_nodes_are_valid((*ret)->schedule.nodes) ? 0 : -EBADMSG;
 }
 

@@ -5,9 +5,8 @@
 
 #include "scheduled-job.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
-#include "basic/problem.h"
 #include "dhetcdd/job-policy.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
@@ -101,7 +100,7 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
         return strdup("that date has passed, and a schedule without --until is not started late");
 }
 
-static const char *advise_addition(const Schedule *schedule, const char *nodes) {
+static Phrase *advise_addition(const Schedule *schedule, const char *nodes) {
         const char *dir = json_get_string(schedule->options, "installer-dir");
         const char *purpose = schedule_retries(schedule) ? "The schedule stays for its next date. To add the nodes now"
                                                          : "Schedule it again, or add the nodes now";
@@ -113,7 +112,8 @@ static const char *advise_addition(const Schedule *schedule, const char *nodes) 
 
 static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, const char *cause,
                   Job **ret, Error **reterr) {
-        _cleanup_free_ char *nodes = strv_join(schedule->nodes, " "), *text = NULL;
+        _cleanup_free_ char *nodes = strv_join(schedule->nodes, " ");
+        _cleanup_free_ Error *text = NULL;
         uint64_t date = due->open ?: due->first;
         _cleanup_(job_freep) Job *j = NULL;
         Requester by;
@@ -122,8 +122,8 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (!nodes || !cause)
                 return -ENOMEM;
 
-        text = format("the schedule for %s was missed: %s. %s", SCHEDULE_DATE(date), cause,
-                      advise_addition(schedule, nodes));
+        text = error_new("the schedule for %s was missed: %s. %s", SCHEDULE_DATE(date), cause,
+                         advise_addition(schedule, nodes));
         if (!text)
                 return -ENOMEM;
 

@@ -2,10 +2,9 @@
 
 #include "takeover.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "disk/lock-file.h"
 #include "protocol/job-notes.h"
 #include "transitions.h"

@@ -2,9 +2,8 @@
 
 #include "transitions.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
-#include "basic/problem.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "units.h"
@@ -31,7 +30,7 @@ static void log_account(const JobStore *s, const Job *j, JobState state) {
                 return;
 
         view.record.state = job_state_to_string(state);
-        view.record.problem = &j->problem;
+        view.record.problem = j->problem;
         if (job_view_add_account(&view, /* with_restricted= */ true) < 0 || view.n_account == 0)
                 return;
 
@@ -41,7 +40,8 @@ static void log_account(const JobStore *s, const Job *j, JobState state) {
                           (int) strlen(text) - 1, text);
 }
 
-void job_end(JobStore *s, Job *j, JobState state, const char *text) {
+void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
+        const char *text = result->text;
         /* A retry that fails in the same way is logged at info level. No failed retry notifies anybody. */
         bool again = state == JOB_STUCK && streq(text, j->stuck_text), known = state == JOB_STUCK && j->stuck_text;
         _cleanup_free_ char *end = job_describe_end(j->id, state);
@@ -51,7 +51,7 @@ void job_end(JobStore *s, Job *j, JobState state, const char *text) {
         else
                 (void) job_close_rollback(j, state, text);
         j->ended_usec = now_real();
-        if (job_set_problem(j, text) >= 0 && !again)
+        if (job_set_problem(j, result) >= 0 && !again)
                 log_account(s, j, state);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, &(EventContext){ .job = j->id },
@@ -62,15 +62,17 @@ void job_end(JobStore *s, Job *j, JobState state, const char *text) {
         store_wake(s);
 }
 
-void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const char *text) {
+void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *result) {
+        const char *text = result->text;
+
         if (!j->audit.own_end) /* dhetcd 1.1.0 began the rollback, and has overwritten the job's end. */
-                return job_end(s, j, state, text);
+                return job_end(s, j, state, result);
 
         (void) job_close_rollback(j, JOB_REFUSED, text);
         free(TAKE_PTR(j->why_revert));
         free(TAKE_PTR(j->stuck_text));
         j->ended_usec = j->audit.own_end->ended_usec;
-        (void) (job_set_problem(j, text) < 0);
+        (void) (job_set_problem(j, result) < 0);
 
         log_event(endings[state].kind, endings[state].priority, &(EventContext){ .job = j->id },
                   "Job %s is unchanged, because %s", j->id, text);
@@ -120,12 +122,12 @@ int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) {
         return add_new_job(s, j, by, "queued", reterr);
 }
 
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *text, Error **reterr) {
         int r;
 
         j->state = JOB_REFUSED;
         j->ended_usec = now_real();
-        r = add_new_job(s, j, by, text, reterr);
+        r = add_new_job(s, j, by, text->text, reterr);
         if (r < 0)
                 return r;
 

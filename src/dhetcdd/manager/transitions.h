@@ -10,12 +10,12 @@
 int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) _must_check_;
 
 /* The same for a job that is refused from the beginning. It is never on disk as queued, so no crash makes it run. */
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) _must_check_;
-void job_end(JobStore *s, Job *j, JobState state, const char *text);
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *text, Error **reterr) _must_check_;
+void job_end(JobStore *s, Job *j, JobState state, const Error *result);
 
 /* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */
 void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without);
 
 /* For a finished job. After a refusal the job has its own state, text and end again. */
 int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) _must_check_;
-void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const char *text);
+void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *result);

@@ -2,9 +2,8 @@
 
 #include "view-methods.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/record-array.h"
 #include "dhetcdd/history-list.h"
 #include "dhetcdd/job-account.h"
@@ -16,9 +15,8 @@
 #include "reply.h"
 
 static int no_such_job(const char *id, sd_bus_error *error) {
-        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB,
-                                 "Job '%s' was not found; %s. A job's record is on the host that ran it", SHORT(id),
-                                 advise("see", "dhetcd list"));
+        return manager_fail(error, -ENOENT, "Job '%s' was not found; %s. A job's record is on the host that ran it",
+                            SHORT(id), advise("see", "dhetcd list"));
 }
 
 int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {
@@ -40,9 +38,8 @@ int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_erro
         if (other.release && streq(other.record.state, "stuck"))
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s: %s", id, other.record.text);
         if (other.release)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
-                                         "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. %s", id,
-                                         advise("To remove a node from the cluster", "dhetcd remove ADDRESS"));
+                return manager_fail(error, -EINVAL, "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. %s",
+                                    id, advise("To remove a node from the cluster", "dhetcd remove ADDRESS"));
         if (other.unreadable)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
                                          other.record.text);
@@ -144,10 +141,8 @@ int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error
 
 /* Everybody may ask, since the answer has only commands that stand in the caller's own text. */
 int manager_method_get_commands(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_json_ json_t *json = NULL;
         const char *text;
-        Problem problem;
         int r;
 
         r = manager_read_first(message, &text);
@@ -157,11 +152,7 @@ int manager_method_get_commands(sd_bus_message *message, void *userdata, sd_bus_
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "The message is longer than %u bytes",
                                          JOB_TEXT_MAX);
 
-        r = problem_of(text, &pool, &problem);
-        if (r < 0)
-                return r;
-
-        json = probe_failure_write(&(ProbeFailure){ .error = problem.text, .next = problem.next });
+        json = probe_failure_of(manager_sent_error(text) ?: PLAIN(text));
         return manager_reply_json(message, json);
 }
 
@@ -200,8 +191,8 @@ int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_e
 
         r = history_load(HISTORY_PATH, &history, &why);
         if (r < 0)
-                return sd_bus_error_setf(
-                        error, DHETCD_ERROR_FAILED, "%s. %s", error_text(why, r),
+                return manager_fail(
+                        error, -EIO, "%s. %s", CAUSE(why, r),
                         advise("To fetch it from the other hosts, run", "%s", history_repair(error_text(why, r))));
 
         r = history_list_changes(&history, &list);

@@ -9,7 +9,7 @@
 
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "dhetcdd/manager/job-methods.h"
 #include "dhetcdd/manager/probe-methods.h"
 #include "dhetcdd/manager/reply.h"
@@ -90,7 +90,7 @@ static json_t *read_install(const char *id) {
         r = json_file_read(path, &record, &why);
         if (r >= 0 || r == -ENOENT)
                 return record;
-        return json_pack("{ss ss ss?}", "install", id, "state", "unreadable", "text", why);
+        return json_pack("{ss ss ss?}", "install", id, "state", "unreadable", "text", why ? why->text : NULL);
 }
 
 static int method_get_install(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -117,9 +117,8 @@ static int method_get_install(sd_bus_message *message, void *userdata, sd_bus_er
                 return r;
         install = read_install(id);
         if (!install)
-                return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB,
-                                         "The installer run '%s' was not found; see \"%s\"", SHORT(id),
-                                         advise(NULL, "dhetcd list"));
+                return manager_fail(error, -ENOENT, "The installer run '%s' was not found; see \"%s\"", SHORT(id),
+                                    advise(NULL, "dhetcd list"));
         return manager_reply_json(message, install);
 }
 

@@ -5,11 +5,10 @@
 
 #include "v0-records.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "dhetcdd/job-steps.h"
 #include "dhetcdd/job-view.h"
 #include "disk/add-timer.h"
@@ -57,15 +56,16 @@ static int explain_open_job(JobView *view, const char *jobs_dir) {
 
         if (state == JOB_QUEUED) {
                 job->state = job_state_to_string(JOB_CANCELED);
-                job->text = pool_format(
-                        &view->pool, "dhetcd 0.1.0 queued it, and it never started. %s",
-                        advise("Request it again, and remove its record", "rm -r %s/%s", jobs_dir, job->order.job));
-        } else if (state == JOB_RUNNING || state == JOB_STUCK) {
+                return job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started. %s",
+                                                             advise("Request it again, and remove its record",
+                                                                    "rm -r %s/%s", jobs_dir, job->order.job)));
+        }
+        if (state == JOB_RUNNING || state == JOB_STUCK) {
                 job->state = job_state_to_string(JOB_STUCK);
-                job->text = pool_format(&view->pool,
-                                        "dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. "
+                return job_view_take_problem(
+                        view, error_new("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. "
                                         "Install 0.1.0 on all its hosts, run \"%s\", then upgrade again",
-                                        job->text, advise(NULL, "dhetcd settle %s", job->order.job));
+                                        job->text, advise(NULL, "dhetcd settle %s", job->order.job)));
         }
         return job->text ? 0 : -ENOMEM;
 }
@@ -134,7 +134,7 @@ static int add_transaction(JobView *view, const char *jobs_dir, const char *id, 
                 return view->unreadable ? 0 : -ENOMEM;
         }
         if (txn_reason_of(records))
-                view->reason = pool_strdup(&view->pool, txn_reason_of(records));
+                view->reason = pool_strdup(&view->pool, txn_reason_of(records)->text);
 
         r = add_steps(view, records, node);
         if (r < 0)
@@ -173,7 +173,7 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
         r = convert_record(jobs_dir, id, &record, &why);
         if (r < 0) {
                 (void) fail_prefix(&why, r, "%s/%s/job.json", jobs_dir, id);
-                return job_view_unreadable(id, jobs_dir, error_text(why, r), ret);
+                return job_view_unreadable(id, jobs_dir, CAUSE(why, r), ret);
         }
 
         r = job_view_read(record, ret, NULL);
@@ -251,7 +251,7 @@ int v0_complete_schedules(ScheduleList *schedules) {
 
                 options = (json_t *) old.schedule.options;
                 if (v0_take_policy(options, strv_length(old.schedule.nodes), &why) < 0) {
-                        entry->unreadable = pool_strdup(&schedules->pool, why);
+                        entry->unreadable = pool_strdup(&schedules->pool, error_text(why, -EINVAL));
                         if (!entry->unreadable)
                                 return -ENOMEM;
                         continue;

@@ -95,7 +95,7 @@ int holders_ask(Holders *all, Error **reterr) {
         run_in_parallel(ask_holder, all->items, all->n_items, sizeof(Holder));
         FOREACH_HOLDER (h, all)
                 if (h->result == -ECANCELED || (h->result < 0 && h == all->items))
-                        return fail(reterr, h->result, "%s", error_text(h->error, h->result));
+                        return fail_with(reterr, h->result, h->error);
         return 0;
 }
 

@@ -14,7 +14,7 @@ typedef struct Holder {
         HostClient *client;
         StoredBackups backups;
         int result; /* of the last question; a host that has failed one is not asked again */
-        char *error;
+        Error *error;
 } Holder;
 
 typedef struct Holders {

@@ -9,9 +9,8 @@
 #include <systemd/sd-login.h>
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "basic/untrusted-path.h"
 #include "disk/backup/backup-import.h"
 #include "disk/backup/backup-store.h"
@@ -85,9 +84,9 @@ static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, E
 }
 
 /* `damage` is what is wrong with this host's copy, or NULL if it has none. */
-static int open_other_copy(Work *w, const char *job, const char *damage, Backup **ret, Error **reterr) {
+static int open_other_copy(Work *w, const char *job, const Error *damage, Backup **ret, Error **reterr) {
         _cleanup_(holders_done) Holders holders = {};
-        _cleanup_free_ Error *causes = copy_or_null(damage);
+        _cleanup_free_ Error *causes = error_copy(damage);
         int r, error = damage ? -EBADMSG : 0;
 
         r = holders_gather(w, &holders, reterr);
@@ -102,11 +101,11 @@ static int open_other_copy(Work *w, const char *job, const char *damage, Backup 
                 if (h->result == -ECANCELED)
                         return h->result;
                 if (h->result < 0)
-                        error = fail_also(&causes, error, h->result, error_text(h->error, h->result));
+                        error = fail_also(&causes, error, h->result, h->error);
                 else if (stored) {
                         if (damage)
                                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "The copy on %s is used: %s",
-                                           h->address, damage);
+                                           h->address, damage->text);
                         return 0;
                 }
         }
@@ -142,8 +141,8 @@ int proof_open_backup(Work *w, const char *name, Backup **ret, Error **reterr) {
 
         mark_backup(w, name, NULL, r);
         if (any_copy)
-                return open_other_copy(w, name, error_text(why, r), ret, reterr);
-        return fail(reterr, r, "%s", error_text(why, r));
+                return open_other_copy(w, name, CAUSE(why, r), ret, reterr);
+        return fail_with(reterr, r, why);
 }
 
 /* ---- the logins ---- */
@@ -302,15 +301,15 @@ static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, 
         if (work_sleep(w, 0) == -ECANCELED)
                 return -ECANCELED;
         if (r < 0)
-                return fail(reterr, -EIO, "the backup could not be verified: %s", error_text(why, ran < 0 ? ran : r));
+                return fail(reterr, -EIO, "the backup could not be verified: %s", CAUSE(why, ran < 0 ? ran : r));
 
         r = ret->error;
         if (r == -EREMOTEIO)
                 return fail(reterr, r, "%s is damaged: %s", b->path, ret->why ?: "?");
         if (r == -EBADMSG || r == -ENOKEY) /* these are findings about the backup */
-                return fail(reterr, r, "%s", error_text(ret->why, r));
+                return fail(reterr, r, "%s", ret->why ?: strerror(-r));
         if (r < 0)
-                return fail(reterr, r, "the backup could not be verified: %s", error_text(ret->why, r));
+                return fail(reterr, r, "the backup could not be verified: %s", ret->why ?: strerror(-r));
         return 0;
 }
 

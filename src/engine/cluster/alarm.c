@@ -15,7 +15,7 @@ static const char *address_in_plan(uint64_t member_id, const void *userdata) {
         return NULL;
 }
 
-int alarms_find(Work *w, char **ret, Error **reterr) {
+int alarms_find(Work *w, Error **ret, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         _cleanup_free_ char *alarms = NULL;
         Host *leader;

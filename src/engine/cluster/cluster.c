@@ -4,8 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "voter-history.h"
 
 /* ---- who is there ---- */
@@ -56,7 +55,7 @@ static Host *fenced_only_member(const Work *w) {
 }
 
 int cluster_leader(Work *w, Host **ret, Error **reterr) {
-        _cleanup_free_ char *last = NULL;
+        _cleanup_free_ Error *last = NULL;
         uint64_t leader = 0;
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
@@ -68,7 +67,7 @@ int cluster_leader(Work *w, Host **ret, Error **reterr) {
                         return r;
                 if (r < 0 || s.leader == 0) {
                         free(last);
-                        last = r < 0 ? TAKE_PTR(why) : format("%s has no leader", h->client_url);
+                        last = r < 0 ? TAKE_PTR(why) : error_new("%s has no leader", h->client_url);
                         continue;
                 }
                 if (leader != 0 && s.leader != leader)
@@ -84,7 +83,7 @@ int cluster_leader(Work *w, Host **ret, Error **reterr) {
                         leader = s.leader;
         }
         if (leader == 0)
-                return fail(reterr, -EHOSTDOWN, "no member has a leader: %s", last ?: "none answered");
+                return fail(reterr, -EHOSTDOWN, "no member has a leader: %s", last ?: PLAIN("none answered"));
         *ret = work_find_member(w, leader);
         if (!*ret)
                 return fail(reterr, -EHOSTDOWN, "the leader %" PRIx64 " is not one of the job's members", leader);
@@ -119,7 +118,7 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, Error **ret
 }
 
 int cluster_members(Work *w, EtcdMembers **ret, Error **reterr) {
-        _cleanup_free_ char *last = NULL;
+        _cleanup_free_ Error *last = NULL;
         int result = -EHOSTDOWN;
 
         /* Those last that may have got their vote since the newest list. */
@@ -144,7 +143,7 @@ int cluster_members(Work *w, EtcdMembers **ret, Error **reterr) {
         if (fenced_only_member(w) && members_of(w, fenced_only_member(w), ret, NULL) >= 0)
                 return 0;
 
-        return fail(reterr, result, "no member returns the member list: %s", error_text(last, result));
+        return fail(reterr, result, "no member returns the member list: %s", CAUSE(last, result));
 }
 
 int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, Error **reterr) {
@@ -157,7 +156,7 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, E
                 return r;
         r = call(w, leader, userdata, &first);
         if (r != -EHOSTDOWN)
-                return r < 0 ? fail(reterr, r, "%s", error_text(first, r)) : r;
+                return r < 0 ? fail_with(reterr, r, first) : r;
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 int k;
@@ -175,7 +174,7 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, E
                               leader->address);
                 return k;
         }
-        return fail(reterr, r, "%s", error_text(first, r));
+        return fail_with(reterr, r, first);
 }
 
 void cluster_note_late(Work *w) {
@@ -311,10 +310,10 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **ret
                 int r = cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, &why);
 
                 if (r != 0)
-                        return r < 0 ? fail(reterr, r, "%s", error_text(why, r)) : 0;
+                        return r < 0 ? fail_with(reterr, r, why) : 0;
                 if (now_boot() >= deadline)
                         return fail(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s: %s",
-                                    h->address, timeout / USEC_PER_SEC, error_text(why, -ETIMEDOUT));
+                                    h->address, timeout / USEC_PER_SEC, CAUSE(why, -ETIMEDOUT));
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

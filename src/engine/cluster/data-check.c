@@ -4,8 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cluster.h"
 #include "engine/notes.h"
 

@@ -5,8 +5,7 @@
 #include <inttypes.h>
 
 #include "alarm.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cluster.h"
 #include "engine/gather.h"
 
@@ -20,25 +19,25 @@ int quorum_watch(Work *w, View *v) {
 
 /* ---- advice ---- */
 
-static const char *advise_start(const char *address) {
+static Phrase *advise_start(const char *address) {
         return advise_on(address, "after booting it, run", "systemctl start " DH_ETCD_UNIT);
 }
 
 /* Returns NULL if there is no member, or on OOM. */
-static char *advise_starts(char *const *addresses) {
-        _cleanup_strv_ char **parts = NULL;
+static Error *advise_starts(char *const *addresses) {
+        Error *all = NULL;
 
         STRV_FOREACH (address, addresses)
-                if (strv_append(&parts, advise_start(*address)) < 0)
-                        return NULL;
-        return parts ? strv_join(parts, "; ") : NULL;
+                (void) fail(&all, -EHOSTDOWN, "%s%s%s", all, all ? "; " : "", advise_start(*address));
+        return all;
 }
 
 /* The rescue is to be run on this host if it is a survivor, else on the first one that answers. */
-static char *advice_on_lost_quorum(Work *w, const View *v) {
+static Error *advice_on_lost_quorum(Work *w, const View *v) {
         const Host *this = work_this_host(w);
         _cleanup_strv_ char **silent = NULL;
-        _cleanup_free_ char *lost = NULL, *starts = NULL;
+        _cleanup_free_ char *lost = NULL;
+        _cleanup_free_ Error *starts = NULL;
         const char *on = NULL;
 
         FOREACH_VIEW_MEMBER (m, v) {
@@ -49,12 +48,12 @@ static char *advice_on_lost_quorum(Work *w, const View *v) {
         }
         lost = strv_join(silent, ", ");
         starts = advise_starts(silent);
-        return format("The quorum is lost: %zu of %zu members answer. Bring %s back (%s). %s", view_voters_alive(v),
-                      view_voters(v), lost ?: "the others", starts ?: "boot them",
-                      advise_on(on,
-                                on ? "If a member is permanently lost, run"
-                                   : "If a member is permanently lost, run on the member with the newest data",
-                                "dhetcd rescue %s", w->job));
+        return error_new("The quorum is lost: %zu of %zu members answer. Bring %s back (%s). %s", view_voters_alive(v),
+                         view_voters(v), lost ?: "the others", starts ?: PLAIN("boot them"),
+                         advise_on(on,
+                                   on ? "If a member is permanently lost, run"
+                                      : "If a member is permanently lost, run on the member with the newest data",
+                                   "dhetcd rescue %s", w->job));
 }
 
 static bool is_silent(const View *v, const Host *h) {
@@ -64,21 +63,21 @@ static bool is_silent(const View *v, const Host *h) {
 }
 
 /* etcd changes no members where too few of them would be connected then. */
-static char *advice_on_silent(Work *w, const View *v) {
+static Error *advice_on_silent(Work *w, const View *v) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ char *without = NULL;
+                _cleanup_free_ Error *without = NULL;
 
                 if (host_is_lost(h) && is_silent(v, h))
-                        return format("%s does not answer. %s", h->address,
-                                      advise("Bring it back, or remove it from the cluster",
-                                             "etcdctl.sh member remove %" PRIx64, h->member_id));
+                        return error_new("%s does not answer. %s", h->address,
+                                         advise("Bring it back, or remove it from the cluster",
+                                                "etcdctl.sh member remove %" PRIx64, h->member_id));
                 if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(v, h)))
                         continue;
                 if (!h->this_host)
-                        without = format(". %s", advise("If it is permanently lost", "dhetcd recover --without=%s %s",
-                                                        h->address, w->job));
-                return format("%s does not answer. Bring it back (%s)%s", h->address, advise_start(h->address),
-                              without ?: "");
+                        without = error_new(". %s", advise("If it is permanently lost",
+                                                           "dhetcd recover --without=%s %s", h->address, w->job));
+                return error_new("%s does not answer. Bring it back (%s)%s", h->address, advise_start(h->address),
+                                 without);
         }
         return NULL;
 }
@@ -92,9 +91,9 @@ static bool votes(Work *w, const Host *h) {
                 etcd_status(w->etcd, h->client_url, LIVENESS_TIMEOUT, &status, NULL) >= 0 && !status.learner);
 }
 
-char *quorum_advice(Work *w) {
+Error *quorum_advice(Work *w) {
         _cleanup_(view_done) View v = {};
-        char *alarms = NULL;
+        Error *alarms = NULL;
 
         if (!w->etcd)
                 return NULL;

@@ -12,4 +12,4 @@ int quorum_watch(Work *w, View *v) _must_check_;
 
 /* Returns advice for a stuck transaction: what to run if quorum is lost or an alarm blocks writes, else which voter
  * does not answer. NULL if nothing applies or is known. Caller frees. */
-char *quorum_advice(Work *w);
+Error *quorum_advice(Work *w);

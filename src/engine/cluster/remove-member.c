@@ -4,9 +4,8 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "cluster.h"
 
 /* Returns 1 if the node is in the member list, as `ret`; else 0. A member at its address that this job did not add is
@@ -97,7 +96,7 @@ int cluster_remove_member(Work *w, Host *h, bool insist, Error **reterr) {
                 if (r < 0 && (now_boot() >= deadline || work_sleep(w, POLL_INTERVAL) == -ESHUTDOWN)) {
                         if (r == -EINPROGRESS)
                                 return fail_as_leader(w, h, reterr);
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 }
         }
 }

@@ -6,8 +6,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "cluster.h"
 #include "engine/notes.h"
 
@@ -71,7 +70,7 @@ static int note_restart(Work *w, const char *step, const Host *h, size_t voters,
                 .outage = outage,
         };
 
-        return NOTE_APPEND(w, job_notes, restarts, &restart, reterr);
+        return NOTE_APPEND(w, job_notes, restarts, &restart, NULL, reterr);
 }
 
 /* Completes the open entries of one host, or with NULL those of all. */
@@ -185,7 +184,7 @@ static int take_lead_from(Work *w, Host *member, Error **reterr) {
                 if (r >= 0)
                         r = cluster_hand_over(w, member, &why);
                 if (r >= 0 || r == -ECANCELED || now_boot() >= deadline)
-                        return r < 0 ? fail(reterr, r, "%s", error_text(why, r)) : 0;
+                        return r < 0 ? fail_with(reterr, r, why) : 0;
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

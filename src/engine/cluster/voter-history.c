@@ -26,5 +26,5 @@ void voter_history_note(Work *w, const EtcdMembers *members) {
         if (last && last->voters == count.voters && last->dead == count.dead)
                 return;
 
-        (void) (NOTE_APPEND(w, job_notes, voter_history, &count, NULL) < 0);
+        (void) (NOTE_APPEND(w, job_notes, voter_history, &count, NULL, NULL) < 0);
 }

@@ -4,9 +4,8 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/failpoint.h"
-#include "basic/problem.h"
 #include "disk/lock-file.h"
 #include "engine/member-stop.h"
 #include "engine/recover/converge.h"
@@ -92,7 +91,7 @@ static void tell_of_finish(const CatchUp *c, const Work *w, const HistoryEntry *
 
         if (job_adds_members(w->request->kind) && !w->request->kind->removes && !entry->ends && entry->host &&
             entry->number == c->history->n)
-                undo = strdup(advise_on(entry->host, "To undo the job, run", "dhetcd rollback %s", w->job));
+                undo = format("To undo the job, run on %s: dhetcd rollback %s", entry->host, w->job);
         tell_of_job_end(c->history, w->job, c->self->address, "has completed its part of", undo);
 }
 

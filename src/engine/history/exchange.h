@@ -16,7 +16,7 @@ struct Peer {
 
         /* What it has answered. */
         int error;
-        char *why;
+        Error *why;
         bool old; /* its release keeps no history */
         HistoryStatus status;
         History history;

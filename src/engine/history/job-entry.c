@@ -2,8 +2,7 @@
 
 #include "job-entry.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/history/compare.h"
 #include "disk/history/next-entry.h"
 #include "disk/lock-file.h"
@@ -564,7 +563,7 @@ static bool has_open_entry(const Work *w) {
 static int close_undone(Work *w, Error **reterr) {
         _cleanup_(history_entry_done) HistoryEntry e = { .outcome = "rolled-back", .back = true };
         _cleanup_(copies_done) Copies copies = { .wanted = is_at_end };
-        _cleanup_free_ char *failure = verify_failure(w);
+        _cleanup_free_ Error *failure = verify_failure(w);
         bool removed, missed = false, undone = false;
         int r;
 
@@ -590,8 +589,8 @@ static int close_undone(Work *w, Error **reterr) {
 }
 
 static bool has_failed(Work *w) {
-        _cleanup_free_ char *missing = w->plan->missing ? w->plan->missing(w) : NULL;
-        _cleanup_free_ char *lost = lost_host_missing(w), *found = verify_failure(w);
+        _cleanup_free_ Error *missing = w->plan->missing ? w->plan->missing(w) : NULL;
+        _cleanup_free_ Error *lost = lost_host_missing(w), *found = verify_failure(w);
 
         return missing || lost || found;
 }

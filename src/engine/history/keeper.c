@@ -8,8 +8,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/config-lists.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "catch-up.h"
 #include "engine/gather.h"
 #include "remote/history-calls.h"
@@ -117,11 +116,12 @@ static void warn_of_silent_peer(const Peer *p, const EntryHost *host) {
         _cleanup_free_ char *text = NULL;
 
         if (!host->member)
-                text = format("%s. %s", why,
-                              advise("If the address belongs to another machine by now, run", "dhetcd abandon %s",
-                                     p->address));
+                text = format("%s. If the address belongs to another machine by now, run: dhetcd abandon %s", why,
+                              p->address);
         warn_of_peer(p, text ?: why);
 }
+
+#define NO_HISTORY "its dhetcd keeps none. Install dhetcd " DHETCD_VERSION " there"
 
 /* A release that keeps no history carries out no order, and does not end a job by itself. */
 static bool look_after_old_release(const Peer *p, const EntryHost *host) {
@@ -130,9 +130,9 @@ static bool look_after_old_release(const Peer *p, const EntryHost *host) {
         if (!p->facts.lock.job && (!host->left_by || peer_is_switched_off(p)))
                 return true;
 
-        why = format("its dhetcd keeps none. Install dhetcd " DHETCD_VERSION " there%s",
-                     host->left_by ? advise_on(p->address, ", or stop its etcd", STOP_FOR_GOOD) : "");
-        warn_of_peer(p, error_text(why, -ENOMEM));
+        if (host->left_by)
+                why = format(NO_HISTORY ", or stop its etcd on %s: " STOP_FOR_GOOD, p->address);
+        warn_of_peer(p, why ?: NO_HISTORY);
         return false;
 }
 
@@ -401,7 +401,7 @@ static void warn_of_waiting(Exchange *x) {
                         cause = "a former member's etcd does not answer, so it is unknown whether the old cluster is "
                                 "in use";
 
-        warn_of_peer(x->peers, advise(PURPOSE("a job has gone on without it, but %s; see", cause), "dhetcd doctor"));
+        warn_of_peer(x->peers, PURPOSE("a job has gone on without it, but %s; see: dhetcd doctor", cause));
 }
 
 int history_keep(PlanLookup lookup, int cancel_fd, Error **reterr) {

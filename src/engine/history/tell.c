@@ -6,7 +6,7 @@
 
 #include "basic/event.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
+
 #include "disk/outbox.h"
 #include "engine/member-stop.h"
 #include "inspect/checks/check.h"
@@ -46,8 +46,8 @@ static char *advise_on_files(const char *address, const char *job, const char *s
 
         if (!step || !snapshot || path_exists(snapshot) <= 0)
                 return strdup("");
-        return format("\n%s", advise_on(address, "To put its previous files back, run",
-                                        DHETCD_LIBEXEC_DIR "/dhetcd-host put-back %s %s", job, step));
+        return format("\nTo put its previous files back, run on %s: " DHETCD_LIBEXEC_DIR "/dhetcd-host put-back %s %s",
+                      address, job, step);
 }
 
 static const char *find_retired_data(const HostFacts *facts, const char *job) {
@@ -76,11 +76,10 @@ void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *fact
         tell(EVENT_MEMBER_STOPPED, host->left_by, host->address,
              format("%s returned with %s, and its etcd was stopped and disabled.\n"
                     "This was ordered by %s.%s Restart Deephaven's processes on that host.\n"
-                    "%s%s\n%s",
+                    "To make it a member again: dhetcd add --move-data-aside %s%s\n"
+                    "To undo the stop, run on %s: %ssystemctl enable --now --no-block " DH_ETCD_UNIT,
                     host->address, host->left_out ? "the old cluster's data" : "the data of a removed member", job,
-                    kept, advise("To make it a member again", "dhetcd add --move-data-aside %s", host->address), files,
-                    advise_on(host->address, "To undo the stop, run",
-                              "%ssystemctl enable --now --no-block " DH_ETCD_UNIT, move)));
+                    kept, host->address, files, host->address, move));
 }
 
 void tell_of_update(const History *h, const char *job, const char *address, const char *step) {
@@ -99,7 +98,7 @@ void tell_of_job_end(const History *h, const char *job, const char *address, con
         if (name)
                 tell(EVENT_HOST_RESTORED, job, address,
                      format("%s returned, and %s job %s.\nIt still had the lock of %s, which has ended. %s", address,
-                            deed, job, name, undo ?: advise("See", "dhetcd history")));
+                            deed, job, name, undo ?: "See: dhetcd history"));
 }
 
 void tell_of_unproven_order(const History *h, const EntryHost *host) {
@@ -109,6 +108,6 @@ void tell_of_unproven_order(const History *h, const EntryHost *host) {
                 tell(EVENT_HOST_LEFT_OUT, host->left_by, host->address,
                      format("%s returned with etcd's data, but is no longer a member.\n"
                             "Nothing was changed, since no order of %s is known to apply to that data.\n"
-                            "%s",
-                            host->address, name, advise_on(host->address, "If it must not serve, run", STOP_FOR_GOOD)));
+                            "If it must not serve, run on %s: " STOP_FOR_GOOD,
+                            host->address, name, host->address));
 }

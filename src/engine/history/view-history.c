@@ -2,8 +2,7 @@
 
 #include "view-history.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/gather.h"
 #include "exchange.h"
 #include "job-entry.h"
@@ -242,7 +241,8 @@ int history_respect_unfinished(Work *w, bool warn, Error **reterr) {
                             u->job, SHORT(u->what), advise("Finish it first", "%s", SHORT(u->resume)));
         if (warn)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
-                           "Job %s has left %s unfinished, which cannot be continued with other members. %s", u->job,
-                           SHORT(u->what), advise("Afterwards, begin it again", "%s", SHORT(u->restart)));
+                           "Job %s has left %s unfinished, which cannot be continued with other members. Afterwards, "
+                           "begin it again: %s",
+                           u->job, SHORT(u->what), SHORT(u->restart));
         return 0;
 }

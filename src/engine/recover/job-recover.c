@@ -113,7 +113,7 @@ static int claim_job(Work *w, const Recovery *how, Course course, Error **reterr
         if (r == -EINVAL && how->without)
                 return txn_end(w->transaction, TXN_STUCK, why, reterr);
         if (r < 0)
-                return takeover_not_possible(w, r, error_text(why, r), reterr);
+                return takeover_not_possible(w, r, CAUSE(why, r), reterr);
 
         Recovery claim = *how;
 
@@ -169,12 +169,12 @@ int job_accept_takeover(Work *w, const Recovery *how, bool fenced, TxnState *ret
 
 /* ---- rolling back what has succeeded ---- */
 
-static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const char *why, TxnState *ret,
+static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const Error *why, TxnState *ret,
                          Error **reterr) {
         int r;
 
         work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
-                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, why);
+                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, why->text);
         if (has_locked)
                 r = work_end_revert_check(w, &how->limits, why, reterr);
         else
@@ -199,14 +199,14 @@ int job_revert(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
 
         r = later_job_refuse(w, &why); /* first, since the job's hosts may no longer exist */
         if (r < 0)
-                return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);
+                return refuse_revert(w, how, /* has_locked= */ false, CAUSE(why, r), ret, reterr);
 
         r = recall(w, /* needs_etcd= */ true, NULL, &why);
         if (r < 0)
-                return refuse_revert(w, how, /* has_locked= */ false, error_text(why, r), ret, reterr);
+                return refuse_revert(w, how, /* has_locked= */ false, CAUSE(why, r), ret, reterr);
         r = work_check_revert(w, w->request->force, &why);
         if (r < 0)
-                return refuse_revert(w, how, /* has_locked= */ true, error_text(why, r), ret, reterr);
+                return refuse_revert(w, how, /* has_locked= */ true, CAUSE(why, r), ret, reterr);
 
-        return take_state(txn_revert(w->transaction, "rolled back after it had succeeded", reterr), ret);
+        return take_state(txn_revert(w->transaction, PLAIN("rolled back after it had succeeded"), reterr), ret);
 }

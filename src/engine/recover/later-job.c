@@ -4,8 +4,7 @@
 
 #include <stdio.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/history/history.h"
 
 typedef struct Later {
@@ -80,7 +79,7 @@ static bool is_member_now(const Work *w, const char *node, const HistoryEntry *l
         return entry_has_member(last, node);
 }
 
-static int advise_removal(const Work *w, const char *why, const HistoryEntry *last, const EtcdMembers *members,
+static int advise_removal(const Work *w, const Error *why, const HistoryEntry *last, const EtcdMembers *members,
                           Error **reterr) {
         _cleanup_free_ char *commands = NULL;
         _cleanup_strv_ char **nodes = NULL, **all = entry_members(last);
@@ -116,19 +115,19 @@ static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {
 int later_job_refuse(const Work *w, Error **reterr) {
         _cleanup_(later_done) Later l = {};
         const HistoryEntry *last = &l.history.last;
-        _cleanup_free_ char *why = NULL;
+        _cleanup_free_ Error *why = NULL;
 
         if (find_later(w, &l) < 0 || !l.own.id) /* the hosts are checked in any case */
                 return 0;
 
         if (last->origin && last->origin->number > l.own.number) {
-                why = format("job %s (%s) has made a new cluster since, which this job's files do not fit",
-                             last->origin->job, SHORT(last->origin->kind));
+                why = error_new("job %s (%s) has made a new cluster since, which this job's files do not fit",
+                                last->origin->job, SHORT(last->origin->kind));
                 return advise_removal(w, why, last, NULL, reterr);
         }
         if (last->unfinished) {
-                why = format("job %s has left %s unfinished, which the rollback would undo", last->unfinished->job,
-                             SHORT(last->unfinished->what));
+                why = error_new("job %s has left %s unfinished, which the rollback would undo", last->unfinished->job,
+                                SHORT(last->unfinished->what));
                 return advise_removal(w, why, last, NULL, reterr);
         }
         if (!l.changing.id || has_same_members(&l.own, last) || streq(l.changing.kind, ENTRY_ADOPTION))
@@ -138,8 +137,8 @@ int later_job_refuse(const Work *w, Error **reterr) {
                 return fail(reterr, -EUCLEAN,
                             "job %s has added members since. Later jobs have to be rolled back first; %s",
                             l.changing.job, advise_on(l.changing.host, "run", "dhetcd rollback %s", l.changing.job));
-        why = format("job %s (%s) has changed the members since, and cannot be rolled back", l.changing.job,
-                     SHORT(l.changing.kind));
+        why = error_new("job %s (%s) has changed the members since, and cannot be rolled back", l.changing.job,
+                        SHORT(l.changing.kind));
         return advise_removal(w, why, last, NULL, reterr);
 }
 
@@ -153,8 +152,8 @@ const char *later_job_remark(const Work *w, char ret[static LATER_JOB_SIZE]) {
         return ret;
 }
 
-int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, Error **reterr) {
-        _cleanup_free_ char *text = format("%s%s", why, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }));
+int later_job_explain(const Work *w, const Error *why, const EtcdMembers *members, Error **reterr) {
+        _cleanup_free_ Error *text = error_new("%s%s", why, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }));
 
         return advise_removal(w, text, &(HistoryEntry){}, members, reterr);
 }

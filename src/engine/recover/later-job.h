@@ -9,7 +9,7 @@
 int later_job_refuse(const Work *w, Error **reterr) _must_check_;
 
 /* Always fails: the member list differs from the job's, as `why` says. */
-int later_job_explain(const Work *w, const char *why, const EtcdMembers *members, Error **reterr) _must_check_;
+int later_job_explain(const Work *w, const Error *why, const EtcdMembers *members, Error **reterr) _must_check_;
 
 /* Returns " (job ID, KIND, ran since)" for the last job that is still in effect, or "". */
 #define LATER_JOB_SIZE 192U

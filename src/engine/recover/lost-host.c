@@ -2,10 +2,9 @@
 
 #include "lost-host.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
-#include "basic/problem.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
 
@@ -41,7 +40,7 @@ int lost_host_set_listed(Work *w, const Host *host, bool listed, Error **reterr)
         return NOTE(w, engine_notes, lost, list, reterr);
 }
 
-int lost_host_leave_out(Work *w, Host *h, const char *why, Error **reterr) {
+int lost_host_leave_out(Work *w, Host *h, const Error *why, Error **reterr) {
         int r;
 
         r = lost_host_set_listed(w, h, true, reterr);
@@ -51,7 +50,7 @@ int lost_host_leave_out(Work *w, Host *h, const char *why, Error **reterr) {
         work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
                    "%s does not answer%s%s. The job continues without it. If the host returns, it is updated to the "
                    "job's outcome",
-                   h->address, why ? ": " : "", why ?: "");
+                   h->address, why ? ": " : "", why ? why->text : "");
         return 0;
 }
 
@@ -102,10 +101,10 @@ bool lost_host_give_up(void *world) {
         return given_up;
 }
 
-char *lost_host_missing(Work *w) {
+Error *lost_host_missing(Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 if (host_is_lost(h) && !h->given_up)
-                        return format(
+                        return error_new(
                                 "%s became a voting member, and then stopped answering. %s", h->address,
                                 advise("Bring it back, or remove it from the cluster", "dhetcd remove %s", h->address));
         return NULL;

@@ -4,8 +4,7 @@
 
 #include <systemd/sd-id128.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "decide.h"
 #include "engine/history/exchange.h"
 #include "engine/hosts.h"
@@ -34,15 +33,15 @@ int overtaken_note_boot(Work *w, Error **reterr) {
 
 /* ---- the end ---- */
 
-int overtaken_end_succeeded(Work *w, const char *text, Error **reterr) {
-        _cleanup_free_ char *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
+int overtaken_end_succeeded(Work *w, const Error *text, Error **reterr) {
+        _cleanup_free_ Error *missing = w->plan->missing_after_takeover ? w->plan->missing_after_takeover(w) : NULL;
 
         return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
 }
 
 int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **reterr) {
         const TakeoverNote note = { .by = by, .outcome = succeeded ? "succeeded" : "rolled-back" };
-        _cleanup_free_ char *text = format("%s took the job over and ended it: %s", by, note.outcome);
+        _cleanup_free_ Error *text = error_new("%s took the job over and ended it: %s", by, note.outcome);
         int r;
 
         if (!text)
@@ -61,8 +60,8 @@ int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **rete
 }
 
 static int end_displaced(Work *w, const HistoryEntry *by, Error **reterr) {
-        _cleanup_free_ char *text = format("job %s (%s) of %s has ended it; there is nothing left to recover", by->job,
-                                           SHORT(by->kind), by->host ?: "another host");
+        _cleanup_free_ Error *text = error_new("job %s (%s) of %s has ended it; there is nothing left to recover",
+                                               by->job, SHORT(by->kind), by->host ?: "another host");
         int r;
 
         r = NOTE(w, job_notes, ended_by, by->job, reterr);
@@ -86,8 +85,9 @@ static int end_taken_over(Work *w, const History *history, const HistoryEntry *o
 }
 
 static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, Error **reterr) {
-        _cleanup_free_ char *text = format("it is not continued, because job %s (%s) has changed the cluster since; %s",
-                                           last->job, SHORT(last->kind), advise("see", "dhetcd history"));
+        _cleanup_free_ Error *text =
+                error_new("it is not continued, because job %s (%s) has changed the cluster since; %s", last->job,
+                          SHORT(last->kind), advise("see", "dhetcd history"));
 
         if (streq(own->outcome, "failed"))
                 return txn_end(w->transaction, TXN_FAILED, text, reterr);

@@ -15,4 +15,4 @@ int overtaken_note_boot(Work *w, Error **reterr) _must_check_;
 int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **reterr) _must_check_;
 
 /* Ends a job that has gone forward on other hosts. Returns the state. */
-int overtaken_end_succeeded(Work *w, const char *text, Error **reterr) _must_check_;
+int overtaken_end_succeeded(Work *w, const Error *text, Error **reterr) _must_check_;

@@ -5,9 +5,8 @@
 
 #include "revert.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/failpoint.h"
-#include "basic/problem.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/history/job-entry.h"
@@ -69,29 +68,30 @@ static int gather_present(Work *w, View *v, Error **reterr) {
 
 /* The findings' own commands are left out: they would mend a damage that is not there yet. */
 static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) {
-        _cleanup_free_ char *joined = NULL, *removals = NULL;
-        _cleanup_strv_ char **effects = NULL;
+        _cleanup_free_ Error *effects = NULL;
+        _cleanup_free_ char *removals = NULL;
+        unsigned n = 0;
 
-        for (const Finding *f = findings->first; f && strv_length(effects) < EFFECTS_MAX; f = f->next) {
-                _cleanup_free_ char *effect = NULL;
+        for (const Finding *f = findings->first; f && n < EFFECTS_MAX; f = f->next) {
 
                 if (!finding_refuses(f, MOMENT_ROLLBACK))
                         continue;
 
-                effect = format("%s: %s", f->host ?: "the cluster", f->evidence);
-                if (!effect || strv_append(&effects, effect) < 0)
+                (void) fail(&effects, -EUCLEAN, "%s%s%s: %s", effects, n > 0 ? "; " : "", f->host ?: "the cluster",
+                            f->evidence);
+                n++;
+                if (!effects)
                         return -ENOMEM;
         }
         if (!effects)
                 return 0;
 
-        joined = strv_join(effects, "; ");
         removals = strv_join(w->request->nodes, " && dhetcd remove ");
-        if (!joined || !removals)
+        if (!removals)
                 return -ENOMEM;
 
         return fail(reterr, -EUCLEAN, "with the files that the rollback would bring back, the checks fail: %s%s. %s",
-                    joined, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
+                    effects, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
                     advise("To shrink the cluster and keep the present files, run", "dhetcd remove %s", removals));
 }
 
@@ -150,7 +150,7 @@ static int check_members(Work *w, Error **reterr) {
                 return r;
 
         if (cluster_check_members(w, members, /* with_new= */ true, &why) < 0)
-                return later_job_explain(w, error_text(why, -EUCLEAN), members, reterr);
+                return later_job_explain(w, CAUSE(why, -EUCLEAN), members, reterr);
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 r = cluster_wait_caught_up(w, h, CALL_TIMEOUT, reterr);
@@ -205,28 +205,28 @@ static int insist_on_release(Work *w, const TxnLimits *limits, Error **reterr) {
                         return 0;
                 if (r == -ESTALE || now_boot() >= deadline)
                         return fail(reterr, r, "nothing was rolled back, but a host is still locked: %s",
-                                    error_text(why, r));
+                                    CAUSE(why, r));
                 work_waits(w, deadline, error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
         }
 }
 
-int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, Error **reterr) {
+int work_end_revert_check(Work *w, const TxnLimits *limits, const Error *why, Error **reterr) {
         _cleanup_free_ Error *release_error = NULL;
         int r = insist_on_release(w, limits, &release_error);
 
         if (r == -ESHUTDOWN || r == -ESTALE)
-                return fail(reterr, r, "%s", error_text(release_error, r));
+                return fail_with(reterr, r, release_error);
         if (r < 0)
-                return txn_end(w->transaction, TXN_STUCK, error_text(release_error, r), reterr);
+                return txn_end(w->transaction, TXN_STUCK, CAUSE(release_error, r), reterr);
         return txn_refuse_revert(w->transaction, why, reterr);
 }
 
 int work_recover_revert_check(Work *w, const TxnLimits *limits, Error **reterr) {
         int r = work_end_revert_check(
-                w, limits, "the worker exited while it was checking whether the job can be rolled back", reterr);
+                w, limits, PLAIN("the worker exited while it was checking whether the job can be rolled back"), reterr);
 
         return r != 0 ? r : TXN_SUCCEEDED;
 }

@@ -12,7 +12,7 @@ int work_check_revert(Work *w, bool force, Error **reterr) _must_check_;
 
 /* Refuses the rollback because of `why` and unlocks every host, waiting for unreachable ones. Returns 0, or TXN_STUCK
  * if one does not return in time: the recovery of the transaction then continues. */
-int work_end_revert_check(Work *w, const TxnLimits *limits, const char *why, Error **reterr) _must_check_;
+int work_end_revert_check(Work *w, const TxnLimits *limits, const Error *why, Error **reterr) _must_check_;
 /* Ends a rollback check whose worker died. Returns TXN_SUCCEEDED, TXN_STUCK or a negative errno. */
 int work_recover_revert_check(Work *w, const TxnLimits *limits, Error **reterr) _must_check_;
 

@@ -6,8 +6,7 @@
 
 #include "takeover-follow.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "converge.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -135,7 +134,7 @@ int takeover_follow(Work *w, const Recovery *how, Error **reterr) {
                 if (r >= 0 || r == -ENOMEM)
                         return r;
                 if (now_boot() >= deadline)
-                        return txn_end(w->transaction, TXN_STUCK, error_text(why, r), reterr);
+                        return txn_end(w->transaction, TXN_STUCK, CAUSE(why, r), reterr);
                 work_waits(w, deadline, error_text(why, r));
                 r = work_sleep(w, how->limits.pause_usec);
                 if (r < 0)

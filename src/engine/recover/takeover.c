@@ -5,9 +5,8 @@
 
 #include "takeover.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/failpoint.h"
-#include "basic/problem.h"
 #include "converge.h"
 #include "decide.h"
 #include "engine/cluster/cluster.h"
@@ -45,11 +44,11 @@ static int check_unreachable(Work *w, Host *former, Error **reterr) {
                 return fail(reterr, -EPERM, "%s answers and knows the job; %s", former->address,
                             advise_on(former->address, "run", "dhetcd recover %s", w->job));
         if (r < 0 && r != -EHOSTUNREACH && r != -ETIMEDOUT)
-                return fail(reterr, -EPERM, "%s answers, but with an error (%s); %s", former->address,
-                            error_text(why, r), advise_on(former->address, "run", "dhetcd recover %s", w->job));
+                return fail(reterr, -EPERM, "%s answers, but with an error (%s); %s", former->address, CAUSE(why, r),
+                            advise_on(former->address, "run", "dhetcd recover %s", w->job));
         if (r < 0 && former_member_answers(w, former))
                 return fail(reterr, -EPERM, "%s is up and its etcd answers, but its dhetcdd is unreachable (%s). %s",
-                            former->address, error_text(why, r),
+                            former->address, CAUSE(why, r),
                             advise_on(former->address, "To recover the job there, run", "dhetcd recover %s", w->job));
         return 0;
 }
@@ -163,7 +162,7 @@ static int take_over_once(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = txn_adopt(w->transaction, verdict == VERDICT_REVERT, evidence.back, why, reterr);
+        r = txn_adopt(w->transaction, verdict == VERDICT_REVERT, evidence.back, PLAIN(why), reterr);
         if (r < 0)
                 return r;
 
@@ -172,13 +171,15 @@ static int take_over_once(Work *w, Error **reterr) {
 }
 
 /* The daemon adds the command that goes on from here. */
-static int stuck(Work *w, int error, const char *why, Error **reterr) {
-        _cleanup_free_ char *advice = quorum_advice(w),
-                            *text = format("%s%s%s%s",
-                                           error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
-                                           advice ? ". " : "", advice ?: "");
+static int stuck(Work *w, int error, const Error *why, Error **reterr) {
+        _cleanup_free_ Error *advice = quorum_advice(w), *text = NULL;
 
-        return text ? txn_end(w->transaction, TXN_STUCK, text, reterr) : -ENOMEM;
+        text = error_new("%s%s%s%s", error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
+                         advice ? ". " : "", advice);
+        if (!text)
+                return -ENOMEM;
+
+        return txn_end(w->transaction, TXN_STUCK, text, reterr);
 }
 
 /* Loses no time where it will not help: -EPERM. */
@@ -194,9 +195,9 @@ static int take_over(Work *w, const TxnLimits *limits, Error **reterr) {
                 if (r == 0)
                         return 0;
                 if (r == -EPERM)
-                        return txn_end(w->transaction, TXN_REFUSED, error_text(why, r), reterr);
+                        return txn_end(w->transaction, TXN_REFUSED, CAUSE(why, r), reterr);
                 if (r == -ENOMEM || now_boot() >= deadline)
-                        return stuck(w, r, error_text(why, r), reterr);
+                        return stuck(w, r, CAUSE(why, r), reterr);
                 work_progress(w, "retrying: %s", error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
@@ -204,7 +205,7 @@ static int take_over(Work *w, const TxnLimits *limits, Error **reterr) {
         }
 }
 
-int takeover_not_possible(Work *w, int error, const char *why, Error **reterr) {
+int takeover_not_possible(Work *w, int error, const Error *why, Error **reterr) {
         const TakeoverNote *note = NOTES(w, job_notes).takeover;
 
         if (note && note->from && !NOTES(w, engine_notes).fencing)

@@ -20,7 +20,7 @@ int takeover_prepare(Work *w, const Recovery *how, Error **reterr) _must_check_;
 
 /* Called if this host cannot work on the job. A takeover that has not touched anything ends as refused; everything else
  * fails. */
-int takeover_not_possible(Work *w, int error, const char *why, Error **reterr) _must_check_;
+int takeover_not_possible(Work *w, int error, const Error *why, Error **reterr) _must_check_;
 
 /* Whether another host works on the transaction now, or has ended it: 1 yes, 0 no or nobody knows. */
 int takeover_was_lost(Work *w);

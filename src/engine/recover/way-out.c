@@ -2,7 +2,7 @@
 
 #include "way-out.h"
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "engine/notes.h"
 #include "engine/work.h"
@@ -44,21 +44,22 @@ static Host *find_obstacle(Work *w) {
 }
 
 /* The first failure is the cause of the later ones. */
-static int note_given_up(Work *w, const Host *h, const char *why) {
-        _cleanup_free_ char *text = NULL;
+static int note_given_up(Work *w, const Host *h, const Error *why) {
+        _cleanup_free_ Error *text = NULL;
 
         if (NOTES(w, engine_notes).given_up)
                 return 0;
 
         if (h)
-                text = format("the job has ended without %s: %s. %s", h->address, why, advise("See", "dhetcd doctor"));
+                text = error_new("the job has ended without %s: %s. %s", h->address, why,
+                                 advise("See", "dhetcd doctor"));
         else
-                text = format("the job has ended without its step %s: %s. %s", w->step->name, why,
-                              advise("See", "dhetcd doctor"));
+                text = error_new("the job has ended without its step %s: %s. %s", w->step->name, why,
+                                 advise("See", "dhetcd doctor"));
         if (!text)
                 return -ENOMEM;
 
-        return NOTE(w, engine_notes, given_up, text, NULL);
+        return NOTE_ERROR(w, engine_notes, given_up, text, NULL);
 }
 
 static bool has_waited_enough(const Work *w) {
@@ -68,7 +69,7 @@ static bool has_waited_enough(const Work *w) {
                (since > 0 && now_real() >= since + STUCK_BUDGETS * w->config->recover_budget_usec);
 }
 
-TxnWayOut way_out_find(void *world, const char *why) {
+TxnWayOut way_out_find(void *world, const Error *why) {
         Work *w = world;
         bool skips = w->step->dispensable && !txn_is_undoing(w->transaction);
         Host *h;

@@ -6,9 +6,8 @@
 #include <inttypes.h>
 
 #include "backup.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "disk/own-address.h"

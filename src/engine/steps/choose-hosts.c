@@ -4,9 +4,8 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 
 static int by_name(const void *a, const void *b) {
         return strverscmp(((const ViewMember *) a)->name, ((const ViewMember *) b)->name);

@@ -32,7 +32,7 @@ static bool has_flag(const Work *w, ExamineFlags flags) {
 
 /* ---- this host ---- */
 
-static int own_is_locked(Work *w, void *userdata, char **ret_by, Error **reterr) {
+static int own_is_locked(Work *w, void *userdata, Error **ret_by, Error **reterr) {
         HostFacts *own = userdata;
         int r;
 

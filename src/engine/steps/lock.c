@@ -4,8 +4,7 @@
 
 #include "lock.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/cluster.h"
 #include "engine/history/job-entry.h"
 #include "engine/history/view-history.h"
@@ -42,16 +41,16 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Er
                 if (r >= 0)
                         return 0;
                 if (r != -EBUSY)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
 
                 r = check_holder(w, h, reterr);
                 if (r < 0)
                         return r;
 
                 if (!w->request->wait || now_boot() >= deadline)
-                        return fail(reterr, -EBUSY, "%s", error_text(why, -EBUSY));
+                        return fail_with(reterr, -EBUSY, why);
 
-                work_waits(w, deadline, why);
+                work_waits(w, deadline, error_text(why, -EBUSY));
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)
                         return r;

@@ -4,9 +4,8 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "engine/backup/proof.h"
 #include "engine/command-line.h"
@@ -81,16 +80,16 @@ static TrialFault fault_of(const TrialAnswer *answer) {
 }
 
 /* Returns a sentence that is right for every kind, or NULL. */
-static char *general_advice(const Host *h, const TrialAnswer *answer) {
+static Error *general_advice(const Host *h, const TrialAnswer *answer) {
         _cleanup_free_ char *command = NULL;
 
         if (answer->started && answer->error == -EACCES)
-                return strdup("Write root's password into " DH_ROOT_CLIENT_DIR
-                              "/password. If the package has the right one: cd " DH_SYSCONFIG_DIR
-                              " && " DH_CONFIG_PACKAGER " etcd unpackage-client");
+                return error_new("Write root's password into " DH_ROOT_CLIENT_DIR
+                                 "/password. If the package has the right one: cd " DH_SYSCONFIG_DIR
+                                 " && " DH_CONFIG_PACKAGER " etcd unpackage-client");
 
         command = start_failure_command(answer->why, &h->facts);
-        return command ? strdup(advise_on(h->address, "Run", "%s", command)) : NULL;
+        return command ? error_new("%s", advise_on(h->address, "Run", "%s", command)) : NULL;
 }
 
 /* A trial that has timed out, or whose etcd was killed, shows neither that the member works nor that it does not. */
@@ -111,8 +110,8 @@ static int refuse_unknown(const Host *h, const TrialAnswer *answer, Error **rete
 }
 
 static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
-        _cleanup_free_ char *general = general_advice(h, answer), *own = NULL, *text = NULL;
-        _cleanup_strv_ char **sentences = NULL;
+        _cleanup_free_ Error *general = general_advice(h, answer), *own = NULL;
+        _cleanup_free_ char *text = NULL;
 
         if (kind->advice && answer->error != -EACCES)
                 own = kind->advice(w, h, fault_of(answer));
@@ -121,24 +120,19 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
                       answer->started ? "does not serve the root client" : "does not start",
                       answer->why ?: "no reason is known", answer->rejection ? "; it logs: " : "",
                       answer->rejection ?: "");
-        if (!text || strv_append(&sentences, text) < 0 || (general && strv_append(&sentences, general) < 0) ||
-            (own && strv_append(&sentences, own) < 0) ||
-            (!general && !own && strv_append(&sentences, advise("See", "dhetcd doctor")) < 0))
-                return -ENOMEM;
-
-        free(text);
-        text = strv_join(sentences, ". ");
         if (!text)
                 return -ENOMEM;
-
         text_make_printable(text);
-        return fail(reterr, -EUCLEAN, "%s", text);
+
+        if (!general && !own)
+                return fail(reterr, -EUCLEAN, "%s. %s", text, advise("See", "dhetcd doctor"));
+        return fail(reterr, -EUCLEAN, "%s. %s%s%s", text, general, general && own ? ". " : "", own);
 }
 
 /* ---- its clients and peers ---- */
 
 /* The verification's own checks judge the survey, against the same baseline. */
-static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, char **ret) {
+static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, Error **ret) {
         ViewHost host = { .this_host = h->this_host, .role = h->role, .facts = h->facts, .survey = *survey };
         _cleanup_(findings_done) Findings findings = {};
         Moment moment = w->plan->verification->moment;
@@ -158,7 +152,8 @@ static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *
 
 static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
-        _cleanup_free_ char *fault = NULL, *rejection = NULL;
+        _cleanup_free_ char *rejection = NULL;
+        _cleanup_free_ Error *fault = NULL;
         int r;
 
         r = survey_answer_read(answer->survey, &survey, reterr);
@@ -167,9 +162,9 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
         survey_answer_limit(&survey);
 
         if (survey.n_peers > 0 && survey.peers[0].error)
-                fault = format("the peer port refuses the member's own certificate (%s)", survey.peers[0].error);
+                fault = error_new("the peer port refuses the member's own certificate (%s)", survey.peers[0].error);
         else if (strv_length(survey.failures) > 0)
-                fault = format("not everything could be checked: %s", survey.failures[0]);
+                fault = error_new("not everything could be checked: %s", survey.failures[0]);
         else {
                 r = find_broken_client(w, h, &survey, &fault);
                 if (r < 0 || !fault)
@@ -180,7 +175,6 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
         if (!fault || !rejection)
                 return -ENOMEM;
 
-        text_make_printable(fault);
         text_make_printable(rejection);
         return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s%s. %s. %s", h->address, fault, rejection,
                     advise("See", "dhetcd doctor"),

@@ -26,7 +26,7 @@ typedef struct Trial {
         bool writes, shrinks;    /* as etcd_make_writable() and a write */
 
         /* Returns a sentence with the kind's way out, or NULL. Caller frees. */
-        char *(*advice)(const Work *w, const Host *h, TrialFault fault);
+        Error *(*advice)(const Work *w, const Host *h, TrialFault fault);
 } Trial;
 
 /* Fails with etcd's words and the next command. With the option "force", client folders and peers are not tried. */

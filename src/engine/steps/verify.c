@@ -6,8 +6,7 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/data-check.h"
 #include "engine/member-stop.h"
 #include "engine/notes.h"
@@ -44,7 +43,7 @@ static int gather_outcome(Work *w, SurveyFlags survey, View *v, Error **reterr) 
 }
 
 /* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
-static int find_lasting(Work *w, const Verification *how, char **ret_found, Error **reterr) {
+static int find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) {
         uint64_t deadline = 0;
 
         for (;;) {
@@ -68,7 +67,7 @@ static int find_lasting(Work *w, const Verification *how, char **ret_found, Erro
                         deadline = now_boot() + HOST_UNREACHABLE_USEC;
                         work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
                 } else if (now_boot() >= deadline) {
-                        *ret_found = strdup(error_text(why, r));
+                        *ret_found = error_copy(CAUSE(why, r));
                         return *ret_found ? 0 : -ENOMEM;
                 }
 
@@ -81,7 +80,7 @@ static int find_lasting(Work *w, const Verification *how, char **ret_found, Erro
 int verify_apply(void *world, Error **reterr) {
         Work *w = world;
         const Verification *how = w->plan->verification;
-        _cleanup_free_ char *found = NULL;
+        _cleanup_free_ Error *found = NULL;
         int r;
 
         assert(how);
@@ -101,7 +100,7 @@ int verify_apply(void *world, Error **reterr) {
                 return r;
 
         if (found) {
-                r = NOTE(w, engine_notes, failed_checks, found, reterr);
+                r = NOTE_ERROR(w, engine_notes, failed_checks, found, reterr);
                 if (r < 0)
                         return r;
         }
@@ -124,7 +123,7 @@ static int find_lasting_after_rollback(Work *w, void *ret_found, Error **reterr)
 
 int verify_rollback(Work *w, Error **reterr) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL, .announce = true };
-        _cleanup_free_ char *found = NULL;
+        _cleanup_free_ Error *found = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
 
@@ -140,25 +139,31 @@ int verify_rollback(Work *w, Error **reterr) {
         if (r == -ESHUTDOWN || r == -ENOMEM)
                 return r;
 
-        return NOTE(w, engine_notes, failed_checks_of_rollback, r < 0 ? error_text(why, r) : found, reterr);
+        if (r < 0)
+                (void) fail_with(&found, r, why);
+        if (!found)
+                return NOTE(w, engine_notes, failed_checks_of_rollback, NULL, reterr);
+        return NOTE_ERROR(w, engine_notes, failed_checks_of_rollback, found, reterr);
 }
 
-static char *describe_failed_checks(const char *done, const char *found) {
-        if (problem_advises(found, "dhetcd doctor"))
-                return format("%sa check now fails: %s", done, found);
-        return format("%sa check now fails: %s. %s", done, found, advise("See", "dhetcd doctor"));
+static Error *describe_failed_checks(const Work *w, const char *done, const char *noted) {
+        _cleanup_free_ Error *found = notes_error(w, noted);
+
+        if (error_advises(found, "dhetcd doctor"))
+                return error_new("%sa check now fails: %s", done, found);
+        return error_new("%sa check now fails: %s. %s", done, found, advise("See", "dhetcd doctor"));
 }
 
-char *verify_failure(const Work *w) {
+Error *verify_failure(const Work *w) {
         const EngineNotes notes = NOTES(w, engine_notes);
 
         if (notes.given_up)
-                return strdup(notes.given_up);
+                return notes_error(w, notes.given_up);
         if (notes.failed_checks_of_rollback)
-                return describe_failed_checks("", notes.failed_checks_of_rollback);
+                return describe_failed_checks(w, "", notes.failed_checks_of_rollback);
         if (!notes.failed_checks || txn_is_back(w->transaction))
                 return NULL;
         if (w->request->kind->nodes_max == 0)
-                return describe_failed_checks("the job has done what was requested, but ", notes.failed_checks);
-        return describe_failed_checks("the members were changed as requested, but ", notes.failed_checks);
+                return describe_failed_checks(w, "the job has done what was requested, but ", notes.failed_checks);
+        return describe_failed_checks(w, "the members were changed as requested, but ", notes.failed_checks);
 }

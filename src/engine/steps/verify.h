@@ -22,4 +22,4 @@ int verify_apply(void *world, Error **reterr) _must_check_;
 int verify_rollback(Work *w, Error **reterr) _must_check_;
 
 /* Returns a sentence on the findings that have lasted, or on what the job has given up; else NULL. Caller frees. */
-char *verify_failure(const Work *w);
+Error *verify_failure(const Work *w);

@@ -7,7 +7,7 @@
 
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "basic/problem.h"

@@ -158,8 +158,9 @@ static int write_edited(const Call *c, const Update *u, const ClientFile *f, con
                 return fail(
                         reterr, -EXDEV,
                         "%s, so its client would not learn of the new node. Replace the link with a copy of the file",
-                        f->why ?: f->path);
-        call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client folder is left unchanged: %s", f->why ?: f->path);
+                        f->why ?: PLAIN(f->path));
+        call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client folder is left unchanged: %s",
+                   f->why ? f->why->text : f->path);
         return 0;
 }
 

@@ -248,7 +248,7 @@ void client_folders_add_obstacles(char ***list) {
                         obstacle_add(list,
                                      "%s. A job has to edit this file: replace the link with a copy, or "
                                      "point it to a file of the link's owner below %s",
-                                     why, DH_SYSCONFIG_DIR);
+                                     why->text, DH_SYSCONFIG_DIR);
                         found++;
                 }
 }

@@ -12,7 +12,7 @@ typedef struct ClientFile {
         char *path; /* as the host has it */
         char *text; /* NULL: there is no such file, or it cannot be read */
         char *copy; /* where the stage has its target; NULL: it cannot be edited */
-        char *why;  /* the reason for that */
+        Error *why; /* the reason for that */
 } ClientFile;
 
 typedef struct ClientFolder {

@@ -9,10 +9,9 @@
 #include <sys/stat.h>
 
 #include "basic/config.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "deephaven/vendor-scripts.h"
 #include "disk/data-path.h"
@@ -203,7 +202,7 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, E
 
         r = run_reader_with_rights(bus, &second, &why);
         if (r < 0 && !is_conclusive(first))
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (r < 0)
                 return take_reading(first, ret, reterr);
 
@@ -255,7 +254,7 @@ int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, E
                 return read_with_rights(bus, &first, ret, reterr);
         if (first.closed && !is_conclusive(&first))
                 return fail(reterr, -EACCES, "DH_ADMIN_USER cannot be determined, because only root can read %s: %s",
-                            SHORT(first.closed), error_text(why, r));
+                            SHORT(first.closed), CAUSE(why, r));
 
         return take_reading(&first, ret, reterr);
 }

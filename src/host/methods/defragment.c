@@ -151,5 +151,5 @@ int defragment_run(const Call *c, json_t **ret, Error **reterr) {
 
         r = stop_and_defragment(c, &d, reterr);
         started = member_start(c, &why);
-        return fail_also(reterr, r, started, error_text(why, started));
+        return fail_also(reterr, r, started, why);
 }

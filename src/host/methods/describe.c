@@ -132,7 +132,7 @@ static void add_scripts(HostFacts *facts) {
                           "config_packager.sh", access(DH_CONFIG_PACKAGER, X_OK) >= 0, "enable_dh_etcd_systemd.sh",
                           access(DH_ENABLE_SYSTEMD, X_OK) >= 0, "dh_users", access(DH_USERS_FILE, R_OK) >= 0));
         if (vendor_scripts_check(&refused) < 0)
-                facts->vendor_scripts_refused = pool_text(&facts->pool, refused);
+                facts->vendor_scripts_refused = pool_text(&facts->pool, error_text(refused, -EPERM));
 }
 
 /* The last part of what the link "latest" leads to. */
@@ -264,7 +264,7 @@ static void add_data_directory(HostFacts *facts, const ConfigYaml *c) {
         if (path && known && untrusted_path_resolve(path, &data, NULL) >= 0)
                 (void) (data_owner_each(data, add_data_entry, &content, NULL) < 0); /* then what was found so far */
         facts->data_directory.path = pool_text(&facts->pool, path);
-        facts->data_directory.refused = pool_text(&facts->pool, refused);
+        facts->data_directory.refused = pool_text(&facts->pool, refused ? refused->text : NULL);
         facts->data_directory.state =
                 pool_text(&facts->pool, known ? data_directory_state_to_string(state) : "unknown");
         facts->data_directory.link = pool_text(&facts->pool, content.link);
@@ -328,7 +328,7 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
         if (r >= 0)
                 add_config_yaml(facts, unit, c);
         else if (r != -ENOENT)
-                facts->config_error = pool_text(&facts->pool, why ?: strerror(-r));
+                facts->config_error = pool_text(&facts->pool, error_text(why, r));
         add_trust(facts, c);
         add_data_directory(facts, c);
         facts->identity = read_identity(c);

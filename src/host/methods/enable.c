@@ -50,14 +50,15 @@ static char *find_unreadable(const Call *c) {
         return list ? strv_join(list, "; ") : NULL;
 }
 
-static int explain_failure(const Call *c, uint64_t begun, int error, const char *why, Error **reterr) {
-        _cleanup_free_ char *unreadable = find_unreadable(c), *of_etcd = join_failure_text(begun);
+static int explain_failure(const Call *c, uint64_t begun, int error, const Error *why, Error **reterr) {
+        _cleanup_free_ char *unreadable = find_unreadable(c);
+        _cleanup_free_ Error *of_etcd = join_failure_text(begun);
 
         if (unreadable)
-                return fail(reterr, error, "%s; %s", unreadable, error_text(why, error));
+                return fail(reterr, error, "%s; %s", unreadable, CAUSE(why, error));
         if (of_etcd)
-                return fail(reterr, error, "%s. %s", error_text(why, error), of_etcd);
-        return fail(reterr, error, "%s", error_text(why, error));
+                return fail(reterr, error, "%s. %s", CAUSE(why, error), of_etcd);
+        return fail_with(reterr, error, why);
 }
 
 /* etcd 3.4 reports that it is ready before it reads its key, and exits a moment later. An ACL may let etcd read a file

@@ -164,7 +164,7 @@ static int make_package(const Call *c, const Stage *stage, Error **reterr) {
         r = complete_package(stage, scan, &membership, &package, &why);
         if (r < 0)
                 return fail(reterr, r, "config_generator.sh succeeded, but its package cannot be completed: %s",
-                            error_text(why, r));
+                            CAUSE(why, r));
         return keep_package(c, package, reterr);
 }
 

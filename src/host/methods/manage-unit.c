@@ -54,7 +54,7 @@ static void report_election_failure(const Call *c) {
 
         failure = unit_failure_text(ELECTION_UNIT, &state);
         call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd had to wait for its election timeout: %s",
-                   error_text(failure, -ENOMEM));
+                   failure ?: strerror(ENOMEM));
 }
 
 static int run_verb(const Call *c, const char *verb, Error **reterr) {

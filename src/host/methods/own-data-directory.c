@@ -8,7 +8,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/problem.h"

@@ -5,10 +5,9 @@
 
 #include <sys/stat.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-directory.h"

@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/problem.h"
 #include "deephaven/yaml/config-yaml.h"
@@ -102,7 +102,7 @@ static int stage_data(const Call *c, Error **reterr) {
 
         r = data_swap_stage(p.path, tag, command, etcd.uid, c->admin.gid, &why);
         if (r < 0)
-                return fail(reterr, r, "%s; %s", error_text(why, r),
+                return fail(reterr, r, "%s; %s", CAUSE(why, r),
                             advise("on that host, see", "journalctl -u " METHOD_UNIT, c->job, c->step, c->method));
         return 0;
 }

@@ -5,10 +5,9 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "host/method.h"
 #include "protocol/method-files.h"
@@ -48,10 +47,10 @@ static int make_answer(const Call *c, const char *unit, char *const *lines, size
         _cleanup_strv_ char **all = NULL;
 
         if (earlier > 0) {
-                _cleanup_free_ char *text = format("%s%zu earlier line%s only in the journal of %s; %s",
-                                                   earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
-                                                   earlier == 1 ? " is" : "s are", c->address,
-                                                   advise_on(c->address, "see", "journalctl -u %s", unit));
+                _cleanup_free_ char *text =
+                        format("%s%zu earlier line%s only in the journal of %s; see on %s: journalctl -u %s",
+                               earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
+                               earlier == 1 ? " is" : "s are", c->address, c->address, unit);
 
                 if (!text || strv_append(&all, text) < 0)
                         return -ENOMEM;

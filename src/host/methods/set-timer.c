@@ -6,9 +6,8 @@
 #include <fcntl.h>
 #include <sys/file.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
@@ -17,7 +16,7 @@
 
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
 
-static const char *advise_on_date(const char *on) {
+static Phrase *advise_on_date(const char *on) {
         return advise("try", "systemd-analyze calendar '%s'", on);
 }
 
@@ -48,7 +47,7 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
         r = unit_run_verb(c->bus, "StartUnit", timer, UNIT_TIMEOUT, &why);
         if (r < 0)
                 return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a valid date? %s", timer,
-                            error_text(why, r), on, advise_on_date(on));
+                            CAUSE(why, r), on, advise_on_date(on));
         return check_timer_date(c, timer, on, reterr);
 }
 

@@ -2,14 +2,13 @@
 
 /* A member's shared settings: whole for a job that has locked this host, and without secrets as a fact. */
 
-#include "basic/problem.h"
 #include "host/settings.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/untrusted-path.h"
@@ -184,7 +183,7 @@ int settings_run(const Call *c, json_t **ret, Error **reterr) {
                 if (r < 0 && config_setting_is_trust(id)) /* a new node seldom needs it */
                         continue;
                 if (r < 0)
-                        return fail(reterr, r, "%s in %s: %s", id, DH_ETCD_CONFIG, error_text(why, r));
+                        return fail(reterr, r, "%s in %s: %s", id, DH_ETCD_CONFIG, CAUSE(why, r));
                 encoded = base64_encode(data, size);
                 explicit_bzero(data, size);
                 total += size;

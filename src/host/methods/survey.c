@@ -99,7 +99,7 @@ static int start_syncs(const char *path, DataSyncs *syncs, Error **reterr) {
         return data_syncs_start(real, syncs, reterr);
 }
 
-static int add_syncs(DataSyncs *syncs, int started, char **why, json_t *answer) {
+static int add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer) {
         _cleanup_(survey_answer_done) SurveyAnswer part = {};
         _cleanup_json_ json_t *json = NULL;
         int r = started;

@@ -130,7 +130,7 @@ int try_connect_run(const Call *c, json_t **ret, Error **reterr) {
         }
         r = command_run(c->bus, &command, text, sizeof(text), &why);
         if (r < 0)
-                return fail(reterr, r, "connections cannot be tested from this host: %s", error_text(why, r));
+                return fail(reterr, r, "connections cannot be tested from this host: %s", CAUSE(why, r));
         for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
                 if (strv_append(&results, line) < 0)
                         return -ENOMEM;

@@ -115,7 +115,7 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
                 return r;
         r = check_unpacked(stage, package, &why);
         if (r < 0)
-                return fail(reterr, r, "the vendor's scripts reported success, but %s", error_text(why, r));
+                return fail(reterr, r, "the vendor's scripts reported success, but %s", CAUSE(why, r));
 
         r = clients_put_back(stage, &kept, reterr);
         if (r < 0)

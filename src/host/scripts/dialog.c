@@ -177,7 +177,7 @@ static void reply_to_question(Dialog *d) {
         if (answer && d->repeats < REPEATS_MAX)
                 r = type_answer(d, answer, &why);
         if (why)
-                dprintf(STDOUT_FILENO, "dhetcd: Answer= cannot be used: %s\n", why);
+                dprintf(STDOUT_FILENO, "dhetcd: Answer= cannot be used: %s\n", why->text);
         if (r < 0)
                 leave_unanswered(d);
 

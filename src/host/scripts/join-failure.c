@@ -4,7 +4,6 @@
 
 #include "basic/json-util.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "systemd/journal.h"
 
@@ -52,9 +51,10 @@ static const char *way_out(const char *complaints) {
         return "";
 }
 
-char *join_failure_text(uint64_t since) {
+Error *join_failure_text(uint64_t since) {
         _cleanup_strv_ char **lines = NULL, **complaints = NULL;
         _cleanup_free_ char *all = NULL;
+        Error *result;
 
         if (journal_read_unit(DH_ETCD_UNIT, since, JOURNAL_LINES, &lines) < 0)
                 return NULL;
@@ -76,6 +76,7 @@ char *join_failure_text(uint64_t since) {
         if (!all)
                 return NULL;
 
-        return format("etcd's last errors, newest first: %s%s",
-                      attach_lines(all, DH_ETCD_UNIT, complaints, /* restricted= */ false), way_out(all));
+        result = error_new("etcd's last errors, newest first: %s%s", all, way_out(all));
+        error_attach(&result, &(Quotation){ .source = DH_ETCD_UNIT, .lines = complaints });
+        return result;
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include <stdint.h>
+#include "basic/error.h"
 
 /* Returns the last complaints of a new node's etcd since that time (CLOCK_REALTIME), with the way out if it is known.
  * Returns NULL if it has logged none. Caller frees. */
-char *join_failure_text(uint64_t since);
+Error *join_failure_text(uint64_t since);

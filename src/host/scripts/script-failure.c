@@ -5,8 +5,7 @@
 #include <signal.h>
 #include <time.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "dialog.h"
 #include "systemd/journal.h"
@@ -78,20 +77,21 @@ static char *path_to_allow(const char *path) {
 }
 
 /* What a script keeps in a home directory is a cache or a log, and can be discarded. */
-static char *advise_on_home(const Config *config, const char *line, const char *path, const char *allowed) {
+static Error *advise_on_home(const Config *config, const char *line, const char *path, const char *allowed) {
         const char *present = config->script_copy_paths ?: "";
         bool is_folder = !streq(allowed, path) || strstr(line, "directory");
 
-        return format("It could not write %s, because scripts see a read-only file system. With CopyPaths= it writes "
-                      "to a copy. %s",
-                      path,
-                      advise(ON_EVERY_NODE,
-                             "%s %s && mkdir -p " DROP_IN_FOLDER
-                             " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
-                             is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed));
+        return error_new(
+                "It could not write %s, because scripts see a read-only file system. With CopyPaths= it writes "
+                "to a copy. %s",
+                path,
+                advise(ON_EVERY_NODE,
+                       "%s %s && mkdir -p " DROP_IN_FOLDER
+                       " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
+                       is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed));
 }
 
-static const char *advise_write_paths(const Config *config, const char *more) {
+static Phrase *advise_write_paths(const Config *config, const char *more) {
         const char *present = config->script_write_paths ?: "";
 
         return advise(ON_EVERY_NODE,
@@ -101,36 +101,37 @@ static const char *advise_write_paths(const Config *config, const char *more) {
 }
 
 /* Returns a sentence with the setting that lets the script write. Caller frees. */
-static char *advise_on_paths(const Config *config, const char *line) {
+static Error *advise_on_paths(const Config *config, const char *line) {
         _cleanup_free_ char *path = NULL, *allowed = NULL;
 
         path = last_path(line);
         allowed = path ? path_to_allow(path) : NULL;
         if (!allowed)
-                return strdup("It tried to write to a read-only file system. List the paths that it needs in "
-                              "WritePaths= in the section [scripts] of /etc/dhetcd/dhetcd.conf, on every node");
+                return error_new("It tried to write to a read-only file system. List the paths that it needs in "
+                                 "WritePaths= in the section [scripts] of /etc/dhetcd/dhetcd.conf, on every node");
 
         if (path_is_below(allowed, "/root") || path_is_below(allowed, "/home"))
                 return advise_on_home(config, line, path, allowed);
 
-        return format("It could not write %s, because scripts see a read-only file system. WritePaths= allows that, "
-                      "with a snapshot for the rollback; CopyPaths= would discard the changes. %s",
-                      path, advise_write_paths(config, allowed));
+        return error_new("It could not write %s, because scripts see a read-only file system. WritePaths= allows that, "
+                         "with a snapshot for the rollback; CopyPaths= would discard the changes. %s",
+                         path, advise_write_paths(config, allowed));
 }
 
 /* useradd(8) and its like do not say why they cannot lock these files. */
-static char *advise_on_accounts(const Config *config) {
-        return format("It could not change an account, because scripts see a read-only file system. WritePaths= allows "
-                      "that, with a snapshot for the rollback. %s",
-                      advise_write_paths(config, "/etc/passwd /etc/shadow /etc/group /etc/gshadow"));
+static Error *advise_on_accounts(const Config *config) {
+        return error_new(
+                "It could not change an account, because scripts see a read-only file system. WritePaths= allows "
+                "that, with a snapshot for the rollback. %s",
+                advise_write_paths(config, "/etc/passwd /etc/shadow /etc/group /etc/gshadow"));
 }
 
-static char *advise_on_kernel(void) {
-        return format("It could not change a setting of the kernel, which the sandbox forbids because no "
-                      "rollback undoes that. A drop-in allows it. %s",
-                      advise(ON_EVERY_NODE, "mkdir -p " UNIT_DROP_INS
-                                            " && printf '[Service]\\nProtectKernelTunables=no\\n' >" UNIT_DROP_INS
-                                            "/zz-kernel.conf && systemctl daemon-reload"));
+static Error *advise_on_kernel(void) {
+        return error_new("It could not change a setting of the kernel, which the sandbox forbids because no "
+                         "rollback undoes that. A drop-in allows it. %s",
+                         advise(ON_EVERY_NODE, "mkdir -p " UNIT_DROP_INS
+                                               " && printf '[Service]\\nProtectKernelTunables=no\\n' >" UNIT_DROP_INS
+                                               "/zz-kernel.conf && systemctl daemon-reload"));
 }
 
 static bool tunes_the_kernel(char *const *lines, const char *complaint) {
@@ -139,7 +140,7 @@ static bool tunes_the_kernel(char *const *lines, const char *complaint) {
 }
 
 /* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
-static char *advise_on_output(const Config *config, const char *unit, const char *result) {
+static Error *advise_on_output(const Config *config, const char *unit, const char *result) {
         _cleanup_strv_ char **lines = read_last_lines(unit);
         const char *complaint = last_line_with(lines, READ_ONLY), *refusal = last_line_with(lines, WRITE_TRACE_REFUSED);
 
@@ -150,15 +151,15 @@ static char *advise_on_output(const Config *config, const char *unit, const char
         if (last_line_with(lines, "cannot lock /etc/"))
                 return advise_on_accounts(config);
         if (last_line_with(lines, DIALOG_UNANSWERED))
-                return strdup("It asked a question, which that output shows. Add the line \"Answer=QUESTION => "
-                              "ANSWER\" " IN_SETTINGS);
+                return error_new("It asked a question, which that output shows. Add the line \"Answer=QUESTION => "
+                                 "ANSWER\" " IN_SETTINGS);
         if (last_line_with(lines, "command not found") || last_line_with(lines, "unbound variable") ||
             last_line_with(lines, "not set"))
-                return strdup("If it needs a variable or a PATH that root's login does not give it, add the line "
-                              "\"Environment=NAME=VALUE\" " IN_SETTINGS);
+                return error_new("If it needs a variable or a PATH that root's login does not give it, add the line "
+                                 "\"Environment=NAME=VALUE\" " IN_SETTINGS);
         if (streq(result, "timeout"))
-                return strdup("If it needs more time, raise StepTimeoutSec= in the section [job] of "
-                              "/etc/dhetcd/dhetcd.conf on the job's host");
+                return error_new("If it needs more time, raise StepTimeoutSec= in the section [job] of "
+                                 "/etc/dhetcd/dhetcd.conf on the job's host");
 
         /* The script may have failed without a word. */
         if (tunes_the_kernel(NULL, refusal))
@@ -168,7 +169,7 @@ static char *advise_on_output(const Config *config, const char *unit, const char
 
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,
                            const char *result, int status, Error **reterr) {
-        _cleanup_free_ char *advice = NULL;
+        _cleanup_free_ Error *advice = NULL;
 
         if (status == SCRIPT_EXIT_NAMESPACE)
                 return fail(reterr, -EREMOTEIO,
@@ -180,11 +181,11 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
         advice = advise_on_output(config, unit, result);
         result = unit_kill_cause(result, status == SIGKILL) ?: result;
         return fail(reterr, -EREMOTEIO, "the vendor's script %s failed (%s, status %d). %s%s%s", script, result, status,
-                    advise("Its output", "journalctl DHETCD_JOB=%s", c->job), advice ? ". " : "", advice ?: "");
+                    advise("Its output", "journalctl DHETCD_JOB=%s", c->job), advice ? ". " : "", advice);
 }
 
-void script_attach_lines(const char *message, const char *program, const char *unit) {
+void script_attach_lines(Error **error, const char *program, const char *unit) {
         _cleanup_strv_ char **lines = read_last_lines(unit);
 
-        (void) attach_lines(message, program, lines, /* restricted= */ true);
+        error_attach(error, &(Quotation){ .source = program, .lines = lines, .restricted = true });
 }

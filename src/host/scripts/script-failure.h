@@ -17,4 +17,4 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
                            const char *result, int status, Error **reterr);
 
 /* Makes the last lines of a script's unit the evidence of a message. */
-void script_attach_lines(const char *message, const char *program, const char *unit);
+void script_attach_lines(Error **error, const char *program, const char *unit);

@@ -363,13 +363,13 @@ static const char *program_of(const Script *s) {
         return slash ? slash + 1 : s->argv[0];
 }
 
-void script_add_evidence(const char *message) {
+void script_add_evidence(Error **error) {
         if (*last_run.unit)
-                script_attach_lines(message, last_run.program, last_run.unit);
+                script_attach_lines(error, last_run.program, last_run.unit);
 }
 
 static int judge_end(const Call *c, const Script *s, const Config *config, const char *unit, const char *job_result,
-                     const char *why, Error **reterr) {
+                     const Error *why, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         const char *result;
         int r;
@@ -391,7 +391,7 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         if (s->timed_out && *s->timed_out)
                 result = "timeout";
         if (state.exec_main_status == SCRIPT_EXIT_NAMESPACE)
-                result = why;
+                result = why ? why->text : NULL;
         return script_explain_failure(c, config, program_of(s), unit, result ?: "unknown", state.exec_main_status,
                                       reterr);
 }
@@ -404,7 +404,7 @@ static int run_unit(const Call *c, const Script *s, const Config *config, const 
 
         r = run_in_sandbox(c, s, unit, around, &result, &why);
         if (!result)
-                return fail(reterr, r, "script %s was not run: %s", program_of(s), error_text(why, r));
+                return fail(reterr, r, "script %s was not run: %s", program_of(s), CAUSE(why, r));
 
         (void) snprintf(last_run.program, sizeof(last_run.program), "%s", program_of(s));
         (void) snprintf(last_run.unit, sizeof(last_run.unit), "%s", unit);

@@ -21,7 +21,7 @@ int script_run(const Call *c, const Script *s, Error **reterr) _must_check_;
 
 /* If this process has run a script, its last lines become the evidence of the message. A script that reports success
  * may still be the cause of a failure. */
-void script_add_evidence(const char *message);
+void script_add_evidence(Error **error);
 
 /* "dhetcd-host exec", the main process of a script's unit. Where one mount is denied, systemd 239 silently starts a
  * unit without any. So the script is executed only if etcd's data, on the file system `live_device`, is hidden.

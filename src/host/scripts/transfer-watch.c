@@ -2,10 +2,9 @@
 
 #include "transfer-watch.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
@@ -173,5 +172,5 @@ int transfer_wait(TransferWatch *w, Error **reterr) {
                 return fail(reterr, -EREMOTEIO,
                             "timed out while etcd was receiving its data. Raise SyncTimeoutSec= in the section [job] "
                             "of /etc/dhetcd/dhetcd.conf");
-        return fail(reterr, -EREMOTEIO, "%s", error_text(why, r));
+        return fail(reterr, -EREMOTEIO, "%s", CAUSE(why, r));
 }

@@ -4,7 +4,6 @@
 
 #include <time.h>
 
-#include "basic/problem.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"

@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "check.h"
-
-#include "basic/problem.h"
+#include "basic/advice.h"
 
 #include <assert.h>
-#include <stdarg.h>
 
 /* ---- findings ---- */
 
@@ -37,18 +35,19 @@ bool examiner_knows(const Examiner *e, const char *kind, const char *host, const
 }
 
 /* The text becomes one line: a line of a journal may be cut in the midst of a character. */
-static void set_text(char **field, const char *fmt, va_list ap) _printf_(2, 0);
 
-static void set_text(char **field, const char *fmt, va_list ap) {
+static void set_text(Error **field, const Error *text) {
+        _cleanup_free_ char *line = text ? strdup(text->text) : NULL;
+
+        if (line)
+                text_make_printable(line);
         free(*field);
-        *field = format_args(fmt, ap);
-        if (*field)
-                text_make_printable(*field);
+        *field = error_reword(text, line);
 }
 
-Finding *finding_add(Examiner *e, const char *host, const char *subject, const char *evidence, ...) {
+Finding *finding_take(Examiner *e, const char *host, const char *subject, Error *evidence) {
         Finding *f = calloc(1, sizeof(Finding)), **end = &e->findings->first;
-        va_list ap;
+        _cleanup_free_ Error *taken = evidence;
 
         if (!f) {
                 e->out_of_memory = true;
@@ -65,9 +64,7 @@ Finding *finding_add(Examiner *e, const char *host, const char *subject, const c
         f->known = !e->baseline || examiner_knows(e, e->check->id, host, subject);
         examiner_note(e, e->check->id, host, subject);
 
-        va_start(ap, evidence);
-        set_text(&f->evidence, evidence, ap);
-        va_end(ap);
+        set_text(&f->evidence, taken);
         if (!f->evidence || (host && !f->host)) {
                 e->out_of_memory = true;
                 return NULL;
@@ -75,28 +72,19 @@ Finding *finding_add(Examiner *e, const char *host, const char *subject, const c
         return f;
 }
 
-void finding_command(Finding *f, const char *where, const char *command, ...) {
-        va_list ap;
-
-        if (!f)
-                return;
-
-        free(f->where);
-        f->where = copy_or_null(where);
-        va_start(ap, command);
-        set_text(&f->command, command, ap);
-        va_end(ap);
+void finding_take_command(Finding *f, const char *where, Error *command) {
+        if (f) {
+                free(f->where);
+                f->where = copy_or_null(where);
+                set_text(&f->command, command);
+        }
+        free(command);
 }
 
-void finding_message(Finding *f, const char *message, ...) {
-        va_list ap;
-
-        if (!f)
-                return;
-
-        va_start(ap, message);
-        set_text(&f->message, message, ap);
-        va_end(ap);
+void finding_take_message(Finding *f, Error *message) {
+        if (f)
+                set_text(&f->message, message);
+        free(message);
 }
 
 void finding_fix(Finding *f, const FindingFix *fix) {
@@ -138,49 +126,75 @@ bool finding_refuses(const Finding *f, Moment moment) {
         return effect == EFFECT_REFUSE || (effect == EFFECT_IF_NEW && !f->known);
 }
 
-const char *finding_advice(const Finding *f) {
+/* Returns where the shell would find a comment in the line, or else its end. */
+static const char *find_comment(const char *line) {
+        char quote = 0;
+
+        for (; *line && (quote || strncmp(line, " # ", strlen(" # ")) != 0); line++)
+                if (*line == '\\' && quote != '\'' && line[1])
+                        line++;
+                else if (*line == quote)
+                        quote = 0;
+                else if (!quote && strchr("'\"", *line))
+                        quote = *line;
+        return line;
+}
+
+/* The comment becomes the command's text, and may itself advise a command. */
+static Error *describe_command(const Finding *f, const char *purpose) {
+        const char *line = f->command->text, *comment = find_comment(line);
+        _cleanup_free_ char *command = strndup(line, (size_t) (comment - line));
+        NextCommand next = { .command = command,
+                             .host = f->where,
+                             .text = *comment ? comment + strlen(" # ") : purpose };
+        Error of_command = { .text = "", .next = { &next, 1 } }, of_comment = *f->command;
+
+        if (!command)
+                return NULL;
+
+        of_comment.text = comment;
+        return error_new("%s%s%s", &of_command, advise_on(f->where, purpose, "%s", command), &of_comment);
+}
+
+Phrase *finding_advice(const Finding *f) {
         assert(f->command);
 
-        return advise_line(f->where, "Run", f->command);
+        return as_phrase(describe_command(f, "Run"));
 }
 
-char *finding_to_message(const Finding *f) {
-        _cleanup_free_ char *what = NULL;
+Error *finding_to_message(const Finding *f) {
+        const char *host = f->host ?: "", *colon = f->host ? ": " : "";
 
         if (f->message)
-                return strdup(f->message);
-
-        what = f->host ? format("%s: %s", f->host, f->evidence) : strdup(f->evidence);
-        if (!what || !f->command)
-                return TAKE_PTR(what);
-        return format("%s. %s. %s", what, f->check->cause, finding_advice(f));
+                return error_copy(f->message);
+        if (!f->command)
+                return error_new("%s%s%s", host, colon, f->evidence);
+        return error_new("%s%s%s. %s. %s", host, colon, f->evidence, f->check->cause, finding_advice(f));
 }
 
-FindingRecord finding_to_record(const Finding *f) {
-        return (FindingRecord){
+int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
+        _cleanup_free_ Error *command = f->command ? describe_command(f, /* purpose= */ NULL) : NULL;
+        const Error *all;
+
+        all = pool_take(pool,
+                        error_new("%s%s%s", f->fix ? advise(NULL, "dhetcd doctor --fix") : NULL, command, f->evidence));
+        if (!all)
+                return -ENOMEM;
+
+        *ret = (FindingRecord){
                 .id = f->check->id,
                 .severity = f->check->severity,
                 .host = f->host,
                 .subject = f->subject,
                 .cause = f->check->cause,
-                .evidence = f->evidence,
-                .command = f->command,
+                .evidence = f->evidence->text,
+                .command = f->command ? f->command->text : NULL,
                 .where = f->where,
                 .fixable = f->fix,
                 .fix = f->fix,
+                .next = all->next,
         };
-}
-
-json_t *findings_to_json(const Findings *findings) {
-        _cleanup_json_ json_t *list = json_array();
-
-        for (const Finding *f = findings->first; f; f = f->next) {
-                FindingRecord record = finding_to_record(f);
-
-                if (json_array_append_new(list, finding_record_write(&record)) < 0)
-                        return NULL;
-        }
-        return TAKE_PTR(list);
+        return 0;
 }
 
 /* ---- running them ---- */

@@ -54,10 +54,11 @@ struct Finding {
         const Check *check;
         char *host;    /* NULL: it is about the cluster */
         char *subject; /* tells the findings of one check on one host apart; may be NULL */
-        char *evidence;
-        char *command, *where; /* the fix, or NULL; and its host, NULL for this one */
-        char *message;         /* what a job says, where that is not made of the other texts */
-        FindingFix *fix;       /* what "doctor --fix" needs; NULL: it is not fixable */
+        Error *evidence;
+        Error *command;  /* the fix, or NULL: a line of the shell, which may end with a comment */
+        char *where;     /* the host of the fix; NULL for this one */
+        Error *message;  /* what a job says, where that is not made of the other texts */
+        FindingFix *fix; /* what "doctor --fix" needs; NULL: it is not fixable */
         int error;
         bool known; /* the baseline has it */
 };
@@ -78,14 +79,12 @@ int baseline_excuse(json_t *baseline, const char *id, const char *host) _must_ch
 /* Returns whether the finding stops a job at that moment. */
 bool finding_refuses(const Finding *f, Moment moment);
 /* Returns the finding as a job reports it: host, cause and next command. Caller frees; NULL on OOM. */
-char *finding_to_message(const Finding *f);
+Error *finding_to_message(const Finding *f);
 
 /* Returns "Run: COMMAND" for a finding that has a command, as advise() does. */
-const char *finding_advice(const Finding *f);
-/* Returns the record of a finding, which borrows from it. */
-FindingRecord finding_to_record(const Finding *f);
-/* Returns the array that dhetcd-doctor(1) describes; NULL on OOM. */
-json_t *findings_to_json(const Findings *findings);
+Phrase *finding_advice(const Finding *f);
+/* Makes the record of a finding, which borrows from the finding and the pool. */
+int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) _must_check_;
 
 /* ---- for the checks ---- */
 
@@ -99,11 +98,16 @@ struct Examiner {
 };
 
 /* Adds a finding about a host (NULL: the cluster), and returns it. `subject` (may be NULL) tells it from the check's
- * other findings about that host. The functions below accept the NULL that it returns when memory runs out. */
-Finding *finding_add(Examiner *e, const char *host, const char *subject, const char *evidence, ...) _printf_(4, 5);
-void finding_command(Finding *f, const char *where, const char *command, ...) _printf_(3, 4);
-void finding_message(Finding *f, const char *message, ...) _printf_(2, 3);
+ * other findings about that host. The functions below accept the NULL that it returns when memory runs out. The
+ * formats are those of error_new(). */
+#define finding_add(e, host, subject, ...) finding_take(e, host, subject, error_new(__VA_ARGS__))
+#define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
+#define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))
 void finding_fix(Finding *f, const FindingFix *fix); /* copies it */
+
+Finding *finding_take(Examiner *e, const char *host, const char *subject, Error *evidence);
+void finding_take_command(Finding *f, const char *where, Error *command);
+void finding_take_message(Finding *f, Error *message);
 
 /* Add a key to the new baseline, and look one up in the old one. Parts may be NULL. */
 void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject);

@@ -17,6 +17,7 @@ typedef struct Faults {
         const ViewHost *host;
         json_t *folders; /* { "TEXT": [FOLDER] }, of the faults that are new and of those that are known */
         json_t *known;
+        Error *quoted; /* has the evidence of all faults, and no words */
 } Faults;
 
 static bool is_foreign(const View *v, const EndpointResult *endpoint) {
@@ -79,8 +80,9 @@ bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *c
 }
 
 /* `subject` names the fault in the baseline; `text` is taken. */
-static void add_fault(Faults *faults, const ClientResult *client, const char *subject, char *text) {
-        _cleanup_free_ char *taken = text, *key = format("%s %s", client->folder, subject);
+static void add_fault(Faults *faults, const ClientResult *client, const char *subject, Error *text) {
+        _cleanup_free_ Error *taken = text, *data = error_reword(text, "");
+        _cleanup_free_ char *key = format("%s %s", client->folder, subject);
         Examiner *e = faults->examiner;
         const char *address = faults->host->address;
         bool known;
@@ -95,10 +97,12 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
                 client_was_dead(e, faults->host, client);
         examiner_note(e, e->check->id, address, key);
 
+        (void) fail(&faults->quoted, -EUCLEAN, "%s%s", faults->quoted, data);
+
         group = known ? faults->known : faults->folders;
-        if (!json_object_get(group, taken))
-                (void) json_object_set_new(group, taken, json_array());
-        if (json_array_append_new(json_object_get(group, taken), json_string(client->folder)) < 0)
+        if (!json_object_get(group, taken->text))
+                (void) json_object_set_new(group, taken->text, json_array());
+        if (json_array_append_new(json_object_get(group, taken->text), json_string(client->folder)) < 0)
                 e->out_of_memory = true;
 }
 
@@ -110,9 +114,10 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 _cleanup_free_ char *names = json_join(folders, ", ");
                 Finding *f;
 
-                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s",
+                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s%s",
                                 json_array_size(folders) > 1 ? "s" : "", names ?: "?",
-                                faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text);
+                                faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text,
+                                faults->quoted);
                 finding_command(f, address, "ls -lL %s/%s # %s", DH_CLIENT_DIR,
                                 shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"), advice);
                 if (f)
@@ -130,16 +135,17 @@ static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faul
 
         report_faults(&faults, folders, advice);
         report_faults(&faults, known, advice);
+        free(faults.quoted);
 }
 
 /* ---- broken ---- */
 
-static char *describe_failed_endpoint(const Faults *faults, const EndpointResult *at) {
-        _cleanup_free_ char *rejection = NULL;
+static Error *describe_failed_endpoint(const Faults *faults, const EndpointResult *at) {
+        _cleanup_free_ Error *rejection = NULL;
 
         if (!at->silent)
                 rejection = view_rejection(faults->examiner->view, faults->host, at->url);
-        return format("%s cannot be used (%s)%s%s", at->url, at->error, rejection ? ". " : "", rejection ?: "");
+        return error_new("%s cannot be used (%s)%s%s", at->url, at->error, rejection ? ". " : "", rejection);
 }
 
 static void examine_broken(Faults *faults, const ClientResult *client) {
@@ -152,15 +158,15 @@ static void examine_broken(Faults *faults, const ClientResult *client) {
                 examiner_note(e, FOLDER_IS_DEAD, faults->host->address, client->folder);
 
         if (client->error)
-                add_fault(faults, client, "files", strdup(client->error));
+                add_fault(faults, client, "files", error_new("%s", client->error));
         if (login_is_refused(client))
-                add_fault(faults, client, "login", format("the login fails (%s)", client->login_error));
+                add_fault(faults, client, "login", error_new("the login fails (%s)", client->login_error));
 
         FOREACH_ITEM (at, client, endpoints) {
                 if (is_foreign(e->view, at))
                         add_fault(faults, client, at->url,
-                                  format("%s answers for cluster %" PRIx64 ", and is not a member of this one", at->url,
-                                         etcd_id_from_text(at->cluster_id)));
+                                  error_new("%s answers for cluster %" PRIx64 ", and is not a member of this one",
+                                            at->url, etcd_id_from_text(at->cluster_id)));
                 else if (at->error && !(any_works && is_left_over(e->view, at)))
                         add_fault(faults, client, at->url, describe_failed_endpoint(faults, at));
         }
@@ -175,7 +181,8 @@ void check_clients_broken(Examiner *e, const ViewHost *h) {
 void check_logins_unknown(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (client, &h->survey, clients)
                 if (client->login_error && client->login_unknown && !client_was_dead(e, h, client))
-                        return add_unchecked(e, h->address, "the logins of its client folders", client->login_error);
+                        return add_unchecked(e, h->address, "the logins of its client folders",
+                                             PLAIN(client->login_error));
 }
 
 /* ---- out of date ---- */
@@ -186,7 +193,7 @@ static void examine_left_over(Faults *faults, const ClientResult *client) {
         FOREACH_ITEM (at, client, endpoints)
                 if (is_left_over(v, at) && has_working_endpoint(v, client))
                         add_fault(faults, client, at->url,
-                                  format("%s is not the address of a member, and does not answer", at->url));
+                                  error_new("%s is not the address of a member, and does not answer", at->url));
 }
 
 /* In a split, the endpoint may be that of a member on the side that stays. */
@@ -222,7 +229,7 @@ static void examine_incomplete(Faults *faults, const ClientResult *client) {
 
                 if (will_vote && member_works(m) && m->id != e->view->job.leaving && !may_reach(e->view, client, m))
                         add_fault(faults, client, member_label(m),
-                                  format("no endpoint reaches the member %s", member_label(m)));
+                                  error_new("no endpoint reaches the member %s", member_label(m)));
         }
 }
 

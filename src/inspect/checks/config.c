@@ -339,5 +339,5 @@ void check_new_node_settings(Examiner *e, const ViewHost *h) {
 
 void check_settings_unknown(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         if (facts && facts->config.settings_error)
-                add_unchecked(e, m->address, "its settings", facts->config.settings_error);
+                add_unchecked(e, m->address, "its settings", PLAIN(facts->config.settings_error));
 }

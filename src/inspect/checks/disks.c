@@ -86,5 +86,5 @@ void check_disk_slow(Examiner *e, const ViewHost *h) {
 /* Another check reports a data directory that cannot be used. */
 void check_disk_unknown(Examiner *e, const ViewHost *h) {
         if (h->role == ROLE_JOINING && h->survey.syncs.error && !h->facts.data_directory.refused)
-                add_unchecked(e, h->address, "the speed of its disk", h->survey.syncs.error);
+                add_unchecked(e, h->address, "the speed of its disk", PLAIN(h->survey.syncs.error));
 }

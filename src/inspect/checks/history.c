@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/history/history.h"
 #include "subjects.h"
 

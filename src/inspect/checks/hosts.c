@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
 
@@ -21,7 +21,7 @@ void check_host_silent(Examiner *e) {
 
                 f = finding_add(e, h->address, NULL, "%s", h->error);
                 finding_message(f, "%s", h->error);
-                if (problem_advises(h->error, "dhetcd trust"))
+                if (error_advises(h->error, "dhetcd trust"))
                         finding_command(f, NULL, "dhetcd trust %s", h->address);
                 else
                         finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd # once that host is up",
@@ -71,7 +71,8 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {
-        const char *advice = advise_on(h->address, "Set the clock, for example with chronyc; see", "timedatectl");
+        _cleanup_free_ Error *advice =
+                error_new("%s", advise_on(h->address, "Set the clock, for example with chronyc; see", "timedatectl"));
         int64_t seconds = h->clock_skew / (int64_t) USEC_PER_SEC;
 
         if (h->clock_skew > CLOCK_AHEAD_MAX)
@@ -236,7 +237,7 @@ void check_job_open(Examiner *e, const ViewHost *h) {
 
 /* ---- what could not be checked ---- */
 
-void add_unchecked(Examiner *e, const char *host, const char *what, const char *why) {
+void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why) {
         Finding *f = finding_add(e, host, what, "%s could not be checked: %s", what, why);
 
         finding_command(f, NULL, "dhetcd doctor # once that cause is fixed");
@@ -251,10 +252,11 @@ void check_survey_failed(Examiner *e, const ViewHost *h) {
         if (h->survey_error)
                 add_unchecked(e, h->address, "its clients and peers", h->survey_error);
         STRV_FOREACH (failure, h->survey.failures) {
-                _cleanup_free_ char *command = start_failure_command(*failure, &h->facts), *text = NULL;
+                _cleanup_free_ char *command = start_failure_command(*failure, &h->facts);
+                _cleanup_free_ Error *text = NULL;
 
                 if (command)
-                        text = format("%s. %s", *failure, advise_on(h->address, "Run", "%s", command));
-                add_unchecked(e, h->address, "some of its files and connections", text ?: *failure);
+                        text = error_new("%s. %s", *failure, advise_on(h->address, "Run", "%s", command));
+                add_unchecked(e, h->address, "some of its files and connections", text ?: PLAIN(*failure));
         }
 }

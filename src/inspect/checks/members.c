@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
@@ -90,7 +90,7 @@ void check_cluster_silent(Examiner *e) {
         if (e->view->cluster.source == LIST_OF_QUORUM || (own && strv_length(own->facts.root_client_lacks) > 0))
                 return;
 
-        f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: "no member returns the member list");
+        f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: PLAIN("no member returns the member list"));
         if (any_has_expired(e->view))
                 finding_command(f, NULL, "dhetcd renew # the expired certificates come first");
         else if (view_login_is_refused(e->view))
@@ -180,20 +180,20 @@ static bool all_data_agrees(const View *v) {
 }
 
 void check_alarm(Examiner *e) {
-        _cleanup_free_ char *text = view_explain_alarms(e->view, /* by_address= */ e->moment != MOMENT_DOCTOR);
+        _cleanup_free_ Error *text = view_explain_alarms(e->view, /* by_address= */ e->moment != MOMENT_DOCTOR);
         Finding *f;
 
         if (!e->view->cluster.alarms)
                 return;
 
-        f = finding_add(e, NULL, NULL, "%s", text ?: e->view->cluster.alarms);
+        f = finding_add(e, NULL, NULL, "%s", text ?: PLAIN(e->view->cluster.alarms));
         if (!strstr(e->view->cluster.alarms, "CORRUPT"))
                 finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history, and clears the alarm");
         else if (all_data_agrees(e->view))
                 finding_command(f, NULL, "%s alarm disarm # all voters have the same data now", DH_ETCDCTL);
         else
                 finding_command(f, NULL, "%s alarm list # once the cause is fixed: alarm disarm", DH_ETCDCTL);
-        finding_message(f, "%s", text ?: e->view->cluster.alarms);
+        finding_message(f, "%s", text ?: PLAIN(e->view->cluster.alarms));
 }
 
 void check_removal_quorum(Examiner *e) {
@@ -284,7 +284,7 @@ void check_data_unknown(Examiner *e) {
 void check_data_directory_unknown(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         if (facts && facts->data_directory.path && !host_facts_data_is_known(facts))
                 add_unchecked(e, m->address, facts->data_directory.path,
-                              facts->data_directory.refused ?: "it is not a directory that can be read");
+                              PLAIN(facts->data_directory.refused ?: "it is not a directory that can be read"));
 }
 
 /* ---- members ---- */
@@ -346,7 +346,8 @@ void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts
 /* A learner that the job has added and started has to answer for its clients and peers to be checked. */
 void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         if (m->learner && !member_works(m))
-                finding_add(e, m->address, NULL, "the learner does not work: %s", m->error ?: "it has no leader");
+                finding_add(e, m->address, NULL, "the learner does not work: %s",
+                            m->error ?: PLAIN("it has no leader"));
 }
 
 static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMember *m) {
@@ -442,10 +443,10 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                                 DH_ETCD_UNIT, state ?: "unknown");
                 command = start_failure_command(failure, facts);
         } else if (state)
-                f = finding_add(e, m->address, NULL, "%s; %s is %s on that host", m->error ?: "no answer", DH_ETCD_UNIT,
-                                state);
+                f = finding_add(e, m->address, NULL, "%s; %s is %s on that host", m->error ?: PLAIN("no answer"),
+                                DH_ETCD_UNIT, state);
         else
-                f = finding_add(e, m->address, NULL, "%s; the state of %s is unknown", m->error ?: "no answer",
+                f = finding_add(e, m->address, NULL, "%s; the state of %s is unknown", m->error ?: PLAIN("no answer"),
                                 DH_ETCD_UNIT);
         set_unhealthy_message(e, f, m);
 

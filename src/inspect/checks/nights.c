@@ -230,7 +230,7 @@ void check_schedule_refused(Examiner *e, const ViewHost *h) {
 void check_schedule_unknown(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (s, e->view, schedules)
                 if (h->this_host && !s->refusal)
-                        add_unchecked(e, h->address, s->description, "its examination has timed out");
+                        add_unchecked(e, h->address, s->description, PLAIN("its examination has timed out"));
 }
 
 void check_schedule_leaves(Examiner *e, const ViewHost *h) {

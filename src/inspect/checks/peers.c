@@ -3,7 +3,7 @@
 /* Whether every pair of present and future voters can exchange full-sized packets, and accepts each other's
  * certificate. */
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "inspect/rejection.h"
 #include "subjects.h"
 
@@ -44,7 +44,7 @@ void check_peers(Examiner *e, const ViewHost *h) {
                 return;
 
         for (const PeerResult *peer = h->survey.peers; peer && peer < h->survey.peers + h->survey.n_peers; peer++) {
-                _cleanup_free_ char *rejection = NULL;
+                _cleanup_free_ Error *rejection = NULL;
                 uint16_t port;
                 Finding *f;
 
@@ -55,7 +55,7 @@ void check_peers(Examiner *e, const ViewHost *h) {
                         rejection = view_rejection(e->view, h, peer->url);
 
                 f = finding_add(e, h->address, peer->url, "its member cannot connect to the peer %s (%s)%s%s",
-                                peer->url, peer->error, rejection ? ". " : "", rejection ?: "");
+                                peer->url, peer->error, rejection ? ". " : "", rejection);
                 if (rejection) {
                         finding_command(f, h->address,
                                         "ip route get %s # the peer certificate must have the address behind \"src\", "

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <time.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "subjects.h"
 
 #define MIB ((uint64_t) 1 << 20)
@@ -39,29 +39,25 @@ static bool has_data(const HostFacts *facts) {
 
 bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes) {
         if (free_bytes < 0)
-                add_unchecked(e, h->address, "the free disk space", "the file system does not report it");
+                add_unchecked(e, h->address, "the free disk space", PLAIN("the file system does not report it"));
         return free_bytes >= 0;
 }
 
-const char *room_hint(const HostFacts *facts, char ret[static ROOM_HINT_SIZE]) {
+Phrase *room_hint(const HostFacts *facts) {
         uint64_t bytes = 0;
 
         if (facts->n_set_aside == 0)
-                return "";
+                return NULL;
 
         /* A stuck job's lock keeps "prune-data" out. */
-        if (facts->lock.job) {
-                (void) snprintf(ret, ROOM_HINT_SIZE,
-                                ". Data that earlier jobs have set aside may be deleted by hand; %s",
-                                advise("see", "dhetcd doctor"));
-                return ret;
-        }
+        if (facts->lock.job)
+                return as_phrase(error_new(". Data that earlier jobs have set aside may be deleted by hand; %s",
+                                           advise("see", "dhetcd doctor")));
 
         FOREACH_ITEM (folder, facts, set_aside)
                 bytes += folder->bytes;
-        (void) snprintf(ret, ROOM_HINT_SIZE, ". Data that earlier jobs have set aside takes %" PRIu64 " MiB. %s",
-                        bytes / MIB, advise("To list and delete it", "dhetcd prune-data"));
-        return ret;
+        return as_phrase(error_new(". Data that earlier jobs have set aside takes %" PRIu64 " MiB. %s", bytes / MIB,
+                                   advise("To list and delete it", "dhetcd prune-data")));
 }
 
 char *aside_to_text(const AsideFacts *folder) {
@@ -150,7 +146,7 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
                             "this host: %s has %" PRIu64 " MiB free, and the backup needs %" PRIu64
                             " MiB. Free some space on its file system; see \"%s\"%s",
                             dir, free_bytes / MIB, needed / MIB, advise(NULL, "df -h %s", dir),
-                            with_data ? ROOM_HINT(&h->facts) : "");
+                            with_data ? room_hint(&h->facts) : NULL);
         else if (with_data && has_data(&h->facts) && free_bytes < size + reserve)
                 finding_add(e, NULL, NULL,
                             "this host: %s is on the file system of etcd's data, which has %" PRIu64
@@ -158,7 +154,7 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
                             " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
                             "remove the folders of old backups and keep fewer (KeepBackups= in dhetcd.conf); %s%s",
                             dir, free_bytes / MIB, size / MIB, reserve / MIB, advise("see", "dhetcd backup --list"),
-                            ROOM_HINT(&h->facts));
+                            room_hint(&h->facts));
 }
 
 /* A new node holds the database twice while it receives it. */

@@ -4,7 +4,7 @@
 
 #include <arpa/inet.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "subjects.h"
 #include "systemd/stopped-member.h"
 

@@ -36,7 +36,7 @@ HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_root_client
 /* Returns whether another job has not ended, or a host is locked by one that nobody here knows. */
 bool a_job_may_be_at_work(const View *v);
 /* Adds a finding of a row "not-checked". */
-void add_unchecked(Examiner *e, const char *host, const char *what, const char *why);
+void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why);
 
 /* members.c */
 ClusterCheck check_cluster_silent, check_split, check_split_undecided, check_alarm, check_auth, check_removal_quorum,
@@ -63,9 +63,7 @@ MemberCheck check_member_room, check_quota, check_fragmentation;
 /* Adds a finding if a host could not tell its free space. */
 bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes);
 /* Returns the end of a message about room: what the host has set aside, and how to delete it; or "". */
-#define ROOM_HINT_SIZE 160U
-#define ROOM_HINT(facts) room_hint(facts, (char[ROOM_HINT_SIZE]){ 0 })
-const char *room_hint(const HostFacts *facts, char ret[static ROOM_HINT_SIZE]);
+Phrase *room_hint(const HostFacts *facts);
 char *aside_to_text(const AsideFacts *folder); /* its path, size, job and date; caller frees */
 
 /* startup.c */

@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "subjects.h"
 
 #define MIB ((uint64_t) 1 << 20)
@@ -209,7 +209,7 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
                 refuse(finding_add(e, h->address, NULL,
                                    "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed%s",
                                    facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB,
-                                   ROOM_HINT(facts)),
+                                   room_hint(facts)),
                        h, -ENOSPC);
 }
 

@@ -83,15 +83,19 @@ void check_client_trust(Examiner *e, const ViewHost *h) {
 
 /* A host that is unchanged since the job returns to a state that has worked, and needs no evidence. */
 void check_undo_unknown(Examiner *e, const ViewHost *h) {
-        const char *why = h->undo_error ?: h->survey_error;
+        static const char what[] = "its files, which have changed since the job,";
 
         if (!e->view->after_undo || !h->changed)
                 return;
 
-        if (!h->undo_error && !h->facts.after_undo)
-                why = "it has an earlier version of dhetcd; install the same version on every host first";
-        if (!why && h->survey.failures)
-                why = h->survey.failures[0];
-        if (why)
-                add_unchecked(e, h->address, "its files, which have changed since the job,", why);
+        if (h->undo_error)
+                add_unchecked(e, h->address, what, h->undo_error);
+        else if (!h->facts.after_undo)
+                add_unchecked(
+                        e, h->address, what,
+                        PLAIN("it has an earlier version of dhetcd; install the same version on every host first"));
+        else if (h->survey_error)
+                add_unchecked(e, h->address, what, h->survey_error);
+        else if (strv_length(h->survey.failures) > 0)
+                add_unchecked(e, h->address, what, PLAIN(h->survey.failures[0]));
 }

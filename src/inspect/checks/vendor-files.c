@@ -171,15 +171,15 @@ void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
         _cleanup_free_ char *why = NULL;
 
         if (h->survey.package.error)
-                add_unchecked(e, h->address, DH_PACKAGE, h->survey.package.error);
+                add_unchecked(e, h->address, DH_PACKAGE, PLAIN(h->survey.package.error));
         if (h != host_with_cnf(e->view))
                 return;
 
         if (h->survey.cnf_error)
-                add_unchecked(e, h->address, CNF_INSTALLED, h->survey.cnf_error);
+                add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(h->survey.cnf_error));
         if (!unresolved)
                 return;
 
         why = format("the name of its etcd node %s does not resolve on that host", SHORT(unresolved->host ?: "?"));
-        add_unchecked(e, h->address, CNF_INSTALLED, why ?: "a name does not resolve");
+        add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(why ?: "a name does not resolve"));
 }

@@ -114,7 +114,7 @@ void check_untested_patch_level(Examiner *e) {
 
 void check_version_unknown(Examiner *e, const ViewHost *h) {
         if (h->survey.etcd.error && !view_awaits_installer(e->view, h))
-                add_unchecked(e, h->address, "the version of its etcd", h->survey.etcd.error);
+                add_unchecked(e, h->address, "the version of its etcd", PLAIN(h->survey.etcd.error));
 }
 
 void check_version_hazards(Examiner *e) {

@@ -4,7 +4,7 @@
  * own etcd when it learns of that entry, also one that is off now. Without a split, the entry ends the waiting for a
  * former member that will never return. */
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/problem.h"
 #include "basic/threads.h"
 #include "disk/history/next-entry.h"
@@ -83,7 +83,8 @@ static int refuse_without_split(const Peer *named, Error **reterr) {
 
         if (!peer_answers(named))
                 return fail(reterr, -EHOSTUNREACH, "%s is not known to be on the other side of a split (%s); %s",
-                            named->address, named->status.damage ?: error_text(named->why, named->error),
+                            named->address,
+                            named->status.damage ? PLAIN(named->status.damage) : CAUSE(named->why, named->error),
                             advise("see", "dhetcd doctor"));
         if (strv_length(rivals) > 0)
                 return fail(reterr, -EHOSTUNREACH, "the side that would stay does not answer. %s",
@@ -152,7 +153,7 @@ static int note_going_member(Work *w, const Peer *p, const MemberIdentity identi
 
         if (!peer_answers(p))
                 left_out_announce_member(w, p->address, &identity, ORDER_TO_STOP);
-        return NOTE_APPEND(w, abandon_notes, members, &member, reterr);
+        return NOTE_APPEND(w, abandon_notes, members, &member, NULL, reterr);
 }
 
 static int plan_to_forget(Work *w, Exchange *x, const Peer *named, Error **reterr) {
@@ -260,7 +261,7 @@ static int ask_keeper(Work *w, Exchange **ret, Peer **ret_keeper, Error **reterr
         *ret_keeper = keeper = exchange_find(*ret, address);
         if (!peer_answers(keeper))
                 return fail(reterr, -EHOSTUNREACH, "%s",
-                            keeper->status.damage ?: error_text(keeper->why, keeper->error));
+                            keeper->status.damage ? PLAIN(keeper->status.damage) : CAUSE(keeper->why, keeper->error));
         return 0;
 }
 
@@ -377,7 +378,7 @@ typedef struct Start {
         bool down;  /* its host has said that its unit is not active, and no start has succeeded since */
         bool hangs; /* its unit is active, but its etcd does not serve */
         int result;
-        char *why;
+        Error *why;
 } Start;
 
 static int start_if_exited(Start *s, Error **reterr) {
@@ -486,8 +487,8 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         for (Start *s = starts; s < starts + n; s++) {
                 if (s->result < 0)
                         work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                                   "A member of the side that stays does not serve: %s. %s",
-                                   error_text(s->why, s->result), advise("See", "dhetcd doctor"));
+                                   "A member of the side that stays does not serve: %s. See: dhetcd doctor",
+                                   error_text(s->why, s->result));
                 free(s->why);
         }
 }
@@ -499,8 +500,9 @@ static int report_tasks(Work *w, char *const *by_hand, Error **reterr) {
         STRV_FOREACH (address, by_hand)
                 if (tasks.n < TASKS_MAX - 1)
                         tasks_add(&tasks, "stop-member",
-                                  format("The etcd of %s was not stopped, since its dhetcd is older than 1.2.0. %s",
-                                         *address, advise_on(*address, "Run", STOP_FOR_GOOD)),
+                                  format("The etcd of %s was not stopped, since its dhetcd is older than 1.2.0. Run on "
+                                         "%s: " STOP_FOR_GOOD,
+                                         *address, *address),
                                   NULL);
         tasks_add(&tasks, "restart",
                   strdup("Deephaven's processes that have used the abandoned side must be restarted"), NULL);
@@ -545,8 +547,8 @@ static int stop_apply(void *world, Error **reterr) {
                 if (answers && verdict_ends_order(p->verdict)) {
                         work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
                                    "%s is left as it is, because nothing shows that it still holds the abandoned "
-                                   "member. %s",
-                                   *address, advise_on(*address, "See", "dhetcd doctor"));
+                                   "member. See on %s: dhetcd doctor",
+                                   *address, *address);
                         continue;
                 }
                 if (answers && p->old) {

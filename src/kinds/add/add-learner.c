@@ -91,7 +91,7 @@ static int add_learner_apply(void *world, Error **reterr) {
                 if (r >= 0)
                         break;
                 if (!etcd_error_is_transient(r) || now_boot() >= deadline)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 if (pause >= POLL_INTERVAL / 2) {
                         work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");
                         relay_scripts(w);

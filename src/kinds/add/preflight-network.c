@@ -6,8 +6,7 @@
 #include <openssl/x509v3.h>
 
 #include "basic/certificates.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 
 /* etcd reads this key since 3.6. Before, it has only a flag, and ignores all flags beside a configuration file. */
@@ -54,7 +53,7 @@ int preflight_check_network(Work *w, Error **reterr) {
                 return 0;
 
         FOREACH_HOST (h, w, HOSTS_NEW) {
-                _cleanup_free_ char *why = NULL;
+                _cleanup_free_ Error *why = NULL;
                 char source[ADDRESS_MAX];
 
                 if (address_seen_by(h->address, source) < 0 || !peers_refuse_source(own, source))
@@ -63,13 +62,14 @@ int preflight_check_network(Work *w, Error **reterr) {
                 /* Without a better address, a NAT may be giving the connection the right source. */
                 STRV_FOREACH (address, h->facts.addresses)
                         if (!why && is_seen_as(*address, own->address))
-                                why = format("%s is not on the members' network: this host reaches it from %s, which "
-                                             "its peer certificate lacks. That host's address for etcd is %s. %s",
-                                             h->address, source, *address,
-                                             advise("To keep ssh on the other one, run",
-                                                    "printf '[ssh]\\nHostName=%s %s\\n' >>" CONFIG_DIR
-                                                    "/" CONFIG_DROPIN_DIR "/host-names.conf",
-                                                    *address, h->address));
+                                why = error_new(
+                                        "%s is not on the members' network: this host reaches it from %s, which "
+                                        "its peer certificate lacks. That host's address for etcd is %s. %s",
+                                        h->address, source, *address,
+                                        advise("To keep ssh on the other one, run",
+                                               "printf '[ssh]\\nHostName=%s %s\\n' >>" CONFIG_DIR "/" CONFIG_DROPIN_DIR
+                                               "/host-names.conf",
+                                               *address, h->address));
                 if (why)
                         r = fail_also(reterr, r, -EADDRNOTAVAIL, why);
         }

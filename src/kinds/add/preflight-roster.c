@@ -5,8 +5,7 @@
 #include <inttypes.h>
 
 #include "add.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
@@ -90,7 +89,7 @@ static int query_awaited(Work *w, void *userdata, Error **reterr) {
                 return r;
         if (!member_works(m))
                 return fail(reterr, -EHOSTDOWN, "'%s' is already a member of the cluster, but is not healthy (%s); %s",
-                            m->name, m->error ?: "it has no leader", advise("see", "dhetcd doctor"));
+                            m->name, m->error ?: PLAIN("it has no leader"), advise("see", "dhetcd doctor"));
         return 0;
 }
 
@@ -164,8 +163,8 @@ static int plan_without_old(Work *w, View *v, Error **reterr) {
 
         r = find_present(w, v, reterr);
         if (r == -EHOSTDOWN)
-                return fail_prefix(reterr, r, "%s is not a member of the cluster (%s)", w->request->old,
-                                   advise("the order is", "dhetcd replace OLD NEW"));
+                return fail(reterr, r, "%s is not a member of the cluster (%s): %s", w->request->old,
+                            advise("the order is", "dhetcd replace OLD NEW"), CAUSE(reterr ? *reterr : NULL, r));
         if (r < 0)
                 return r;
         if (!w->needless)
@@ -240,7 +239,7 @@ static int plan_old(Work *w, View *v, Error **reterr) {
         }
         /* If its peer port answers, a firewall or a certificate keeps it from this host alone. */
         if (r != -EHOSTDOWN || quorum_peer_answers(w, old->peer_urls[0]))
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         return plan_as_dead(w, old, "is dead");
 }

@@ -13,7 +13,7 @@ static bool has_learner(const EtcdMembers *m) {
 }
 
 /* What cannot be asked is no coordinator: the preflight then says what is wrong with it. */
-static int voter_is_locked(Work *w, const EtcdMember *m, char **ret_by, Error **reterr) {
+static int voter_is_locked(Work *w, const EtcdMember *m, Error **ret_by, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -36,7 +36,7 @@ typedef struct Listing {
         bool outdated;
 } Listing;
 
-static int learner_is_of_job(Work *w, void *userdata, char **ret_by, Error **reterr) {
+static int learner_is_of_job(Work *w, void *userdata, Error **ret_by, Error **reterr) {
         Listing *listing = userdata;
         const EtcdMembers *members;
         int r;

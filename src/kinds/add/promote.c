@@ -90,7 +90,7 @@ static int promote_apply(void *world, Error **reterr) {
                 if (r != -EAGAIN && has_vote(w, NULL) > 0)
                         return 0; /* only the reply was lost */
                 if (r != -EAGAIN || now_boot() >= deadline)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

@@ -7,8 +7,7 @@
 #include <assert.h>
 
 #include "add.h"
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "inspect/rejection.h"
@@ -30,17 +29,18 @@ int start_node(Work *w, Host *node, Error **reterr) {
 static int explain_by_members(Work *w, const Host *node, int error, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_strv_ char **journal = NULL;
-                _cleanup_free_ char *rejection = NULL;
+                _cleanup_free_ Error *rejection = NULL;
 
                 if (host_is_lost(h) || rejection_read_journal(h->client, &journal) < 0)
                         continue;
 
                 rejection = rejection_describe(h->address, journal, node->address, &node->facts, &(View){});
                 if (rejection)
-                        return fail_prefix(reterr, error,
-                                           "a member rejects the new node. %s. A peer certificate must have the "
-                                           "address from which its host connects; %s. The node's own failure",
-                                           rejection, advise_on(node->address, "see", "ip route get %s", h->address));
+                        return fail(reterr, error,
+                                    "a member rejects the new node. %s. A peer certificate must have the "
+                                    "address from which its host connects; %s. The node's own failure: %s",
+                                    rejection, advise_on(node->address, "see", "ip route get %s", h->address),
+                                    CAUSE(reterr ? *reterr : NULL, error));
         }
         return error;
 }
@@ -102,7 +102,7 @@ static int start_prove(void *world, Error **reterr) {
                 if (r >= 0)
                         return 0;
                 if (r == -ECANCELED || r == -EUCLEAN || now_boot() >= deadline)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

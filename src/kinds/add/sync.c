@@ -59,17 +59,17 @@ static int sync_apply(void *world, Error **reterr) {
                 if (r == -ECANCELED)
                         return r;
                 if (r == -EACCES)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 if (leader_index > 0) /* both have answered */
                         answered = now_boot();
                 if (now_boot() - answered >= w->config->recover_budget_usec)
                         return fail(reterr, -EHOSTDOWN, "the learner on %s has not answered for %" PRIu64 " s: %s",
                                     work_node(w)->address, w->config->recover_budget_usec / USEC_PER_SEC,
-                                    error_text(why, -EHOSTDOWN));
+                                    CAUSE(why, -EHOSTDOWN));
                 if (now_boot() >= deadline)
                         return fail(reterr, -ETIMEDOUT, "the learner on %s is not in sync after %" PRIu64 " s: %s",
                                     work_node(w)->address, w->config->sync_timeout_usec / USEC_PER_SEC,
-                                    error_text(why, -ETIMEDOUT));
+                                    CAUSE(why, -ETIMEDOUT));
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

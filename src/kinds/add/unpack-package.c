@@ -9,9 +9,8 @@
 #include "unpack-package.h"
 
 #include "add.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "deephaven/package.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"

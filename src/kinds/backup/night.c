@@ -354,7 +354,7 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, Error **reterr) {
         int r;
 
         if (h->result < 0)
-                return fail(reterr, h->result, "%s", error_text(h->error, h->result));
+                return fail_with(reterr, h->result, h->error);
 
         work_progress(w, "copying the backup to %s", h->address);
         r = holder_send_copy(w, h, &n->made, reterr);

@@ -4,8 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
@@ -68,14 +67,14 @@ static int compact_apply(void *world, Error **reterr) {
         return 0;
 }
 
-char *compact_missing(Work *w) {
+Error *compact_missing(Work *w) {
         int64_t revision = NOTES(w, defrag_notes).compacted;
 
         if (revision == 0)
                 return NULL;
-        return format("the compaction of the history before revision %" PRId64
-                      " cannot be undone. The job's backup has that history; %s",
-                      revision, advise("see", "dhetcd show %s", w->job));
+        return error_new("the compaction of the history before revision %" PRId64
+                         " cannot be undone. The job's backup has that history; %s",
+                         revision, advise("see", "dhetcd show %s", w->job));
 }
 
 static void compact_foresee(void *world, StepForecast *f) {

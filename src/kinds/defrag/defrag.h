@@ -26,8 +26,8 @@ DECLARE_RECORD_PART(DefragNotes, defrag_notes);
 uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts);
 
 /* For Plan.missing. Each returns a sentence or NULL; the caller frees it. */
-char *compact_missing(Work *w);
-char *disarm_missing(Work *w);
+Error *compact_missing(Work *w);
+Error *disarm_missing(Work *w);
 
 extern const Examination defrag_examination;
 extern const Step step_defrag_check, step_compact, step_defrag, step_disarm;

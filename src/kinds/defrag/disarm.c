@@ -4,8 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
@@ -33,7 +32,7 @@ static bool has_alarm(const View *v, uint64_t member_id) {
 }
 
 /* Returns 1 and the reason if the alarm's cause is not known to be gone, else 0. */
-static int find_cause(const Work *w, const View *v, char **ret) {
+static int find_cause(const Work *w, const View *v, Error **ret) {
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *h = work_find_member(w, m->id);
                 uint64_t quota;
@@ -41,22 +40,23 @@ static int find_cause(const Work *w, const View *v, char **ret) {
                 if (!h)
                         continue;
                 if (!member_works(m) && has_alarm(v, m->id)) {
-                        *ret = format("%s raised the alarm, and does not answer. Bring it back, or remove it from the "
-                                      "cluster with \"%s\"; %s",
-                                      h->address, advise(NULL, "dhetcd remove %s", h->address),
-                                      advise("then run", "dhetcd defrag"));
+                        *ret = error_new(
+                                "%s raised the alarm, and does not answer. Bring it back, or remove it from the "
+                                "cluster with \"%s\"; %s",
+                                h->address, advise(NULL, "dhetcd remove %s", h->address),
+                                advise("then run", "dhetcd defrag"));
                         return 1;
                 }
 
                 quota = defrag_quota(m, &h->facts);
                 if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
-                        *ret = format("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
-                                      " MiB. %s: %s",
-                                      h->address, m->status.db_size / MIB, quota / MIB,
-                                      OPTIONS(w, defrag_options).compact
-                                              ? "Delete keys, or raise quota-backend-bytes; then run"
-                                              : "Discard the keys' history too",
-                                      advise(NULL, "dhetcd defrag --compact"));
+                        *ret = error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
+                                         " MiB. %s: %s",
+                                         h->address, m->status.db_size / MIB, quota / MIB,
+                                         OPTIONS(w, defrag_options).compact
+                                                 ? "Delete keys, or raise quota-backend-bytes; then run"
+                                                 : "Discard the keys' history too",
+                                         advise(NULL, "dhetcd defrag --compact"));
                         return 1;
                 }
         }
@@ -83,7 +83,7 @@ static int clear_alarms(Work *w, const View *v, Error **reterr) {
 static int disarm_apply(void *world, Error **reterr) {
         _cleanup_(view_done) View v = {};
         Work *w = world;
-        _cleanup_free_ char *cause = NULL;
+        _cleanup_free_ Error *cause = NULL;
         int r;
 
         r = view_gather_members(w, &v, reterr);
@@ -104,7 +104,7 @@ static int disarm_apply(void *world, Error **reterr) {
                 return r;
 
         if (find_cause(w, &v, &cause) > 0)
-                return NOTE(w, defrag_notes, alarm_stays, cause ?: strerror(ENOMEM), reterr);
+                return NOTE_ERROR(w, defrag_notes, alarm_stays, CAUSE(cause, -ENOMEM), reterr);
 
         r = clear_alarms(w, &v, reterr);
         if (r < 0)
@@ -114,10 +114,10 @@ static int disarm_apply(void *world, Error **reterr) {
                             NOTES(w, job_notes).summary ?: "defragmented");
 }
 
-char *disarm_missing(Work *w) {
-        const char *cause = NOTES(w, defrag_notes).alarm_stays;
+Error *disarm_missing(Work *w) {
+        _cleanup_free_ Error *cause = notes_error(w, NOTES(w, defrag_notes).alarm_stays);
 
-        return cause ? format("the alarm NOSPACE stays, and etcd refuses writes: %s", cause) : NULL;
+        return cause ? error_new("the alarm NOSPACE stays, and etcd refuses writes: %s", cause) : NULL;
 }
 
 static void disarm_foresee(void *world, StepForecast *f) {

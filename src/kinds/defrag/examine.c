@@ -5,8 +5,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "defrag.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
@@ -28,9 +27,9 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
 
         if (v->cluster.alarms && strstr(v->cluster.alarms, "CORRUPT")) {
-                _cleanup_free_ char *text = view_explain_alarms(v, /* by_address= */ true);
+                _cleanup_free_ Error *text = view_explain_alarms(v, /* by_address= */ true);
 
-                return fail(reterr, -EUCLEAN, "%s", text ?: v->cluster.alarms);
+                return fail_with(reterr, -EUCLEAN, text ?: PLAIN(v->cluster.alarms));
         }
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -80,7 +79,7 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
                     " MiB are needed to defragment a copy of the database. Free some space on that host; %s%s",
                     h->address, free_bytes / (int64_t) MIB, needed / MIB,
                     advise("see", "df -h %s", h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT),
-                    ROOM_HINT(&h->facts));
+                    room_hint(&h->facts));
 }
 
 static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {

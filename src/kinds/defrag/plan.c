@@ -17,7 +17,7 @@ static const Step *const steps[] = {
 };
 /* clang-format on */
 
-static char *defrag_missing(Work *w) {
+static Error *defrag_missing(Work *w) {
         return txn_is_back(w->transaction) ? compact_missing(w) : disarm_missing(w);
 }
 

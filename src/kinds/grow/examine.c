@@ -2,8 +2,7 @@
 
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"
@@ -51,7 +50,7 @@ static int examine_cluster_once(Work *w, Error **reterr) {
         return examine_members_alone(w, reterr);
 }
 
-static int a_host_is_locked(Work *w, void *userdata, char **ret_by, Error **reterr) {
+static int a_host_is_locked(Work *w, void *userdata, Error **ret_by, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 int r;
 

@@ -4,8 +4,7 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/own-address.h"
 #include "engine/cnf-status.h"
 #include "engine/processes/ask.h"
@@ -84,12 +83,12 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
                         continue;
                 r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
-                        return fail(reterr, r, "%s/" CNF_FILE ": %s: %s", i->dir, error_text(why, r),
+                        return fail(reterr, r, "%s/" CNF_FILE ": %s: %s", i->dir, CAUSE(why, r),
                                     advise(NULL, "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir),
                                            address));
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,
-                                    error_text(why, r));
+                                    CAUSE(why, r));
                 r = strv_append(&missing, address);
                 if (r < 0)
                         return r;
@@ -108,7 +107,7 @@ static int check_java(Work *w, const Installer *i, Error **reterr) {
 
         r = program_run(w, &java, &end, &why);
         if (r < 0 && end.status <= 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (end.status != PROGRAM_NOT_FOUND && end.status != PROGRAM_NOT_EXECUTABLE)
                 return 0;
 

@@ -167,7 +167,7 @@ int folder_inspect(const char *dir, bool need_jar, Installer *ret, Error **reter
         if (r == -EACCES)
                 return inspect_closed_folder(dir, need_jar, error_text(why, r), ret, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (ret->uid == 0)
                 return 0;
 

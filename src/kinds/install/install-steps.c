@@ -6,9 +6,8 @@
 
 #include "install.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "deephaven/vendor-scripts.h"
 #include "disk/installer-run.h"
 #include "engine/cnf-status.h"
@@ -38,7 +37,7 @@ static bool ended_at_question(const ProgramEnd *end) {
         return false;
 }
 
-static int fail_at_question(const Work *w, const char *failure, Error **reterr) {
+static int fail_at_question(const Work *w, const Error *failure, Error **reterr) {
         return fail(reterr, -EREMOTEIO,
                     "%s after a question that nobody has answered. Add the line \"Answer=QUESTION => ANSWER\" to the "
                     "section [scripts] of /etc/dhetcd/dhetcd.conf. %s",
@@ -55,8 +54,8 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
         if (r < 0) {
                 program_log_end(w, p->argv[0], &end);
                 if (end.status > 0 && ended_at_question(&end))
-                        return fail_at_question(w, error_text(why, r), reterr);
-                return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_at_question(w, CAUSE(why, r), reterr);
+                return fail_with(reterr, r, why);
         }
 
         installer_done(i);
@@ -126,12 +125,12 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
 
         r = program_run(w, script, end, &failure);
         if (r < 0 && end->status <= 0)
-                return fail(reterr, r, "%s", error_text(failure, r));
+                return fail_with(reterr, r, failure);
 
         /* If the nodes had Deephaven before, a failure at an unanswered question would look like the expected
          * failure. */
         if (r < 0 && ended_at_question(end))
-                return fail_at_question(w, error_text(failure, r), reterr);
+                return fail_at_question(w, CAUSE(failure, r), reterr);
 
         /* The shell exits with 126 or 127 if it cannot run a program, and with a higher status if a signal has killed
          * one. */
@@ -181,8 +180,8 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         (void) (note_unfinished(w, NULL) < 0);
         if (r < 0) {
                 program_log_end(w, INSTALLER_SCRIPT, &end);
-                if (reterr && *reterr)
-                        (void) attach_lines(*reterr, INSTALLER_SCRIPT, end.lines, /* restricted= */ true);
+                error_attach(reterr,
+                             &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
                 return r;
         }
 
@@ -319,7 +318,7 @@ static int left(const Work *w, int error, Error **reterr) {
                     advise("Run it", "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
 }
 
-char *install_again_missing(Work *w) {
+Error *install_again_missing(Work *w) {
         Error *why = NULL;
 
         if (!NOTES(w, install_notes).complete)
@@ -345,7 +344,7 @@ static int install_again_apply(void *world, Error **reterr) {
         r = run_all(w, /* expects= */ false, &why);
         if (r < 0)
                 return fail(reterr, r, "the nodes are members, and the installer's last run failed: %s. %s",
-                            error_text(why, r),
+                            CAUSE(why, r),
                             advise("When that is fixed, run", "dhetcd install --installer-dir=%s",
                                    SHELL_QUOTED(installer_dir(w))));
         return 0;

@@ -26,4 +26,4 @@ int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
 /* For Plan.describe_aftermath and Plan.missing_after_takeover. */
 void install_describe_aftermath(Work *w, Aftermath *aftermath);
-char *install_again_missing(Work *w);
+Error *install_again_missing(Work *w);

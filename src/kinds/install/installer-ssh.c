@@ -2,8 +2,7 @@
 
 #include "installer-ssh.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "inspect/checks/check.h"
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
@@ -41,9 +40,9 @@ static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, Error *
         return program_run(l->work, &ssh, ret, reterr);
 }
 
-static const char *last_words(const Login *l, const char *program, const ProgramEnd *end) {
+static Phrase *last_words(const Login *l, const char *program, const ProgramEnd *end) {
         if (!end->lines)
-                return "it gives no reason";
+                return plain_phrase("it gives no reason");
         return quote(streq(program, "ssh") ? NULL : l->host, program, end->lines[strv_length(end->lines) - 1]);
 }
 
@@ -56,8 +55,8 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
 
 static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
-        _cleanup_free_ char *what = format("the installer's ssh from the account %s to %s@%s fails: %s", owner, l->user,
-                                           l->host, last_words(l, "ssh", end));
+        _cleanup_free_ Error *what = error_new("the installer's ssh from the account %s to %s@%s fails: %s", owner,
+                                               l->user, l->host, last_words(l, "ssh", end));
 
         if (!what)
                 return -ENOMEM;
@@ -115,11 +114,11 @@ static int try_login(const Login *l, Error **reterr) {
         if (end.status > 0)
                 return explain_sudo(l, &end, reterr);
 
-        return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, error_text(why, r));
+        return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, CAUSE(why, r));
 }
 
 int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Error **reterr) {
-        _cleanup_free_ char *of_this_host = NULL;
+        _cleanup_free_ Error *of_this_host = NULL;
         _cleanup_free_ Error *failures = NULL;
         bool names_user = installer_setting(i, "DH_SSH_USER");
         unsigned n_failures = 0;
@@ -159,7 +158,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
 
         if (result < 0 && names_user)
                 return fail(reterr, result, "%s. If the installer logs in differently, add --no-ssh-check",
-                            error_text(failures, result));
+                            CAUSE(failures, result));
 
         if (result < 0)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
@@ -167,7 +166,8 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                            error_text(failures, result));
         else if (of_this_host && names_user)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
-                           "It is unknown whether the installer logs in to its own host. If it does, %s", of_this_host);
+                           "It is unknown whether the installer logs in to its own host. If it does, %s",
+                           of_this_host->text);
         return 0;
 }
 

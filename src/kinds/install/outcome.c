@@ -2,8 +2,7 @@
 
 #include "outcome.h"
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
@@ -102,11 +101,11 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
                     advise("If they are new, add them, then run the installer again", "dhetcd add %s", hosts));
 }
 
-static const char *advise_output(const Work *w) {
+static Phrase *advise_output(const Work *w) {
         return advise("Its output", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
-int installer_judge(Work *w, const Installer *i, const char *failure, bool expects, Error **reterr) {
+int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(cnf_status_done) CnfStatus status = {};
         _cleanup_free_ Error *why = NULL;
@@ -119,9 +118,9 @@ int installer_judge(Work *w, const Installer *i, const char *failure, bool expec
 
         if (!failure && !installed_cnf_is_stale(nodes))
                 return 1;
-        if (!failure)
-                failure =
-                        INSTALLER_SCRIPT " ended with exit status 0, but " CNF_INSTALLED " still has other etcd nodes";
+        failure = failure
+                          ?: PLAIN(INSTALLER_SCRIPT " ended with exit status 0, but " CNF_INSTALLED
+                                                    " still has other etcd nodes");
 
         members_known = read_cnf_status(w, i, &status) >= 0;
         differs = members_known && (status.missing || status.removed || status.others);
@@ -131,7 +130,7 @@ int installer_judge(Work *w, const Installer *i, const char *failure, bool expec
                 if (r == -ECANCELED)
                         return r;
                 if (r < 0)
-                        return fail(reterr, r, "%s, and %s. %s", failure, error_text(why, r), advise_output(w));
+                        return fail(reterr, r, "%s, and %s. %s", failure, CAUSE(why, r), advise_output(w));
                 return 0;
         }
 
@@ -140,5 +139,5 @@ int installer_judge(Work *w, const Installer *i, const char *failure, bool expec
                             advise("If it is about etcd, see", "dhetcd doctor"));
 
         r = explain_difference(w, i, &status, &why);
-        return fail(reterr, r, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, error_text(why, r));
+        return fail(reterr, r, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, CAUSE(why, r));
 }

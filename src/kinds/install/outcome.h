@@ -9,4 +9,4 @@
 
 /* `failure` says how the script has ended, unless that was with status 0. With `expects`, it may stop at the check of
  * etcd, as the vendor's page says. Returns 1 if the installation is complete, and 0 if it has got that far. */
-int installer_judge(Work *w, const Installer *i, const char *failure, bool expects, Error **reterr) _must_check_;
+int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) _must_check_;

@@ -237,7 +237,7 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
         if (unit_failed_in_setup(state)) {
                 _cleanup_free_ char *why = unit_failure_text(r->unit, state);
 
-                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], error_text(why, -ENOMEM));
+                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why ?: strerror(ENOMEM));
         }
         if (streq(state->result, "timeout"))
                 return fail(reterr, -ETIME, "\"%s\" timed out after %llu s, and was stopped", p->argv[0],
@@ -326,7 +326,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
 
         (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
         if (!result)
-                return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], error_text(why, r));
+                return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], CAUSE(why, r));
         read_rest(&run.pipe);
 
         k = judge_program(&run, p, r, reterr);

@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/problem.h"
 #include "basic/string-util.h"
 #include "engine/gather.h"

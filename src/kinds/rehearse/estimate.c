@@ -77,7 +77,7 @@ int estimate_check_transfer(Work *w, Error **reterr) {
         text = format("A new node would time out, because it needs about %s for its data. Set SyncTimeoutSec=%" PRIu64
                       " in the section [job] of /etc/dhetcd/dhetcd.conf",
                       span, 2 * usec / USEC_PER_SEC);
-        return text ? problems_add(w, text, reterr) : -ENOMEM;
+        return text ? problems_add(w, PLAIN(text), reterr) : -ENOMEM;
 }
 
 static char *describe_outage(const Estimate *e) {

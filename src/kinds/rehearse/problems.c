@@ -4,8 +4,7 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/notes.h"
 #include "state.h"
 
@@ -46,20 +45,20 @@ static Trial prevented_by(const Finding *f) {
         return _TRIAL_END;
 }
 
-static int add_problem(Work *w, const char *host, const char *text, bool preflight, Trial prevents, Error **reterr) {
+static int add_problem(Work *w, const char *host, const Error *text, bool preflight, Trial prevents, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
-        const RehearsalProblem problem = { text, preflight, prevents };
+        const RehearsalProblem problem = { text->text, preflight, prevents };
 
         FOREACH_ITEM (known, &notes, problems)
-                if (streq(known->text, text))
+                if (streq(known->text, problem.text))
                         return 0;
 
-        work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Problem %zu: %s",
-                   notes.n_problems + 1, text);
-        return NOTE_APPEND(w, rehearse_notes, problems, &problem, reterr);
+        work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Error %zu: %s", notes.n_problems + 1,
+                   problem.text);
+        return NOTE_APPEND(w, rehearse_notes, problems, &problem, text, reterr);
 }
 
-int problems_add(Work *w, const char *text, Error **reterr) {
+int problems_add(Work *w, const Error *text, Error **reterr) {
         return add_problem(w, NULL, text, /* preflight= */ false, _TRIAL_END, reterr);
 }
 
@@ -72,7 +71,7 @@ static bool is_consequence(const View *v, const Finding *f) {
 
 int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, Error **reterr) {
         for (const Finding *f = findings->first; f; f = f->next) {
-                _cleanup_free_ char *message = finding_to_message(f);
+                _cleanup_free_ Error *message = finding_to_message(f);
                 bool preflight = moment == MOMENT_PREFLIGHT;
                 int r;
 
@@ -84,7 +83,7 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
                 if (!finding_refuses(f, moment)) {
                         if (preflight || !f->known)
                                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
-                                           message);
+                                           message->text);
                         continue;
                 }
                 if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
@@ -121,17 +120,19 @@ static int summarize(Work *w, Trial first_untried, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
         bool refused = problems_refuse_addition(w);
         size_t n = notes.n_problems;
+        _cleanup_free_ Error *first = NULL;
 
         assert(n > 0);
 
         for (Trial trial = first_untried; trial < _TRIAL_END; trial++)
                 problems_log_untried(w, trial_names[trial]);
+        first = notes_error(w, notes.problems[0].text);
         if (n == 1)
-                return fail(reterr, -EUCLEAN, "the addition would fail: %s", notes.problems[0].text);
+                return fail(reterr, -EUCLEAN, "the addition would fail: %s", first);
 
         return fail(reterr, -EUCLEAN, "the addition would fail with %zu problems; \"%s\" lists them. The first: %s%s%s",
-                    n, advise(NULL, "journalctl -p err DHETCD_JOB=%s", w->job), notes.problems[0].text,
-                    refused ? ". " : "", refused ? advise("For problems of the members, see", "dhetcd doctor") : "");
+                    n, advise(NULL, "journalctl -p err DHETCD_JOB=%s", w->job), first, refused ? ". " : "",
+                    refused ? advise("For problems of the members, see", "dhetcd doctor") : NULL);
 }
 
 int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
@@ -143,10 +144,10 @@ int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
                 return result;
 
         if (result < 0) {
-                _cleanup_free_ char *why = TAKE_PTR(*reterr);
+                _cleanup_free_ Error *why = TAKE_PTR(*reterr);
                 int r;
 
-                r = add_problem(w, NULL, error_text(why, result), trial == TRIAL_PREFLIGHT, next, reterr);
+                r = add_problem(w, NULL, CAUSE(why, result), trial == TRIAL_PREFLIGHT, next, reterr);
                 if (r < 0)
                         return r;
 

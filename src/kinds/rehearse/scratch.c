@@ -173,7 +173,7 @@ static bool unit_may_come_up(int error) {
 /* The outcome of one node's start. */
 typedef struct Started {
         int error;
-        char *why;
+        Error *why;
 } Started;
 
 typedef struct Starts {
@@ -242,7 +242,7 @@ static int start_together(Work *w, Error **reterr) {
                 if (node->error == -ECANCELED)
                         canceled = true;
                 else
-                        r = fail_also(reterr, r, node->error, error_text(node->why, node->error));
+                        r = fail_also(reterr, r, node->error, node->why);
         }
         return r >= 0 && canceled ? -ECANCELED : r;
 }

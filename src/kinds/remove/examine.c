@@ -5,8 +5,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
 #include "engine/steps/choose-hosts.h"
@@ -74,7 +73,7 @@ static int leave_out_silent_hosts(Work *w, const View *v, Error **reterr) {
 
                 h->reach = REACH_LOST;
                 work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
-                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error);
+                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error->text);
         }
         return 0;
 }

@@ -3,9 +3,8 @@
 /* What is known before a renewal: who the members are, and whether their certificates have expired. Every member takes
  * part, since one that misses the new certificates is locked out. */
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "deephaven/authorities.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/gather.h"
@@ -154,9 +153,9 @@ static int list_members(Work *w, Examined *x, Error **reterr) {
 
         r = plan_without_list(w, x, &why);
         if (r < 0)
-                return fail(reterr, r, "%s; and %s", error_text(why, r), error_text(silence, listed));
+                return fail(reterr, r, "%s; and %s", CAUSE(why, r), CAUSE(silence, listed));
         if (!find_expired(w))
-                return fail(reterr, listed, "%s", error_text(silence, listed));
+                return fail_with(reterr, listed, silence);
         return 0;
 }
 
@@ -173,7 +172,7 @@ static int check_all_work(const Work *w, const View *v, Error **reterr) {
                 if (!member_works(m) || m->lag > VOTER_LAG_MAX)
                         return fail(reterr, -EHOSTDOWN,
                                     "member %s is not healthy (%s), and a renewal needs every member. %s. %s",
-                                    h->address, m->error ?: "it does not keep up with the leader",
+                                    h->address, m->error ?: PLAIN("it does not keep up with the leader"),
                                     advise("See", "dhetcd doctor"),
                                     advise("If it is permanently lost", "dhetcd remove %s", h->address));
         }
@@ -246,7 +245,7 @@ static int announce(Work *w, const Host *expired) {
 }
 
 static int check_hosts(Work *w, Examined *x, Error **reterr) {
-        _cleanup_free_ char *alarms = view_explain_alarms(&x->view, /* by_address= */ true);
+        _cleanup_free_ Error *alarms = view_explain_alarms(&x->view, /* by_address= */ true);
         bool expired = find_expired(w);
         int r;
 

@@ -3,9 +3,8 @@
 /* The generator may make a new CA at each run, so the second phase of a renewal needs the package of the first. The
  * history says that there was one, and each of its hosts keeps the package. */
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "deephaven/package.h"
 #include "renew.h"
 

@@ -4,8 +4,7 @@
 
 #include <time.h>
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/forecast.h"
@@ -103,7 +102,7 @@ static int restart_apply(void *world, Error **reterr) {
         if (r >= 0)
                 r = distribute_plan(w, reterr);
         if (restarted < 0)
-                return fail(reterr, restarted, "%s", error_text(why, restarted));
+                return fail_with(reterr, restarted, why);
         return r;
 }
 

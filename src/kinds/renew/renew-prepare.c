@@ -64,7 +64,7 @@ const Step step_renew_generate = {
 
 typedef struct Prepared {
         RenewAnswer answer;
-        char *error;
+        Error *error;
         int r;
 } Prepared;
 

@@ -4,9 +4,8 @@
  * a reboot depends on them. */
 
 #include "basic/certificates.h"
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "engine/notes.h"
 #include "engine/steps/allowed-names.h"
@@ -40,12 +39,12 @@ static bool needs_own_data(const Work *w, const Host *h) {
                !facts->config.wal_dir && !facts->data_directory.link;
 }
 
-static char *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
+static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         if (fault != TRIAL_DAMAGED)
                 return NULL;
-        return format("Its data is damaged, which its journal does not show yet. %s. %s",
-                      advise_on(h->address, "Run", "systemctl start --no-block dh-etcd"),
-                      advise("Then see", "dhetcd doctor"));
+        return error_new("Its data is damaged, which its journal does not show yet. %s. %s",
+                         advise_on(h->address, "Run", "systemctl start --no-block dh-etcd"),
+                         advise("Then see", "dhetcd doctor"));
 }
 
 static int renew_try_apply(void *world, Error **reterr) {

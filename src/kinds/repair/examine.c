@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "inspect/checks/check.h"
@@ -60,7 +59,7 @@ static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
 
         if (v->cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN, "nothing can be fixed without the cluster's member list (%s); %s",
-                            v->cluster.error ?: "no quorum", advise("see", "dhetcd doctor"));
+                            v->cluster.error ?: PLAIN("no quorum"), advise("see", "dhetcd doctor"));
         return 0;
 }
 
@@ -77,11 +76,11 @@ static int choose_repairs(Work *w, Examined *x, Error **reterr) {
                         continue;
 
                 const Repair repair = { f->check->id, f->host, *f->fix };
-                r = NOTE_APPEND(w, repair_notes, repairs, &repair, reterr);
+                r = NOTE_APPEND(w, repair_notes, repairs, &repair, NULL, reterr);
                 if (r < 0)
                         return r;
 
-                work_progress(w, "to be fixed: %s on %s: %s", f->check->id, f->host, f->evidence);
+                work_progress(w, "to be fixed: %s on %s: %s", f->check->id, f->host, f->evidence->text);
         }
         return plan_hosts(w, &x->view);
 }

@@ -6,7 +6,7 @@
 #include "engine/hosts.h"
 #include "repair.h"
 
-static int repair_config_check(void *world, char **ret_why) {
+static int repair_config_check(void *world, Error **ret_why) {
         Work *w = world;
 
         return repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL)

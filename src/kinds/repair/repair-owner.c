@@ -3,7 +3,7 @@
 #include "engine/hosts.h"
 #include "repair.h"
 
-static int repair_owner_check(void *world, char **ret_why) {
+static int repair_owner_check(void *world, Error **ret_why) {
         return repair_find(world, "data-owner", NULL) ? 1 : skip_step(ret_why, "every data directory is owned by etcd");
 }
 

@@ -24,7 +24,7 @@ static bool needs_own_data(const Work *w, const Host *h) {
                !facts->config.wal_dir && !facts->data_directory.link;
 }
 
-static int repair_try_check(void *world, char **ret_why) {
+static int repair_try_check(void *world, Error **ret_why) {
         return is_changed(world, NULL) ? 1 : skip_step(ret_why, "no config.yaml and no data directory was changed");
 }
 

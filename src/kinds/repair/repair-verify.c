@@ -18,7 +18,7 @@ static int check_seen(const Work *w, const View *v, Error **reterr) {
 
         if (v->cluster.source != LIST_OF_QUORUM)
                 return fail(reterr, -EHOSTDOWN, "the cluster no longer returns its member list (%s)",
-                            v->cluster.error ?: "no quorum");
+                            v->cluster.error ?: PLAIN("no quorum"));
 
         FOREACH_ITEM (repair, &notes, repairs) {
                 const char *id = repair->id;

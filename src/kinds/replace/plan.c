@@ -5,8 +5,7 @@
  * It is never added again, so it leaves as late as possible: before the restarts for a new CA only where that saves
  * the quorum, and in any case after the vendor's scripts have made the new node's files. */
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "engine/cluster/remove-member.h"
@@ -119,11 +118,11 @@ static bool replace_removed_dead(Work *w) {
         return cluster_members(w, &members, NULL) < 0 || !etcd_members_find_id(members, work_old_member(w)->member_id);
 }
 
-static char *replace_missing(Work *w) {
+static Error *replace_missing(Work *w) {
         if (!replace_removed_dead(w))
                 return NULL;
-        return format("the dead member %s was removed from the cluster, but no new one was added. %s",
-                      work_old_member(w)->address, advise("Add one", "dhetcd add NODE"));
+        return error_new("the dead member %s was removed from the cluster, but no new one was added. %s",
+                         work_old_member(w)->address, advise("Add one", "dhetcd add NODE"));
 }
 
 static void describe_aftermath(Work *w, Aftermath *aftermath) {

@@ -3,8 +3,7 @@
 /* What a rescue finds before it changes anything: that this host is a voter, that the quorum is really lost, and what
  * there is to go on with. It reports the plan, and without --yes-i-lose-quorum that is the end. */
 
-#include "basic/error.h"
-#include "basic/problem.h"
+#include "basic/advice.h"
 #include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "engine/command-line.h"

@@ -50,7 +50,7 @@ int rescue_wait_alone(Work *w, uint64_t timeout, Error **reterr) {
                 if (r == 0 && now_boot() >= deadline)
                         r = -ETIMEDOUT;
                 if (r < 0)
-                        return fail(reterr, r, "%s", error_text(why, r));
+                        return fail_with(reterr, r, why);
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;

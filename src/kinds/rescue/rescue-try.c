@@ -3,9 +3,8 @@
 /* The member's etcd runs alone on a copy of its data, or of the backup's, before the real one is stopped. Without a
  * quorum the data does not change, so it can be copied while etcd runs. */
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "engine/command-line.h"
 #include "inspect/certificate-dates.h"
@@ -16,28 +15,29 @@ static bool is_survivor(const Work *w, const Host *h) {
         return h->this_host;
 }
 
-static char *advise_on_damage(const HostFacts *facts) {
-        return format("This member's data is damaged. %s",
-                      advise("Rescue another member, or restore a backup", "dhetcd restore %s",
-                             shell_word(facts->backup.job, "FILE")));
+static Error *advise_on_damage(const HostFacts *facts) {
+        return error_new("This member's data is damaged. %s",
+                         advise("Rescue another member, or restore a backup", "dhetcd restore %s",
+                                shell_word(facts->backup.job, "FILE")));
 }
 
-static char *advise_on_quota(const Work *w) {
+static Error *advise_on_quota(const Work *w) {
         _cleanup_free_ char *command = request_command(w->request, "compact");
 
         if (OPTIONS(w, rescue_options).compact || !command)
-                return strdup("Raise quota-backend-bytes in " DH_ETCD_CONFIG);
-        return strdup(advise("To discard the history of all keys too", "%s", command));
+                return error_new("Raise quota-backend-bytes in " DH_ETCD_CONFIG);
+        return error_new("%s", advise("To discard the history of all keys too", "%s", command));
 }
 
-static char *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
+static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         _cleanup_(host_facts_done) HostFacts facts = {};
 
         if (host_examine(h->client, CALL_TIMEOUT, &facts, NULL) < 0)
                 return NULL;
 
         if (member_has_expired(&facts, 0) || root_client_has_expired(&facts, 0))
-                return format("A certificate has expired. %s", advise("Get new ones first", "dhetcd renew --partial"));
+                return error_new("A certificate has expired. %s",
+                                 advise("Get new ones first", "dhetcd renew --partial"));
         if (restore_backup(w))
                 return restore_trial(w, NULL).advice(w, h, fault);
         if (fault == TRIAL_DAMAGED)

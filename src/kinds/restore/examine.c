@@ -3,9 +3,8 @@
 /* All that a restore can know before it changes anything: who the members are, which of them take part, and that the
  * backup is good. */
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
-#include "basic/problem.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"

@@ -138,11 +138,11 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
         r = proof_run(w, b, OPTIONS(w, restore_options).backup, own, &mending, &why);
         (void) unlink(path);
         if (r == -ENOKEY)
-                return fail(reterr, r, "%s. %s", error_text(why, r),
+                return fail(reterr, r, "%s. %s", CAUSE(why, r),
                             advise_option(w->request, NULL, "without-authentication",
                                           "To let everybody read and write without a password"));
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         if (b->auth_off && mending.enables_auth)
                 restore_say(w,

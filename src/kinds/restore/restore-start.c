@@ -42,7 +42,7 @@ static int on_majority(Work *w, bool (*wanted)(const Work *w, const Host *h), Ho
         if (r < 0 && r != -ESTALE && go_on_without_silent(w))
                 return on_hosts(w, wanted, work, reterr);
         if (r < 0)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
 
         return 0;
 }

@@ -61,7 +61,7 @@ static int restore_save_apply(void *world, Error **reterr) {
 
         r = step_backup.apply(world, &why);
         if (r == -ECANCELED || r == -ENOMEM || r == -ENOSPC)
-                return fail(reterr, r, "%s", error_text(why, r));
+                return fail_with(reterr, r, why);
         if (r < 0)
                 work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The current data is kept only in the members' data directories, not as a backup: %s",

@@ -4,9 +4,8 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "deephaven/tls/member-tls.h"
 #include "engine/command-line.h"
@@ -20,27 +19,27 @@ char *restore_command_without(const Work *w, const Host *h) {
         return option ? request_command(w->request, option) : NULL;
 }
 
-static char *advise_quota(const Work *w, const Host *h) {
-        return format("Raise the quota; %s",
-                      advise_on(h->address, "run",
-                                "sed -i -e '$a quota-backend-bytes: %" PRIu64 "' -e '/^quota-backend-bytes:/d' %s",
-                                2 * restore_backup(w)->bytes, DH_ETCD_CONFIG));
+static Error *advise_quota(const Work *w, const Host *h) {
+        return error_new("Raise the quota; %s",
+                         advise_on(h->address, "run",
+                                   "sed -i -e '$a quota-backend-bytes: %" PRIu64 "' -e '/^quota-backend-bytes:/d' %s",
+                                   2 * restore_backup(w)->bytes, DH_ETCD_CONFIG));
 }
 
-static char *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
+static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         _cleanup_free_ char *command = NULL;
 
         if (fault == TRIAL_FULL)
                 return advise_quota(w, h);
 
         if (h->this_host && fault == TRIAL_OTHER && !streq(h->facts.unit.load_state, "loaded"))
-                return strdup("The backup's configuration does not work on this host. Let the installer create a "
-                              "cluster, and restore into that");
+                return error_new("The backup's configuration does not work on this host. Let the installer create a "
+                                 "cluster, and restore into that");
         if (h->this_host)
                 return NULL;
 
         command = restore_command_without(w, h);
-        return command ? strdup(advise("To restore without this member", "%s", command)) : NULL;
+        return command ? error_new("%s", advise("To restore without this member", "%s", command)) : NULL;
 }
 
 Trial restore_trial(const Work *w, const char *staged_by) {

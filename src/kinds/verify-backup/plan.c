@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/problem.h"
 #include "deephaven/package-archive.h"
 #include "disk/backup/backup-store.h"

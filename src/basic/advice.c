@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "advice.h"
+
+#include <assert.h>
+
+#include "string-util.h"
+
+Phrase *advise_on(const char *host, const char *purpose, const char *command, ...) {
+        _cleanup_free_ char *line = NULL, *words = NULL;
+        NextCommand next;
+        va_list ap;
+
+        va_start(ap, command);
+        line = format_args(command, ap);
+        va_end(ap);
+        if (!line)
+                return NULL;
+
+        if (host)
+                words = format("%s%son %s: %s", purpose ?: "", purpose ? " " : "", host, line);
+        else if (purpose)
+                words = format("%s: %s", purpose, line);
+        else
+                words = strdup(line);
+        if (!words)
+                return NULL;
+        text_make_printable(words);
+
+        next = (NextCommand){ .command = line, .host = host, .text = purpose };
+        return as_phrase(error_copy(&(Error){ .text = words, .next = { &next, 1 } }));
+}
+
+Phrase *quote_lines(const char *host, const char *source, char *const *lines, const char *shown) {
+        Quotation q = { .source = source, .host = host, .lines = lines };
+        _cleanup_free_ char *line = NULL, *words = NULL;
+
+        assert(source);
+        assert(strv_length(lines) > 0);
+
+        line = text_limit(shown ?: lines[strv_length(lines) - 1], QUOTED_LINE_SIZE, /* printable= */ true);
+        if (!line)
+                return NULL;
+
+        words = format("\"%s\"", line);
+        return as_phrase(error_copy(&(Error){ .text = words, .evidence = &q, .n_evidence = 1 }));
+}
+
+Phrase *quote(const char *host, const char *source, const char *line) {
+        assert(line);
+
+        return quote_lines(host, source, (char *[]){ (char *) line, NULL }, /* shown= */ NULL);
+}
+
+const char *purpose_format(char ret[static PURPOSE_SIZE], const char *fmt, ...) {
+        va_list ap;
+
+        va_start(ap, fmt);
+        (void) vsnprintf(ret, PURPOSE_SIZE, fmt, ap);
+        va_end(ap);
+        return ret;
+}
+
+const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path) {
+        static const char apostrophe[] = "'\\''";
+        char *end = stpcpy(ret, "'");
+
+        assert(path);
+
+        for (const char *c = path; *c; c++) {
+                if ((size_t) (end - ret) + sizeof(apostrophe) >= SHELL_QUOTED_SIZE)
+                        return "PATH";
+                if (*c == '\'')
+                        end = stpcpy(end, apostrophe);
+                else
+                        *end++ = *c;
+        }
+        memcpy(end, "'", sizeof("'"));
+        return ret;
+}
