@@ -46,6 +46,13 @@ class RealTests(unittest.TestCase):
             if not cls.independent:
                 self.assertEqual(own, cls.tests[:len(own)])
 
+    def test_no_new_class_depends_on_its_order(self):
+        lines = (LAB.parent / "selftest/ordered-classes").read_text().splitlines()
+        allowed = {line for line in lines if not line.startswith("#")}
+        ordered = {cls.name for cls in self.classes if len(cls.tests) > 1 and not cls.independent}
+        self.assertFalse(ordered - allowed, "let each test run without the others, and declare independent = True")
+        self.assertFalse(allowed - ordered, "remove these lines from tests/selftest/ordered-classes")
+
     def listed(self, *argv, **env):
         return subprocess.run([LAB / "run-tests", "--list", *argv], env={**os.environ, **env}, capture_output=True,
                               text=True, check=True, timeout=120).stdout.split()
