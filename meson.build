@@ -16,6 +16,13 @@ add_project_arguments(cc.get_supported_arguments(
 if get_option('fuzz')
   add_project_arguments('-fsanitize=fuzzer-no-link', '-fno-sanitize-recover=all', language : 'c')
 endif
+if get_option('marks') != ''
+  # With DWARF 5, objdump 2.40 names the wrong file for the inline functions of a header.
+  add_project_arguments('-fsanitize-coverage=trace-pc', '-gdwarf-4', language : 'c')
+  # The link step compiles this file, so it is in every program and is not instrumented itself.
+  add_project_link_arguments('-Wl,--build-id', '-O2', '-DMARKS_FOLDER="@0@"'.format(get_option('marks')),
+    meson.current_source_dir() / 'tests/mark-blocks.c', language : 'c')
+endif
 
 libsystemd = dependency('libsystemd', version : '>= 239')
 libcurl = dependency('libcurl', version : '>= 7.61')

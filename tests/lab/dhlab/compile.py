@@ -6,8 +6,9 @@ import json
 import os
 import shutil
 import sys
+from collections.abc import Sequence
 
-from . import paths, rootfs
+from . import coverage, paths, rootfs
 from .errors import LabError
 from .run import run
 
@@ -16,9 +17,13 @@ if os.environ.get("DHETCD_LAB_OPTIMIZATION"):
     OPTIONS.append(f"-Doptimization={os.environ['DHETCD_LAB_OPTIMIZATION']}")
 
 
+def with_coverage(options: Sequence[str]) -> list[str]:
+    return [*options, *coverage.meson_options(coverage.HOST_FOLDER)] if coverage.enabled() else list(options)
+
+
 def staging(suite, options=()):
     """(build directory, staging directory) of this tree for a suite, of its own for other options."""
-    tree = hashlib.sha256("\n".join([str(paths.TREE), *options]).encode()).hexdigest()[:8]
+    tree = hashlib.sha256("\n".join([str(paths.TREE), *with_coverage(options)]).encode()).hexdigest()[:8]
     where = paths.cache() / f"dhetcd-{suite}-{tree}"
     return where / "build", where / "install"
 
@@ -33,17 +38,18 @@ def build(suite="trixie", options=(), say=lambda text: print(text, file=sys.stde
     stamp = work.parent / "installed"
     with lock(work):
         wanted = f"{root} {OPTIONS} {sources_digest()}"
-        if install.is_dir() and stamp.exists() and stamp.read_text() == wanted:
-            return install
-        stamp.unlink(missing_ok=True)
-        configure(root, work, install, [*OPTIONS, *options])
-        meson(root, work, install, ["meson", "compile", "-C", "/build"], "compile")
-        shutil.rmtree(install)
-        install.mkdir()
-        meson(root, work, install, ["env", "DESTDIR=/install", "meson", "install", "-C",
-                                    "/build", "--no-rebuild", "--quiet"], "install")
-        run(["systemctl", f"--root={install}", "preset-all", "--quiet"])  # as the packages do
-        stamp.write_text(wanted)
+        if not (install.is_dir() and stamp.exists() and stamp.read_text() == wanted):
+            stamp.unlink(missing_ok=True)
+            configure(root, work, install, [*OPTIONS, *with_coverage(options)])
+            meson(root, work, install, ["meson", "compile", "-C", "/build"], "compile")
+            shutil.rmtree(install)
+            install.mkdir()
+            meson(root, work, install, ["env", "DESTDIR=/install", "meson", "install", "-C",
+                                        "/build", "--no-rebuild", "--quiet"], "install")
+            run(["systemctl", f"--root={install}", "preset-all", "--quiet"])  # as the packages do
+            stamp.write_text(wanted)
+        if coverage.enabled():
+            coverage.register(coverage.programs_in(install))
     return install
 
 

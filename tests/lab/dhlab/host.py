@@ -8,7 +8,7 @@ import signal
 import socket
 import subprocess
 
-from . import cgroup, paths
+from . import cgroup, coverage, paths
 from .errors import LabError
 from .run import run, wait_until
 
@@ -37,11 +37,12 @@ class Host:
         shutil.rmtree(self.dir / "work", ignore_errors=True)
         (self.dir / "work").mkdir()
         (self.dir / "pid").unlink(missing_ok=True)
+        binds = [f"--bind={coverage.marks_folder()}:{coverage.HOST_FOLDER}"] if coverage.enabled() else []
         with open(self.dir / "console.log", "ab") as log:
             subprocess.run(
                 ["setsid", "--fork", "unshare", "--mount", "--propagation=private", "--",
                  str(paths.HERE / "launch-host"), str(self.dir), self.lab.overlay, self.cgroup,
-                 str(self.lab.net.path), self.name],
+                 str(self.lab.net.path), self.name, *binds],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, check=True, timeout=10,
                 env=ENVIRONMENT)
 

@@ -6,7 +6,7 @@ import pathlib
 import shutil
 from collections.abc import Callable
 
-from . import paths
+from . import coverage, paths
 from .errors import CannotRun
 from .host import Host
 from .run import run
@@ -52,11 +52,23 @@ def present_package() -> pathlib.Path:
     def export(tree: pathlib.Path) -> None:
         run(["cp", "--parents", "-t", tree, *files], cwd=paths.TREE)
 
-    return build("package-" + hashlib.sha256(bytes(paths.TREE)).hexdigest()[:8], digest.hexdigest(), export)
+    def export_marked(tree: pathlib.Path) -> None:
+        export(tree)
+        run(["sed", "-i", f"/^option('marks'/s|value : ''|value : '{coverage.HOST_FOLDER}'|",
+             tree / "meson_options.txt"])
+
+    name = "package-" + hashlib.sha256(bytes(paths.TREE)).hexdigest()[:8]
+    if not coverage.enabled():
+        return build(name, digest.hexdigest(), export)
+
+    deb = build(f"{name}-marked", digest.hexdigest(), export_marked, with_lines=True)
+    coverage.register(coverage.programs_in(deb.with_name("unpacked")))
+    return deb
 
 
-def build(name: str, content: str, export: Callable[[pathlib.Path], None]) -> pathlib.Path:
-    """The cached package of that name, built unless it is of this content already. Not optimized, which is faster."""
+def build(name: str, content: str, export: Callable[[pathlib.Path], None], with_lines: bool = False) -> pathlib.Path:
+    """The cached package of that name, built unless it is of this content already. Not optimized, which is faster.
+    With `with_lines` its programs keep their line numbers, and it is unpacked beside itself."""
     where = paths.cache() / name
     deb, stamp, work = where / "dhetcd.deb", where / "content", where / "work"
     with paths.lock(where / "lock", BUILD_SECONDS, name):
@@ -67,13 +79,17 @@ def build(name: str, content: str, export: Callable[[pathlib.Path], None]) -> pa
         tree.mkdir(parents=True)
         export(tree)
         run(["git", "init", "--quiet", tree])  # build-deb asks git for the files
+        debug, strip = ("-g1", "nostrip") if with_lines else ("-g0", "")
         run([tree / "contrib/packaging/build-deb", work], timeout=BUILD_SECONDS, env={
-            "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TMPDIR": str(work), "DEB_CFLAGS_APPEND": "-g0",
+            "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TMPDIR": str(work), "DEB_CFLAGS_APPEND": debug,
             "CCACHE_DIR": str(paths.cache() / "ccache"), "CCACHE_MAXSIZE": "1G", "CCACHE_BASEDIR": str(work),
             "DEB_BUILD_MAINT_OPTIONS": "reproducible=-fixfilepath,-fixdebugpath",  # they name a temporary folder
-            "DEB_BUILD_OPTIONS": "nocheck noopt noautodbgsym parallel=2"})
+            "DEB_BUILD_OPTIONS": f"nocheck noopt noautodbgsym parallel=2 {strip}"})
         stamp.unlink(missing_ok=True)
         next(work.glob("dhetcd_*.deb")).replace(deb)
+        if with_lines:
+            shutil.rmtree(where / "unpacked", ignore_errors=True)
+            run(["dpkg-deb", "--extract", deb, where / "unpacked"])
         stamp.write_text(content)
         shutil.rmtree(work)
     return deb
