@@ -87,7 +87,56 @@ class Run(TreeCase):
     def calls(self):
         lines = (self.tree / "calls").read_text().splitlines()
         (self.tree / "calls").unlink()
-        return lines
+        return [line for line in lines if not line.startswith("lab/run-tests --list")]
+
+    def whole_run(self, *argv, status=0):
+        """Runs tests/run with stand-ins for the compilers and etcd too. Returns its output."""
+        for name in ("old-compiler", "coverage", "lab/lives"):
+            self.program(name)
+        for name in ("bin/meson", "bin/ninja", "build-tests/gcc/tests/unit/test-etcd-client"):
+            self.write(name, "#!/bin/sh\n")
+        return self.call("env", f"PATH={self.tree}/bin:{os.environ['PATH']}", "ETCD_BIN=true", "ETCDCTL_BIN=true",
+                         "tests/run", *argv, status=status)
+
+    def test_the_seed_rotates_the_rare_parts(self):
+        rare = ("check/packaging", "fuzz/run", "old-compiler", "model/run")
+        for seed, runs, left_out in ((3, ["check/packaging"], "fuzz old model mutants"),
+                                     (4, ["fuzz/run"], "package old model mutants"),
+                                     (5, ["old-compiler", "model/run"], "package fuzz")):
+            said, calls = self.whole_run(f"--seed={seed}"), self.calls()
+            self.assertEqual([call.split()[0] for call in calls if call.startswith(rare)], runs)
+            self.assertIn(f"left out by the seed: {left_out},", said)
+            self.assertIn(f"crash/run --seed {seed}{' --no-mutants' if 'mutants' in left_out else ''}", calls)
+            self.assertLess({"check/format", f"check/analyzer --seed {seed}", f"lab/run-tests --seed {seed} --jobs 4"},
+                            set(calls))
+            self.assertRegex(said, r"passed .* gcc: (.*\n)+passed .* clang: ")
+
+        self.assertNotIn("left out", self.whole_run("--all", "--seed=3"))
+        self.assertLess({*rare, "check/analyzer"}, {call.split()[0] for call in self.calls()})
+
+    def test_a_failure_ends_the_preparation_of_the_lab(self):
+        if subprocess.run(["unshare", "--pid", "--fork", "--mount-proc", "true"], capture_output=True).returncode != 0:
+            self.skipTest("no PID namespace can be made here")
+        self.program("lab/run-tests", "setsid flock held sh -c 'touch begun; sleep 100'")
+        self.program("check/size", "until [ -e begun ]; do sleep 0.1; done; exit 1")
+        self.whole_run("--seed=3", status=1)
+        self.assertIn("lab/run-tests --prepare --seed 3", self.calls())
+        self.call("flock", "--timeout=20", "held", "true")
+
+    def test_coverage_of_everything(self):
+        for name in ("crash/run", "lab/run-tests"):
+            self.program(name, '[ "$DHETCD_COVERAGE" = 1 ]')
+        self.write("build-tests/coverage/old", "")
+        self.whole_run("--all", "--seed=7", "coverage")
+        self.assertEqual(self.calls(), ["coverage --build", "crash/run --seed 7 --no-mutants",
+                                        "lab/run-tests --seed 7 --jobs 4 --all", "coverage"])
+        self.assertFalse((self.tree / "build-tests/coverage/old").exists())
+
+        self.write("build-tests/coverage/new", "")
+        self.whole_run("--all", "--resume", "--seed=7", "coverage")
+        self.assertEqual(self.calls(), ["coverage --build", "lab/run-tests --seed 7 --jobs 4 --all --resume",
+                                        "coverage"])
+        self.assertTrue((self.tree / "build-tests/coverage/new").exists())
 
     def test_order_and_seed(self):
         self.program("lab/run-tests", "echo 'lab: 3 of 9 tests ran'")

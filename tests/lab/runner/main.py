@@ -29,6 +29,7 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, help="draws the rotation (default: what tests/seed prints)")
     parser.add_argument("--all", action="store_true", help="run every test")
     parser.add_argument("--list", action="store_true", help="print the tests that would run, and run none")
+    parser.add_argument("--prepare", action="store_true", help="unpack and compile what the tests need, and run none")
     parser.add_argument("--jobs", type=int, default=draw.LABS, help=f"labs at a time ({draw.LABS})")
     parser.add_argument("--resume", action="store_true", help="keep the tests that have passed, at whichever commit, "
                         "and run the failed and missing ones")
@@ -118,6 +119,10 @@ def work(args: argparse.Namespace) -> int:
         return 0
     print(how, flush=True)
     preconditions.check()
+    if args.prepare:
+        unmet = prepare(draw.needs_of(draw.batches(classes, chosen)))
+        print(*set(unmet.values()), sep="\n")
+        return 1 if unmet else 0
     record = Record(args.results.resolve(), commit(), args.resume)
     return run_tests(classes, chosen, record, args.jobs, args.seed)
 
