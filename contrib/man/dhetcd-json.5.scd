@@ -90,7 +90,7 @@ program should run only those that it knows.
 
 *remains*
 	What stays behind, as tasks with *id*, *text* and *command*. The IDs are "data" (moved aside), "file" (changed by somebody else, and not rolled
-	back) and "host" (left out).
+	back), "displaced" (changed while a script ran, rolled back, and kept as a copy) and "host" (left out).
 
 *deephaven*
 	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before.

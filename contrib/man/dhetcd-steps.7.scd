@@ -94,7 +94,7 @@ that user gets the data directory, and a failed script is run once more.
 
 *start*: "enable_dh_etcd_systemd.sh" on the new node
 	This script runs on the host itself, and can write only unit files and _/etc/etcd/dh_. A rollback puts back the units with "etcd" in their name,
-	and removes new ones that begin with "dh-etcd". It keeps and reports other new files, which may be somebody else's.
+	and removes the new ones. It keeps a copy of each file that it displaces; see *WritePaths=* in *dhetcd.conf*(5).
 
 	As long as data arrives, the job waits up to *SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*.
 	A learner that receives a raft snapshot often waits 7 seconds more, so the job restarts it once. It does not if the transfer took more than 3.5

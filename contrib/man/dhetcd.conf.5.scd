@@ -129,9 +129,12 @@ login shell before the connection is established is ignored.
 	that does not exist yet, the parent directory is writable, but only the path itself is put back. Default: none.
 
 	The generator and the packager write to copies of these directories, which are discarded if the script fails. The script that enables
-	etcd writes in place, and so does any script to a single file or a new directory. *ptrace*(2) then shows which paths only the script has
-	changed; a rollback puts those back, and reports the others. Where tracing is forbidden, it puts back only the unit and the files that are
-	listed singly.
+	etcd writes in place, and so does any script to a single file or a new directory. These paths are then compared just before and after the
+	script's run, and a rollback puts every difference back, also one that another program has made in that time. It keeps each file that it
+	removes or replaces in _/var/lib/dhetcd/displaced/JOB_, and names it. A file that changed after the script had ended stays.
+
+	If the script was interrupted, the second comparison takes place at the retry or the rollback. A file that was written after the host's
+	next boot stays.
 
 	The logs of *sudo*(8) need no setting, and are never rolled back: _/var/log/sudo-io_, and the _logfile_ and _iolog_dir_ in _/etc/sudoers_
 	and the files that it includes.

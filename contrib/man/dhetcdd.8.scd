@@ -87,6 +87,10 @@ _/var/lib/dhetcd/host/JOB_
 	On every host of the job: its snapshots (_snapshots/STEP/files_), its plan for a takeover (_plan.json_), and how it ended (_outcome.json_). The
 	folder has etcd's keys, so only root can read it.
 
+_/var/lib/dhetcd/displaced/JOB/STEP_
+	The files that a rollback has removed or replaced where a vendor's script had written in place, each below its own path. A step's second
+	run of a script has _STEP.2_. The files are never pruned; remove the folder once you need nothing in it.
+
 At an unlock and at its start, *dhetcdd* removes the records and snapshots beyond *KeepJobs=* or *KeepDays=*. It keeps those of the job that holds the
 lock, and any that it cannot read; see _/usr/share/doc/dhetcd/upgrading.md_.
 

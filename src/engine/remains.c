@@ -7,6 +7,7 @@
 #include "hosts.h"
 #include "left-to-do.h"
 #include "notes.h"
+#include "protocol/displaced.h"
 
 #define MIB (1024U * 1024U)
 
@@ -44,6 +45,22 @@ static void add_data_of_host(const Work *w, const Host *h, Tasks *remains) {
         }
 }
 
+static void add_kept_file(const Host *h, const char *path, Tasks *remains) {
+        const char *origin = displaced_origin(path);
+
+        if (origin)
+                return add_remainder(remains, "displaced",
+                                     format("%s on %s changed while a vendor's script ran, and was rolled back. The "
+                                            "changed file is kept as %s",
+                                            origin, h->address, path),
+                                     /* command= */ NULL);
+
+        add_remainder(
+                remains, "file",
+                format("%s on %s was not rolled back, because somebody else may have changed it", path, h->address),
+                /* command= */ NULL);
+}
+
 /* The files come last, and the last place of the list counts those that do not fit. */
 static void add_kept_files(Work *w, Tasks *remains) {
         size_t left = 0;
@@ -56,13 +73,11 @@ static void add_kept_files(Work *w, Tasks *remains) {
                         if (left > 1 && remains->n + 1 == TASKS_MAX)
                                 return add_remainder(
                                         remains, "file",
-                                        format("%zu more files were not rolled back. On each host, see", left),
+                                        format("%zu more files were displaced or not rolled back. On each host, see",
+                                               left),
                                         format("journalctl -p warning DHETCD_JOB=%s", w->job));
 
-                        add_remainder(remains, "file",
-                                      format("%s on %s was not rolled back, because somebody else may have changed it",
-                                             *path, h->address),
-                                      /* command= */ NULL);
+                        add_kept_file(h, *path, remains);
                         left--;
                 }
 }

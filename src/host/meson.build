@@ -72,7 +72,7 @@ host_sources = files(
   'scripts/transfer-watch.c',
 )
 # The worker runs the installer in the same way.
-dialog_sources = files('scripts/dialog.c', 'scripts/write-trace.c')
+dialog_sources = files('scripts/dialog.c')
 executable('dhetcd-host', host_sources, dialog_sources,
   c_args : path_args,
   dependencies : [remote, disk, txn, traits],

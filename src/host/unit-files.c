@@ -4,10 +4,10 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "disk/roots.h"
-#include "host/scripts/elsewhere.h"
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
+
+#define UNIT_DIR "/etc/systemd/system/"
 
 static const NoteKind note_kind = { "unit-files" };
 
@@ -27,18 +27,15 @@ int unit_files_begin(const Call *c, char **reterr) {
 
 /* Once: what is changed from then on is somebody else's. */
 static int take_made(const Call *c, const char *step, const void *note, char **reterr) {
+        static char *const files[] = { (char *) UNIT_DIR DH_ETCD_UNIT,
+                                       (char *) UNIT_DIR "multi-user.target.wants/" DH_ETCD_UNIT, NULL };
         _cleanup_free_ char *path = call_snapshot(c, step);
-        _cleanup_strv_ char **own = NULL;
         int r;
 
         if (!path)
                 return -ENOMEM;
 
-        r = elsewhere_find_own(c, step, host_unit_files, &own, reterr);
-        if (r < 0)
-                return r;
-
-        r = snapshot_take_in_place(path, host_unit_files, own, reterr);
+        r = snapshot_take_copy(path, /* at= */ "", files, reterr);
         if (r < 0 && r != -ENOENT)
                 return r;
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* systemd, and the vendor's script that enables dh-etcd, change the files of the unit in place. The second call
- * records the step's changes since the first; if the step was killed in between, the undo does that. */
+/* systemd enables and disables dh-etcd in place. The second call records the step's changes since the first; if the
+ * step was killed in between, the undo does that. */
 
 #include "method.h"
 

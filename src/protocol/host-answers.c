@@ -54,7 +54,8 @@ DEFINE_RECORD(RenewAnswer, renew_answer,
 
 DEFINE_RECORD(ChangedAnswer, changed_answer,
         FIELD(changed),
-        FIELD(kept, .empty = EMPTY_OMIT));
+        FIELD(kept, .empty = EMPTY_OMIT),
+        FIELD(displaced, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(PartAnswer, part_answer,
         FIELD(total, .required = true));

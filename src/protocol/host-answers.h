@@ -94,7 +94,8 @@ DECLARE_RECORD(RenewAnswer, renew_answer);
 typedef struct ChangedAnswer {
         Pool *pool;
         bool changed;
-        char *const *kept; /* of Undo: the files that somebody else has changed, and that stay so */
+        char *const *kept;      /* of Undo: the files that somebody else has changed, and that stay so */
+        char *const *displaced; /* of Undo: the copies of files that it has removed or replaced */
 } ChangedAnswer;
 DECLARE_RECORD(ChangedAnswer, changed_answer);
 

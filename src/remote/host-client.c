@@ -299,6 +299,9 @@ int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, ch
         STRV_FOREACH (path, answer.kept)
                 if (!strv_contains(*kept, *path) && strv_append(kept, *path) < 0)
                         return -ENOMEM;
+        STRV_FOREACH (copy, answer.displaced)
+                if (!strv_contains(*kept, *copy) && strv_append(kept, *copy) < 0)
+                        return -ENOMEM;
 
         return answer.changed;
 }

@@ -109,7 +109,7 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
  * moved aside (what etcd wrote meanwhile is moved aside in its turn, never deleted). A file that somebody else has
  * changed meanwhile stays as it is, and is logged to the journal. Calls of the job that still run are stopped first,
  * and from then on no other is heeded. -EREMOTEIO names what is still not as it was. The files that stay are added to
- * *kept. */
+ * *kept, and so are the copies of displaced files (protocol/displaced.h). */
 int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, char **reterr) _must_check_;
 
 /* Survey(…): what the host can reach, as protocol/survey.h has it. `job` may be NULL.

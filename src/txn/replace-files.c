@@ -21,6 +21,9 @@
 #define UNFINISHED ".dhetcd-new-" /* and a random number: a file or link that is about to be renamed into place */
 #define CHANGED_MEANWHILE "%s was changed by somebody else during the job"
 
+/* 1.3.0 began the note of a change in place with this line. Each other line is a path that the undo may revert. */
+#define OWN_PATHS "in place\n"
+
 /* A path that differs; NULL, or an absent root: nothing is there. */
 typedef struct Difference {
         const TreeEntry *from, *to;
@@ -29,12 +32,13 @@ typedef struct Difference {
 
 typedef struct Change {
         Tree *from, *to;
-        char *to_at; /* where the files of the second are */
+        char *from_at, *to_at; /* where their files are */
         Difference *items;
         size_t n;
         bool undo;
-        const char *own; /* the note of a change that was made in place, so that others may have had a part in it */
-        char ***kept;    /* paths that are left alone; without it, and no undo, nothing may be */
+        char *own_paths; /* a note that begins with OWN_PATHS, or NULL */
+        InPlace in_place;
+        char ***kept; /* paths that are left alone; without it, and no undo, nothing may be */
         int changed;
 
         char *dir; /* the directory that is worked in, open */
@@ -45,7 +49,10 @@ typedef struct Change {
 
 static void change_done(Change *c) {
         free(c->items);
+        free(c->from_at);
         free(c->to_at);
+        free(c->own_paths);
+        in_place_done(&c->in_place);
         tree_free(c->from);
         tree_free(c->to);
         free(c->dir);
@@ -176,16 +183,54 @@ static int keep_path(Change *c, const char *path) {
         return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
 }
 
-static bool is_foreign(const Change *c, const char *path) {
+static bool is_earlier(const struct timespec *a, const struct timespec *b) {
+        return a->tv_sec < b->tv_sec || (a->tv_sec == b->tv_sec && a->tv_nsec < b->tv_nsec);
+}
+
+static bool is_listed(const char *lines, const char *path) {
         size_t n = strlen(path);
 
-        if (!c->own)
-                return false;
-
-        for (const char *line = strchr(c->own, '\n'); line; line = strchr(line + 1, '\n'))
+        for (const char *line = strchr(lines, '\n'); line; line = strchr(line + 1, '\n'))
                 if (strncmp(line + 1, path, n) == 0 && line[n + 1] == '\n')
-                        return false;
-        return true;
+                        return true;
+        return false;
+}
+
+/* Returns whether a difference that arose in place is known to be somebody else's. */
+static bool is_foreign(const Change *c, const char *path, const TreeEntry *made) {
+        const struct timespec ended = { (time_t) (c->in_place.ended / USEC_PER_SEC),
+                                        (long) (c->in_place.ended % USEC_PER_SEC) * 1000 };
+
+        if (c->own_paths)
+                return !is_listed(c->own_paths, path);
+        if (strv_covers(c->in_place.spared, path))
+                return true;
+        if (c->in_place.ended == 0 || !tree_is_there(made) || S_ISDIR(made->st.st_mode))
+                return false;
+        return is_earlier(&ended, &made->st.st_mtim);
+}
+
+/* The file has the content of its copy in SNAPSHOT.made. A link to that copy needs no room on the disk, and no access
+ * to a folder of another account. */
+static int keep_displaced(const Change *c, const char *path) {
+        _cleanup_free_ char *from = format("%s%s", c->from_at, path), *to = format("%s%s", c->in_place.displaced, path);
+        _cleanup_free_ char *folder = to ? strndup(to, (size_t) (strrchr(to, '/') - to)) : NULL;
+        int r;
+
+        if (!from || !folder)
+                return -ENOMEM;
+
+        r = mkdir_durable(folder, 0700);
+        if (r < 0)
+                return r;
+        if (linkat(AT_FDCWD, from, AT_FDCWD, to, 0) < 0 && errno != EEXIST)
+                return -errno;
+
+        return fsync_parent(to);
+}
+
+static bool loses_content(const TreeEntry *now, const TreeEntry *to) {
+        return tree_is_there(now) && !S_ISDIR(now->st.st_mode) && !has_same_content(now, to);
 }
 
 /* Returns 1 if the entries below the path must be removed first. */
@@ -207,8 +252,14 @@ static int change_path(Change *c, const Difference *d, char **reterr) {
                 return 0;
         if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to))
                 return c->undo || c->kept ? keep_path(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
-        if (is_foreign(c, path))
+        if (is_foreign(c, path, d->from))
                 return keep_path(c, path);
+        if (c->in_place.displaced && loses_content(&now, d->to)) {
+                r = keep_displaced(c, path);
+                if (r < 0)
+                        return fail(reterr, r, "%s cannot be kept in %s: %s", path, c->in_place.displaced,
+                                    strerror(-r));
+        }
 
         r = make_it(c, name, &now, d->to);
         if (r == -ENOTEMPTY)
@@ -233,10 +284,6 @@ static void note_times(Change *c) {
                 c->items[i].directory_time =
                         dir && lstat(dir, &st) == 0 ? st.st_mtim : (struct timespec){ INT64_MAX, 0 };
         }
-}
-
-static bool is_earlier(const struct timespec *a, const struct timespec *b) {
-        return a->tv_sec < b->tv_sec || (a->tv_sec == b->tv_sec && a->tv_nsec < b->tv_nsec);
 }
 
 /* Every directory in which something was changed, also by a process that died in it: an undo gives it its old time
@@ -336,8 +383,11 @@ static int load_change(Change *c, const char *path, char **reterr) {
         if (getrandom(&number, sizeof(number), 0) != sizeof(number))
                 return -EIO;
         (void) snprintf(c->unfinished, sizeof(c->unfinished), UNFINISHED "%016" PRIx64, number);
+        if (!made)
+                return -ENOMEM;
+        c->from_at = format("%s/" SNAPSHOT_FILES, c->undo ? made : path);
         c->to_at = format("%s/" SNAPSHOT_FILES, c->undo ? path : made);
-        if (!made || !c->to_at)
+        if (!c->from_at || !c->to_at)
                 return -ENOMEM;
         r = snapshot_load(path, c->undo ? &c->to : &c->from, NULL, reterr);
         if (r >= 0)
@@ -377,20 +427,40 @@ int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, voi
         return r < 0 ? r : check_all(&c, reterr);
 }
 
+/* Only a change that was made in place has a note. */
+static int load_note(Change *c, const char *made, char **reterr) {
+        _cleanup_json_ json_t *json = NULL;
+        _cleanup_free_ char *note = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        r = snapshot_describe(made, digest, &note, reterr);
+        if (r < 0 || !note)
+                return r;
+
+        if (strncmp(note, OWN_PATHS, strlen(OWN_PATHS)) == 0) {
+                c->own_paths = TAKE_PTR(note);
+                return 0;
+        }
+
+        json = json_loads(note, 0, NULL);
+        r = in_place_read(json, &c->in_place, NULL);
+        if (r < 0)
+                return fail(reterr, r, "the note of the snapshot %s is damaged", made);
+        return 0;
+}
+
 int snapshot_undo(const char *path, char ***kept, char **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .undo = true, .kept = kept };
-        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path), *note = NULL;
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
         int r = made ? load_change(&c, path, reterr) : -ENOMEM, changed;
-        char digest[DIGEST_HEX_SIZE];
 
         if (r < 0)
                 return r == -ENOENT ? 0 : r;
-        r = snapshot_describe(made, digest, &note, reterr);
+        r = load_note(&c, made, reterr);
         if (r < 0)
                 return r;
 
-        if (note && strncmp(note, SNAPSHOT_IN_PLACE, strlen(SNAPSHOT_IN_PLACE)) == 0)
-                c.own = note;
         changed = change_all(&c, reterr);
         if (changed < 0)
                 return changed;

@@ -3,9 +3,6 @@
 
 #include "tree.h"
 
-/* The first line in the note of a SNAPSHOT.made that was taken of the roots themselves. Each other line is a path that
- * belongs to the change. */
-#define SNAPSHOT_IN_PLACE "in place\n"
 #define SNAPSHOT_FILES "files"
 
 /* Loads the entries of a snapshot. *ret_roots (may be NULL) is a string vector. A content that is damaged is noticed

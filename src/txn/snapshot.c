@@ -2,6 +2,7 @@
 
 #include "snapshot.h"
 
+#include <assert.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <string.h>
@@ -35,6 +36,11 @@ DEFINE_RECORD(SnapshotInfo, snapshot_info,
         FIELD(sequence, .required = true),
         FIELD(roots, .required = true),
         FIELD(contents, .required = true));
+
+DEFINE_RECORD(InPlace, in_place,
+        FIELD(displaced, .required = true),
+        FIELD(spared),
+        FIELD(ended));
 /* clang-format on */
 
 /* The caller calls snapshot_info_done() also after a failure. */
@@ -273,19 +279,14 @@ int snapshot_take_copy(const char *path, const char *at, char *const *roots, cha
         return store_made(path, at, roots, /* note= */ NULL, reterr);
 }
 
-int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, char **reterr) {
-        _cleanup_free_ char *lines = NULL, *note = NULL;
-        _cleanup_strv_ char **storable = NULL;
+int snapshot_take_in_place(const char *path, char *const *roots, const InPlace *in_place, char **reterr) {
+        _cleanup_json_ json_t *json = NULL;
+        _cleanup_free_ char *note = NULL;
 
-        STRV_FOREACH (item, own) {
-                _cleanup_json_ json_t *text = json_string(*item);
+        assert(in_place && in_place->displaced);
 
-                if (text && !strchr(*item, '\n') && strv_append(&storable, *item) < 0)
-                        return -ENOMEM;
-        }
-
-        lines = strv_join(storable, "\n");
-        note = lines ? format(SNAPSHOT_IN_PLACE "%s\n", lines) : NULL;
+        json = in_place_write(in_place);
+        note = json ? json_to_text(json, JSON_COMPACT) : NULL;
         if (!note)
                 return -ENOMEM;
 
@@ -344,6 +345,23 @@ int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE],
                 *ret_note = copy_or_null(info.note);
                 return info.note && !*ret_note ? -ENOMEM : 0;
         }
+        return 0;
+}
+
+int snapshot_list_displaced(const char *dir, char ***ret, char **reterr) {
+        _cleanup_(tree_freep) Tree *t = NULL;
+        _cleanup_strv_ char **list = NULL;
+        int r;
+
+        r = tree_list("", (char *const[]){ (char *) dir, NULL }, &t, reterr);
+        if (r < 0)
+                return r;
+
+        for (const TreeEntry *e = t->entries; e < t->entries + t->n; e++)
+                if (tree_is_there(e) && !S_ISDIR(e->st.st_mode) && strv_append(&list, e->path) < 0)
+                        return -ENOMEM;
+
+        *ret = TAKE_PTR(list);
         return 0;
 }
 

@@ -21,6 +21,7 @@
 
 #include "basic/digest.h"
 #include "basic/json-util.h"
+#include "basic/record.h"
 
 /* Takes a snapshot of `roots` (absolute, NULL-terminated). `note` (NULL or a short text, such as the unit's state as
  * JSON) is kept with it. Idempotent: where it exists it is left alone and its digest is returned. Equal digests are
@@ -52,9 +53,20 @@ int snapshot_copy_now(char *const *roots, const char *to, char **reterr) _must_c
  * snapshot_take(). */
 int snapshot_take_copy(const char *path, const char *at, char *const *roots, char **reterr) _must_check_;
 
-/* The same of roots to which others may have written too. The undo reverts only the paths in `own`, and keeps the
- * rest. */
-int snapshot_take_in_place(const char *path, char *const *roots, char *const *own, char **reterr) _must_check_;
+/* How to undo a change of roots to which others may have written too. */
+typedef struct InPlace {
+        Pool *pool;
+        const char *displaced; /* before the undo removes or replaces the content of /A/B, it keeps it at A/B below */
+        char *const *spared;   /* the undo leaves these trees alone */
+        uint64_t ended;        /* and also a file written after this time, in CLOCK_REALTIME, unless that is 0 */
+} InPlace;
+DECLARE_RECORD(InPlace, in_place);
+
+/* Takes SNAPSHOT.made of such roots. `displaced` must be on the snapshot's file system. */
+int snapshot_take_in_place(const char *path, char *const *roots, const InPlace *in_place, char **reterr) _must_check_;
+
+/* Lists the files and links that undos have kept below a folder. Caller frees; NULL where there is none. */
+int snapshot_list_displaced(const char *dir, char ***ret, char **reterr) _must_check_;
 
 /* Makes every path that differs between the snapshot and SNAPSHOT.made what it is in the second. First of all each of
  * them is checked: -EAGAIN where one is as in neither, since somebody else has changed it, and -EPERM or -EBUSY where

@@ -127,8 +127,100 @@ static void make_three(void) {
         change_three();
 }
 
+static void expect_text(const char *path, const char *expected) {
+        _cleanup_free_ char *text = NULL;
+
+        assert_int_equal(read_file(path, 100, false, &text, NULL), 0);
+        assert_string_equal(text, expected);
+}
+
+static void expect_displaced(const char *name, const char *expected) {
+        _cleanup_free_ char *copy = format("%s/displaced%s", dir, at(name));
+
+        expect_text(copy, expected);
+}
+
+static size_t count_displaced(void) {
+        _cleanup_strv_ char **copies = NULL;
+
+        assert_int_equal(snapshot_list_displaced(at("displaced"), &copies, NULL), 0);
+        return strv_length(copies);
+}
+
+static void made_in_place(InPlace in_place) {
+        _cleanup_free_ char *displaced = strdup(at("displaced"));
+
+        in_place.displaced = displaced;
+        assert_int_equal(snapshot_take_in_place(in_store("before"), NULL, &in_place, NULL), 1);
+}
+
 static void test_in_place(void **state) {
-        _cleanup_free_ char *new_file = strdup(at("tree/a/new")), *text = NULL;
+        char digest[DIGEST_HEX_SIZE];
+
+        take("before", digest);
+        assert_int_equal(mkdir(at("tree/a/new"), 0700), 0);
+        put("tree/a/new/file", "new", 0600, 7);
+        assert_int_equal(symlink("file", at("tree/a/new/link")), 0);
+        put("lone", "edited", 0600, 7);
+        assert_int_equal(chmod(at("tree/c2ca0c898/same.key"), 0444), 0); /* no content is lost */
+        made_in_place((InPlace){});
+        assert_int_equal(count_displaced(), 0);
+
+        undo("before");
+        expect_digest(digest);
+        assert_int_equal(count_displaced(), 3);
+        expect_displaced("tree/a/new/file", "new");
+        expect_displaced("lone", "edited");
+}
+
+/* A file goes only once its copy exists. The next undo goes on from there. */
+static void test_in_place_without_a_copy(void **state) {
+        char digest[DIGEST_HEX_SIZE];
+
+        take("before", digest);
+        put("lone", "edited", 0600, 7);
+        made_in_place((InPlace){});
+
+        put("displaced", "in the way", 0600, 7);
+        assert_int_equal(snapshot_undo(in_store("before"), NULL, NULL), -ENOTDIR);
+        expect_text(lone, "edited");
+
+        assert_int_equal(unlink(at("displaced")), 0);
+        undo("before");
+        expect_digest(digest);
+        expect_displaced("lone", "edited");
+}
+
+static void test_in_place_keeps_known_changes_of_others(void **state) {
+        _cleanup_free_ char *logs = strdup(at("tree/a/logs"));
+        _cleanup_strv_ char **kept = NULL;
+        char digest[DIGEST_HEX_SIZE];
+
+        take("before", digest);
+        assert_int_equal(mkdir(logs, 0700), 0);
+        put("tree/a/logs/session", "spared", 0600, 7);
+        put("tree/a/early", "the script's", 0600, 7);
+        put("tree/a/late", "after the boot", 0600, 7);
+        put("lone", "the script's", 0600, 7);
+        assert_int_equal(utimensat(AT_FDCWD, at("tree/a/logs/session"), (struct timespec[]){ {}, { 9 } }, 0), 0);
+        assert_int_equal(utimensat(AT_FDCWD, at("tree/a/early"), (struct timespec[]){ {}, { 10, 1000 } }, 0), 0);
+        assert_int_equal(utimensat(AT_FDCWD, at("tree/a/late"), (struct timespec[]){ {}, { 10, 3000 } }, 0), 0);
+        assert_int_equal(utimensat(AT_FDCWD, lone, (struct timespec[]){ {}, { 9 } }, 0), 0);
+        made_in_place((InPlace){ .spared = (char *[]){ logs, NULL }, .ended = 10 * USEC_PER_SEC + 2 });
+        put("lone", "after the script", 0600, 7);
+
+        assert_int_equal(snapshot_undo(in_store("before"), &kept, NULL), 1);
+        assert_int_equal(strv_length(kept), 4);
+        expect_text(at("tree/a/logs/session"), "spared");
+        expect_text(at("tree/a/late"), "after the boot");
+        expect_text(lone, "after the script");
+        assert_int_equal(count_displaced(), 1);
+        expect_displaced("tree/a/early", "the script's");
+}
+
+/* The note of that release lists the script's own paths. */
+static void test_in_place_of_1_3_0(void **state) {
+        _cleanup_free_ char *note = format("in place\n%s\n", at("tree/a/new"));
         _cleanup_strv_ char **kept = NULL;
         char digest[DIGEST_HEX_SIZE];
 
@@ -137,15 +229,13 @@ static void test_in_place(void **state) {
         put("tree/a/ne", "anybody's", 0600, 7);
         put("lone", "anybody's", 0600, 7);
         put("tree/a/new", "the script's", 0600, 7);
-        assert_int_equal(
-                snapshot_take_in_place(in_store("before"), NULL, (char *[]){ "/no/\xff", new_file, NULL }, NULL), 1);
+        assert_int_equal(snapshot_take(in_store("before" SNAPSHOT_MADE), roots, note, digest, NULL), 1);
 
         assert_int_equal(snapshot_undo(in_store("before"), &kept, NULL), 1);
         assert_int_equal(strv_length(kept), 3);
         assert_int_equal(path_exists(at("tree/a/dh-etcd.env")), 1);
-        assert_int_equal(path_exists(new_file), 0);
-        assert_int_equal(read_file(at("lone"), 100, false, &text, NULL), 0);
-        assert_string_equal(text, "anybody's");
+        assert_int_equal(path_exists(at("tree/a/new")), 0);
+        expect_text(lone, "anybody's");
 }
 
 /* What others change meanwhile is theirs. */
@@ -603,6 +693,9 @@ int main(void) {
                 test(test_change_and_undo),
                 test(test_changed_by_others),
                 test(test_in_place),
+                test(test_in_place_without_a_copy),
+                test(test_in_place_keeps_known_changes_of_others),
+                test(test_in_place_of_1_3_0),
                 test(test_written_all_the_time),
                 test(test_several),
                 test(test_immutable),

@@ -20,7 +20,6 @@
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
-#include "host/unit-files.h"
 #include "own-data-directory.h"
 #include "systemd/unit-state.h"
 
@@ -226,10 +225,6 @@ int enable_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = unit_files_begin(c, reterr);
-        if (r < 0)
-                return r;
-
         r = transfer_watch_begin(c, unit, stall_timeout, &watch, reterr);
         if (r < 0)
                 return r;
@@ -239,9 +234,5 @@ int enable_run(const Call *c, json_t **ret, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = transfer_restore_timeout(c, reterr);
-        if (r < 0)
-                return r;
-
-        return unit_files_end(c, reterr);
+        return transfer_restore_timeout(c, reterr);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Undo: reverts all that this job has changed here since its first snapshot. Changes made by others meanwhile are kept
- * and logged. */
+ * and logged, and so are the files that it displaces where a script has written in place. */
 
 #include "basic/error.h"
 #include "basic/names.h"
@@ -16,6 +16,7 @@
 #include "host/stage.h"
 #include "host/unit-files.h"
 #include "own-data-directory.h"
+#include "protocol/displaced.h"
 #include "protocol/method-files.h"
 #include "snapshot.h"
 #include "systemd/unit-run.h"
@@ -233,10 +234,42 @@ static int undo_since(const Call *c, const char *first, char ***kept, char **ret
         return changed > 0 || swapped > 0;
 }
 
+/* The folder is the record, so a repeated call also names the files of one that was interrupted. Every rollback of a
+ * new node removes the vendor's unit and its link, which is no reason for a warning. */
+static int name_displaced(const Call *c, char ***displaced, char **reterr) {
+        _cleanup_free_ char *dir = format(DISPLACED_DIR "/%s", c->job);
+        _cleanup_strv_ char **copies = NULL;
+        int r;
+
+        if (!dir)
+                return -ENOMEM;
+
+        r = snapshot_list_displaced(dir, &copies, reterr);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (copy, copies) {
+                const char *path = displaced_origin(*copy);
+                bool is_unit = streq(strrchr(*copy, '/') + 1, DH_ETCD_UNIT);
+
+                if (!path)
+                        continue;
+
+                call_event(
+                        c, is_unit ? EVENT_HOST_CHANGED : EVENT_WARNING, is_unit ? LOG_INFO : LOG_WARNING,
+                        "%s changed while a vendor's script ran, and was rolled back. The changed file is kept as %s",
+                        path, *copy);
+                if (!is_unit && strv_append(displaced, *copy) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
 int undo_run(const Call *c, json_t **ret, char **reterr) {
         _cleanup_free_ char *first = NULL;
-        _cleanup_strv_ char **kept = NULL;
+        _cleanup_strv_ char **kept = NULL, **displaced = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
+        bool changed;
         int r = stop_calls(c, reterr);
 
         if (r < 0)
@@ -254,9 +287,16 @@ int undo_run(const Call *c, json_t **ret, char **reterr) {
                 r = 0;
         if (r < 0)
                 return r;
-        if (r > 0)
+        changed = r > 0;
+
+        r = name_displaced(c, &displaced, reterr);
+        if (r < 0)
+                return r;
+
+        if (changed)
                 call_event(c, EVENT_HOST_RESTORED, LOG_NOTICE, "This host was restored to its state before the job");
-        *ret = changed_answer_write(
-                &(ChangedAnswer){ .changed = r > 0, .kept = kept ? pool_texts(&pool, kept) : NULL });
+        *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed,
+                                                      .kept = kept ? pool_texts(&pool, kept) : NULL,
+                                                      .displaced = displaced ? pool_texts(&pool, displaced) : NULL });
         return *ret ? 0 : -ENOMEM;
 }

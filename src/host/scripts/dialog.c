@@ -15,7 +15,6 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
-#include "write-trace.h"
 
 #define EXIT_EXEC 203 /* as in systemd.exec(5) */
 #define TICK_MSEC 100
@@ -30,8 +29,6 @@
 
 typedef struct Dialog {
         char *const *answers;
-        bool traced;
-        const char *write_log;
         pid_t pid;
         int output, signals;
         int keyboard, terminal; /* the two ends of the pseudo terminal */
@@ -258,7 +255,6 @@ static void lead_session(void) {
 
 static void exec_script(const Dialog *d, int output, char *const *argv) {
         sigset_t none;
-        int status;
 
         sigemptyset(&none);
         if (sigprocmask(SIG_SETMASK, &none, NULL) < 0 || setsid() < 0 || dup2(output, STDOUT_FILENO) < 0 ||
@@ -271,8 +267,6 @@ static void exec_script(const Dialog *d, int output, char *const *argv) {
                 (void) dup2(terminal, STDIN_FILENO);
 
         lead_session();
-        if (d->traced && write_trace_fork(d->write_log, &status) > 0)
-                _exit(mirror_end(status));
 
         /* systemd ignores SIGPIPE, and a login does not. Like a shell, execvp() runs a script that has no "#!". */
         (void) signal(SIGPIPE, SIG_DFL);
@@ -354,11 +348,9 @@ static void keep_reading(Dialog *d) {
         _exit(EXIT_SUCCESS);
 }
 
-static int run_dialog(char *const *argv, char *const *answers, bool traced, const char *write_log) {
+int dialog_run(char *const *argv, char *const *answers) {
         _cleanup_(dialog_done) Dialog d = {
                 .answers = answers,
-                .traced = traced,
-                .write_log = write_log,
                 .output = -EBADF,
                 .signals = -EBADF,
                 .keyboard = -EBADF,
@@ -378,15 +370,6 @@ static int run_dialog(char *const *argv, char *const *answers, bool traced, cons
 
         int status = attend_script(&d);
 
-        if (!traced)
-                keep_reading(&d);
+        keep_reading(&d);
         return mirror_end(status);
-}
-
-int dialog_run(char *const *argv, char *const *answers, const char *write_log) {
-        return run_dialog(argv, answers, /* traced= */ true, write_log);
-}
-
-int dialog_run_untraced(char *const *argv, char *const *answers) {
-        return run_dialog(argv, answers, /* traced= */ false, /* write_log= */ NULL);
 }

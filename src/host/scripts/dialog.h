@@ -7,8 +7,5 @@
 #include "deephaven/vendor-scripts.h"
 
 /* Returns the script's exit status, or a negative errno if it was not started. A signal that ends the script also ends
- * this process. For `write_log`, which may be NULL, see write-trace.h. */
-int dialog_run(char *const *argv, char *const *answers, const char *write_log);
-
-/* The same for a program outside a sandbox. It is not traced, which would keep sudo from gaining its rights. */
-int dialog_run_untraced(char *const *argv, char *const *answers);
+ * this process. */
+int dialog_run(char *const *argv, char *const *answers);

@@ -15,21 +15,25 @@
 #include "disk/data-path.h"
 #include "disk/roots.h"
 #include "host/stage.h"
+#include "protocol/displaced.h"
 #include "protocol/method-files.h"
 #include "sudo-logs.h"
 #include "txn/snapshot.h"
-#include "write-trace.h"
 
 typedef struct ElsewhereNote {
         char *const *paths;
-        bool units; /* the script may install unit files */
+        bool units;     /* the script may install unit files */
+        unsigned run;   /* how many scripts of the step have written in place before */
+        uint64_t begun; /* in CLOCK_REALTIME; 0 in a note of 1.3.0 or earlier */
 } ElsewhereNote;
 DECLARE_RECORD_PART(ElsewhereNote, elsewhere_note);
 
 /* clang-format off */
 DEFINE_RECORD(ElsewhereNote, elsewhere_note,
         FIELD(paths),
-        FIELD(units));
+        FIELD(units),
+        FIELD(run),
+        FIELD(begun));
 /* clang-format on */
 
 static const NoteKind note_kind = { "elsewhere", elsewhere_note_type };
@@ -146,6 +150,10 @@ static int add_unit_files(char ***paths) {
 int elsewhere_add_units(char ***paths) {
         static const char *const folders[] = { "/usr/lib/systemd/system", "/lib/systemd/system" };
 
+        STRV_FOREACH (file, host_unit_files)
+                if (add_root(paths, *file) < 0)
+                        return -ENOMEM;
+
         /* These make the folders writable, also for the undo. */
         for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
                 _cleanup_free_ char *folder = realpath(folders[i], NULL), *unit = NULL;
@@ -170,113 +178,74 @@ int elsewhere_folders(char *const *paths, char ***folders) {
                 folder = stat(*path, &st) >= 0 && S_ISDIR(st.st_mode) ? strdup(*path) : folder_of(*path);
                 if (!folder)
                         return -ENOMEM;
-                if (!strv_contains(*folders, folder) && strv_append(folders, folder) < 0)
+                if (!strv_covers(*folders, folder) && strv_append(folders, folder) < 0)
                         return -ENOMEM;
         }
         return 0;
 }
 
-static char *snapshot_path(const Call *c, const char *step) {
-        return format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, step, note_kind.name);
+/* Returns STEP for the first run, and STEP.N for the others. Caller frees. */
+static char *run_name(const char *step, unsigned run) {
+        return run == 0 ? strdup(step) : format("%s.%u", step, run + 1);
 }
 
+static char *snapshot_path(const Call *c, const char *step, unsigned run) {
+        _cleanup_free_ char *name = run_name(step, run);
+
+        return name ? format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, name, note_kind.name) : NULL;
+}
+
+/* Each run has its own snapshot, so what changes between two runs is not taken for a script's. */
 int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) {
-        _cleanup_free_ char *path = snapshot_path(c, c->step), *made = NULL;
-        const ElsewhereNote note = { .paths = paths, .units = units };
+        ElsewhereNote note = { .paths = paths, .units = units, .begun = now_real() };
+        _cleanup_free_ char *path = NULL;
         char digest[DIGEST_HEX_SIZE];
         int r;
 
         assert(paths);
 
-        if (!path)
-                return -ENOMEM;
-        made = format("%s" SNAPSHOT_MADE, path);
-        if (!made)
-                return -ENOMEM;
+        r = elsewhere_end(c, reterr); /* an earlier run may have been interrupted */
+        if (r < 0)
+                return r;
+
+        for (;; note.run++) {
+                free(path);
+                path = snapshot_path(c, c->step, note.run);
+                if (!path)
+                        return -ENOMEM;
+                if (path_exists(path) <= 0)
+                        break;
+        }
 
         r = snapshot_take(path, paths, /* note= */ NULL, digest, reterr);
         if (r < 0)
                 return r;
 
-        r = call_note(c, &note_kind, &note, reterr);
-        if (r < 0)
-                return r;
-
-        return snapshot_remove(made, reterr); /* an earlier script of this step may have left this snapshot */
+        return call_note(c, &note_kind, &note, reterr);
 }
 
-char *elsewhere_write_log(const Call *c, const char *step) {
-        return format("%s/" NOTES_FOLDER "/%s.writes", c->dir, step);
-}
+/* No script outlives a boot. Returns the time of the boot if it came after the script's start, and otherwise 0. */
+static uint64_t boot_since(const Call *c, uint64_t begun) {
+        uint64_t boot;
 
-static bool is_named_like_unit(const char *path) {
-        return streq(strrchr(path, '/') + 1, DH_ETCD_UNIT);
-}
-
-/* systemd makes and removes the links of units at the script's request, which no trace shows. */
-static bool is_link_of_script(const char *root, const WriteTrace *trace) {
-        _cleanup_free_ char *target = realpath(root, NULL);
-        struct stat st;
-
-        if (!strstr(root, "/systemd/system/"))
-                return false;
-        if (lstat(root, &st) < 0)
-                return is_named_like_unit(root) || strstr(root, ".wants/");
-        if (!S_ISLNK(st.st_mode))
-                return false;
-        return is_named_like_unit(root) ||
-               (target && (is_named_like_unit(target) || strv_contains(trace->own, target)));
-}
-
-/* Without a trace, only the vendor's unit and the files that WritePaths= names one by one count as the script's. */
-static bool is_root_of_script(const char *root, const WriteTrace *trace) {
-        if (is_link_of_script(root, trace))
-                return true;
-        if (trace->traced)
-                return false;
-        return is_named_like_unit(root) || (dir_is_empty(root) < 0 && !strstr(root, "/systemd/system/"));
-}
-
-int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, char **reterr) {
-        _cleanup_free_ char *log = elsewhere_write_log(c, step);
-        _cleanup_strv_ char **own = NULL, **sudo_logs = NULL;
-        _cleanup_(write_trace_done) WriteTrace trace = {};
-        int r;
-
-        if (!log)
-                return -ENOMEM;
-
-        r = write_trace_read(log, &trace, reterr);
-        if (r < 0)
-                return r;
-
-        r = sudo_logs_find(SUDOERS, &sudo_logs);
-        if (r < 0)
-                return r;
-
-        STRV_FOREACH (path, trace.own)
-                if (!strv_covers(sudo_logs, *path) && strv_append(&own, *path) < 0)
-                        return -ENOMEM;
-        STRV_FOREACH (root, roots)
-                if (is_root_of_script(*root, &trace) && strv_append(&own, *root) < 0)
-                        return -ENOMEM;
-
-        *ret = TAKE_PTR(own);
-        return 0;
+        if (begun == 0 || sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                                      "UserspaceTimestamp", NULL, 't', &boot) < 0)
+                return 0;
+        return boot > begun ? boot : 0;
 }
 
 /* What changes after this moment is somebody else's, and survives the undo. */
 static int record_result(const Call *c, const char *step, const void *record, char **reterr) {
         const ElsewhereNote *note = record;
-        _cleanup_free_ char *path = snapshot_path(c, step);
-        _cleanup_strv_ char **roots = NULL, **own = NULL;
+        _cleanup_free_ char *path = snapshot_path(c, step, note->run), *name = run_name(step, note->run);
+        _cleanup_(in_place_done) InPlace in_place = { .ended = boot_since(c, note->begun) };
+        _cleanup_strv_ char **roots = NULL, **sudo_logs = NULL;
         int r;
 
-        if (!path)
+        if (!path || !name)
                 return -ENOMEM;
 
-        /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots, which include a
-         * folder that an earlier script of the step has made. */
+        /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots. */
         if (note->units) {
                 roots = strv_copy(note->paths);
                 r = roots ? add_unit_files(&roots) : -ENOMEM;
@@ -284,11 +253,16 @@ static int record_result(const Call *c, const char *step, const void *record, ch
                         return r;
         }
 
-        r = elsewhere_find_own(c, step, roots ?: note->paths, &own, reterr);
+        r = sudo_logs_find(SUDOERS, &sudo_logs);
         if (r < 0)
                 return r;
 
-        r = snapshot_take_in_place(path, roots, own, reterr);
+        in_place.displaced = pool_format(&in_place.pool, DISPLACED_DIR "/%s/%s", c->job, name);
+        in_place.spared = pool_texts(&in_place.pool, sudo_logs);
+        if (!in_place.displaced || !in_place.spared)
+                return -ENOMEM;
+
+        r = snapshot_take_in_place(path, roots, &in_place, reterr);
         if (r < 0)
                 return r;
 

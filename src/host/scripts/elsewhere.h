@@ -3,8 +3,9 @@
 
 /* What a script changes outside etcd's configuration: the paths of WritePaths=, and what the script that enables
  * dh-etcd may write. These paths have a snapshot of their own beside the step's, and are undone with it. A script
- * gets copies of the folders, unless systemd must see what it writes. Where it writes in place, its trace tells its
- * changes from those of others. */
+ * gets copies of the folders, unless systemd must see what it writes. Where it writes in place, the paths are compared
+ * just before and after its run. A difference may be another program's, so the undo keeps each file that it
+ * displaces. */
 
 #include "basic/config.h"
 #include "host/method.h"
@@ -12,7 +13,7 @@
 /* Adds a path to the list, without links. Where a folder on the way is missing, that folder is added instead. */
 int elsewhere_add(char ***paths, const char *path, const Config *config, char **reterr) _must_check_;
 
-/* Adds the unit files that have etcd in their name, beside those that the step's own snapshot has. */
+/* Adds the files of dh-etcd's unit, and the other unit files that have etcd in their name. */
 int elsewhere_add_units(char ***paths) _must_check_;
 
 /* Lists the folders that must be writable so that these paths can be made, replaced or changed. */
@@ -21,13 +22,8 @@ int elsewhere_folders(char *const *paths, char ***folders) _must_check_;
 /* Takes the snapshot before a script runs. With `units`, new unit files of that kind count as the script's, too. */
 int elsewhere_begin(const Call *c, char *const *paths, bool units, char **reterr) _must_check_;
 
-/* Returns the path of the log that write-trace.h keeps for the scripts of a step. Caller frees. */
-char *elsewhere_write_log(const Call *c, const char *step);
-
-/* Lists the paths that the step has changed in place, and nobody else. Caller frees. */
-int elsewhere_find_own(const Call *c, const char *step, char *const *roots, char ***ret, char **reterr) _must_check_;
-
-/* Records what the script has made of the paths, also for an earlier one that was interrupted. */
+/* Records what the script has made of the paths, also for an earlier one that was interrupted. The script's
+ * unit must have ended. */
 int elsewhere_end(const Call *c, char **reterr) _must_check_;
 
 /* The first takes a snapshot of the folders and copies it for a script. The second applies the script's changes. */

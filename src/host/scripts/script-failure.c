@@ -11,7 +11,6 @@
 #include "dialog.h"
 #include "systemd/journal.h"
 #include "systemd/unit-failure.h"
-#include "write-trace.h"
 
 #define READ_ONLY "Read-only file system"
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
@@ -141,7 +140,7 @@ static bool tunes_the_kernel(char *const *lines, const char *complaint) {
 /* Returns a sentence with the way out, or NULL if the cause is unknown. Caller frees. */
 static char *advise_on_output(const Config *config, const char *unit, const char *result) {
         _cleanup_strv_ char **lines = read_last_lines(unit);
-        const char *complaint = last_line_with(lines, READ_ONLY), *refusal = last_line_with(lines, WRITE_TRACE_REFUSED);
+        const char *complaint = last_line_with(lines, READ_ONLY);
 
         if (tunes_the_kernel(lines, complaint))
                 return advise_on_kernel();
@@ -159,11 +158,12 @@ static char *advise_on_output(const Config *config, const char *unit, const char
         if (streq(result, "timeout"))
                 return strdup("If it needs more time, raise StepTimeoutSec= in the section [job] of "
                               "/etc/dhetcd/dhetcd.conf on the job's host");
+        if (!streq(result, "exit-code"))
+                return NULL;
 
-        /* The script may have failed without a word. */
-        if (tunes_the_kernel(NULL, refusal))
-                return advise_on_kernel();
-        return refusal ? advise_on_paths(config, refusal) : NULL;
+        /* A script may hide the error of a write, or print it in another language. */
+        return strdup("Scripts see a read-only file system. If it needs to write somewhere, add the line "
+                      "\"WritePaths=PATH\" " IN_SETTINGS);
 }
 
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,

@@ -27,7 +27,6 @@
 
 #define LOGS "-/var/log/deephaven"
 #define LOCKS "-/run/lock"
-#define WRITE_LOG "DHETCD_WRITE_LOG"  /* the variable with the path of the tracer's log */
 #define JOB_GRACE (15 * USEC_PER_SEC) /* how much longer than the unit's own timeout dhetcd waits */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
 #define EXIT_EXEC 203                   /* as in systemd.exec(5) */
@@ -44,7 +43,7 @@ static char *data_root_device(void) {
 }
 
 int script_exec(const char *live_device, char *const *argv) {
-        _cleanup_free_ char *device = data_root_device(), *write_log = copy_or_null(getenv(WRITE_LOG)), *why = NULL;
+        _cleanup_free_ char *device = data_root_device(), *why = NULL;
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
@@ -57,11 +56,10 @@ int script_exec(const char *live_device, char *const *argv) {
                 return EXIT_EXEC;
         }
 
-        (void) unsetenv(WRITE_LOG);
         data_folders_make();
         login_environment_apply(config);
 
-        r = dialog_run(argv, config->script_answers, write_log);
+        r = dialog_run(argv, config->script_answers);
         if (r < 0) {
                 fprintf(stderr, "%s cannot be run: %s\n", argv[0], strerror(-r));
                 return EXIT_EXEC;
@@ -96,7 +94,6 @@ typedef struct Surroundings {
         char *folder_copies, *folder_snapshot;
         char **writable;
         char **sudo_logs;
-        char *write_log; /* the assignment of WRITE_LOG, if the script may change these paths */
 } Surroundings;
 
 static void surroundings_done(Surroundings *around) {
@@ -109,7 +106,6 @@ static void surroundings_done(Surroundings *around) {
         free(around->folder_snapshot);
         strv_free(around->writable);
         strv_free(around->sudo_logs);
-        free(around->write_log);
 }
 
 static int run_in_sandbox(const Call *c, const Script *s, const char *unit, const Surroundings *around,
@@ -155,7 +151,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .working_directory = WORKING_DIRECTORY,
                 /* The environment is that of an operator's root shell, after "source dh_users". */
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
-                                                      folders, around->write_log, NULL },
+                                                      folders, NULL },
                 .writable = around->writable,
                 .binds = binds,
                 .emptied = DH_ETCD_DATA_ROOT,
@@ -289,31 +285,6 @@ static int allow_sudo_logs(Surroundings *around) {
         return 0;
 }
 
-/* All scripts of a step have one log. */
-static int open_write_log(const Call *c, Surroundings *around, char **reterr) {
-        _cleanup_free_ char *log = elsewhere_write_log(c, c->step), *notes = format("%s/" NOTES_FOLDER, c->dir);
-        int r;
-
-        if (!log || !notes)
-                return -ENOMEM;
-
-        r = mkdir_durable(notes, 0700);
-        if (r < 0)
-                return fail(reterr, r, "%s cannot be created: %s", notes, strerror(-r));
-
-        if (path_exists(log) <= 0) {
-                r = write_file_durable(log, "", 0, 0600, (uid_t) -1, (gid_t) -1);
-                if (r < 0)
-                        return fail(reterr, r, "%s cannot be written: %s", log, strerror(-r));
-        }
-
-        around->write_log = format(WRITE_LOG "=%s", log);
-        if (!around->write_log)
-                return -ENOMEM;
-
-        return strv_append(&around->writable, log);
-}
-
 static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, char **reterr) {
         int r;
 
@@ -335,12 +306,6 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
                 return r;
 
         r = find_writable(s, config, around, reterr);
-        if (r < 0)
-                return r;
-        if (!around->elsewhere)
-                return 0;
-
-        r = open_write_log(c, around, reterr);
         if (r < 0)
                 return r;
 

@@ -171,6 +171,32 @@ before $ENABLE '^cat >' '(mkdir -p /var/opt/site/a/b; cd /var/opt/site; echo our
     systemctl enable etcd-helper.service)'
 """
 
+# The loop still has lines to write when its script has ended.
+SCRIPTS_LOG_THROUGH_A_LOOP = r"""
+mkdir -p /var/log/deephaven
+for script in $GENERATOR $PACKAGER $ENABLE; do
+    mv $script $script.real
+    cat >$script <<'END'
+#!/bin/bash
+echo first line >>/var/log/deephaven/install.log
+exec > >(while read -r line; do
+    [ "$line" != 'last line' ] || sleep 0.2
+    echo "$(date +%T) $line" >>/var/log/deephaven/install.log
+done)
+"$0.real" "$@" || exit
+echo last line
+END
+    chmod 755 $script
+done
+"""
+
+# The script changes a file through a link, and leaves a child that writes only when it is told to stop.
+ENABLE_LEAVES_A_CHILD = r"""
+mkdir /var/opt/site; cd /var/opt/site; echo old >file; ln -s file link
+before $ENABLE '^cat >' 'chown irisadmin /var/opt/site/link; chmod 600 /var/opt/site/link
+    (trap "sleep 1; echo late >/var/opt/site/late; exit" TERM; trap "" HUP; sleep 600 & wait) &'
+"""
+
 SUDO_LOGS_ITS_SESSIONS = r"""
 cat >/etc/sudoers.d/audit <<'END'
 Defaults use_pty, logfile = /var/log/sudo.log

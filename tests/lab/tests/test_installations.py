@@ -2,6 +2,7 @@
 """Installations on which the vendor's page works: an addition succeeds there, at once or after the command that its
 message prints, and its rollback leaves nothing."""
 
+import json
 import re
 import unittest
 
@@ -29,6 +30,16 @@ class InstallationCase(RealHostCase):
     def follow_advice(self):
         said = self.add(address(2), expect=ROLLED_BACK)
         self.everywhere(re.search(r"Run on every node: (.*)", said)[1])
+
+    def allow_writes(self, paths):
+        self.lab.all(lambda host: host.write(CONF, f"[scripts]\nWritePaths={paths}\n"))
+
+    def displaced(self, job):
+        """The files of dh2 that the job names as displaced, with the content of their copies."""
+        remains = json.loads(self.dhetcd("--json=short", "show", job).stdout)["remains"]
+        found = [re.fullmatch(rf"(\S+) on {address(2)} changed .* kept as (\S+)", task["text"])
+                 for task in remains if task["id"] == "displaced"]
+        return {match[1]: self.lab.read("dh2", match[2]) for match in found if match}
 
     def works(self, site, advice=False, rehearse=False, added=lambda: None):
         self.everywhere(site)
@@ -123,81 +134,113 @@ class Scripts(InstallationCase):
 
 
 class OthersWriteMeanwhile(InstallationCase):
-    def roll_back_in(self, script, others, prepare="mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/log"):
-        """Runs `others` on dh2 while the script hangs there. Returns the journal of dh2 after the rollback."""
-        self.lab.set_switch(None, writes="elsewhere")
-        self.everywhere(prepare)
-        self.lab.all(lambda host: host.write(CONF, "[scripts]\nWritePaths=/var/opt/deephaven\n"))
+    def hang_in(self, script):
+        """Returns the job once the script hangs on dh2."""
         self.lab.break_script("dh2", script, "half-hang")
         job = self.dhetcd("--no-block", "add", address(2)).stdout.strip()
         self.wait("the script hangs", lambda: self.script_hangs("dh2"))
-        self.sh("dh2", others)
+        return job
+
+    def cancel(self, job):
         self.dhetcd("cancel", job)
         self.assertEqual(self.dhetcd("watch", job).returncode, ROLLED_BACK)
-        self.assertEqual(self.everywhere("ls /var/opt/deephaven/history 2>/dev/null || true"), ["", ""])
-        return self.sh("dh2", f"journalctl -o cat DHETCD_JOB={job}")
+
+    def share_a_folder(self):
+        self.lab.set_switch(None, writes="elsewhere")
+        self.everywhere("mkdir -p /var/opt/deephaven; echo old >/var/opt/deephaven/log")
+        self.allow_writes("/var/opt/deephaven")
 
     def test_beside_a_script_on_copies(self):
-        self.roll_back_in("config_packager.unpackage-client",
-                          "cd /var/opt/deephaven; echo new >>log; echo theirs >report")
-        self.assertEqual(self.sh("dh2", "cd /var/opt/deephaven; cat log report"), "old\nnew\ntheirs\n")
+        self.share_a_folder()
+        job = self.hang_in("config_packager.unpackage-client")
+        self.sh("dh2", "cd /var/opt/deephaven; echo new >>log; echo theirs >report")
+        self.cancel(job)
+        self.assertEqual(self.everywhere("cat /var/opt/deephaven/*"), ["old\n", "old\nnew\ntheirs\n"])
+        self.assertEqual(self.displaced(job), {})
 
     def test_beside_the_script_that_enables(self):
-        reported = ["/var/opt/deephaven/2026/report", "/etc/etcd/dh/notes", "/etc/systemd/system/etcd-backup.service",
-                    "/etc/systemd/system/dh-etcd.service.d/nice.conf", "/var/opt/deephaven/dh-etcd.prom",
-                    "/etc/systemd/system/dh-etcd-backup.timer", "/var/opt/deephaven/log"]
-        files = " ".join(reported)
-        journal = self.roll_back_in("enable_dh_etcd_systemd",
-                                    f"for file in {files}; do install -D /etc/hostname $file; done")
-        self.sh("dh2", f"for file in {files}; do cmp /etc/hostname $file; done; "
-                       "test ! -e /etc/systemd/system/dh-etcd.service")
-        for path in reported:
-            self.assertIn(f"{path} was changed by somebody else", journal)
+        files = ["/var/opt/deephaven/2026/report", "/etc/etcd/dh/notes", "/etc/systemd/system/etcd-backup.service",
+                 "/etc/systemd/system/dh-etcd.service.d/nice.conf", "/var/opt/deephaven/log"]
+        self.share_a_folder()
+        before, list_before, others = states(self.lab), members(self.lab), self.everywhere(OTHER_FILES)
+        job = self.hang_in("enable_dh_etcd_systemd")
+        self.sh("dh2", f"for file in {' '.join(files)}; do mkdir -p ${{file%/*}}; echo \"# $file\" >$file; done")
+        self.cancel(job)
+
+        self.assert_unchanged(before, list_before)
+        self.assertEqual(self.everywhere(OTHER_FILES), others)
+        self.assertEqual(self.lab.read("dh2", "/var/opt/deephaven/log"), "old\n")
+        displaced = self.displaced(job)
+        self.assertIn("enable_dh_etcd_systemd.sh", displaced.pop("/var/opt/deephaven/history"))
+        self.assertEqual(displaced, {path: f"# {path}\n" for path in files})
+        journal = self.sh("dh2", f"journalctl -o cat DHETCD_JOB={job}")
+        for path in [*files, "/etc/systemd/system/dh-etcd.service"]:
+            self.assertIn(f"is kept as /var/lib/dhetcd/displaced/{job}/start{path}\n", journal)
 
     def test_in_a_folder_that_the_script_makes(self):
         self.sh("dh2", sites.ENABLE_WRITES_IN_MANY_WAYS)
-        self.lab.write("dh2", CONF, "[scripts]\nWritePaths=/var/opt/site /etc/motd\n")
-        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "half-hang")
-        job = self.dhetcd("--no-block", "add", address(2)).stdout.strip()
-        self.wait("the script hangs", lambda: self.script_hangs("dh2"))
+        self.allow_writes("/var/opt/site /etc/motd")
+        motd = self.lab.read("dh2", "/etc/motd")
+        job = self.hang_in("enable_dh_etcd_systemd")
         self.sh("dh2", "cd /var/opt/site; echo theirs | tee -a report both removed /etc/motd; sed -i s/ours/x/ edited")
-        self.dhetcd("cancel", job)
-        self.assertEqual(self.dhetcd("watch", job).returncode, ROLLED_BACK)
-        self.assertEqual(self.sh("dh2", "cd /var/opt/site; grep -r . * | sort; ls; tail -1 /etc/motd").split(),
-                         ["both:ours", "both:theirs", "edited:x", "removed:theirs", "report:theirs",
-                          "both", "edited", "removed", "report", "theirs"])
-        self.assertEqual(self.sh("dh2", "find /etc/systemd/system -name 'dh-etcd*' -o -name 'etcd-helper*'"), "")
+        self.cancel(job)
+
+        self.assertEqual(self.lab.read("dh2", "/etc/motd"), motd)
+        self.assertEqual(self.sh("dh2", "find /var/opt /etc/systemd/system -name site -o -name 'dh-etcd*' "
+                                        "-o -name 'etcd-helper*'"), "")
+        self.assertEqual(self.sh("dh2", f"cd /var/lib/dhetcd/displaced/{job}/start; tail -1 etc/motd; cd var/opt/site; "
+                                        "grep . both edited removed report").split(),
+                         ["theirs", "both:ours", "both:theirs", "edited:x", "removed:theirs", "report:theirs"])
+
+    def test_after_the_script(self):
+        self.sh("dh2", sites.ENABLE_LEAVES_A_CHILD)
+        self.allow_writes("/var/opt/site")
+        self.add(address(2))
+        job = self.newest_job()["job"]
+        self.sh("dh2", "echo theirs >/var/opt/site/report")
+        self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, SUCCEEDED)
+        self.assertEqual(self.sh("dh2", "cd /var/opt/site; ls; stat -c %U:%a file").split(),
+                         ["file", "link", "report", "root:644"])
+        self.assertEqual(self.displaced(job), {"/var/opt/site/late": "late\n"})
+
+    def test_after_a_power_cut_in_the_script(self):
+        """Nothing has recorded the script's end. A file that was written after the boot cannot be the script's."""
+        self.share_a_folder()
+        self.sh("dh2", "echo 'f+ /var/opt/deephaven/log - - - - booted' >/etc/tmpfiles.d/site.conf")
+        job = self.hang_in("enable_dh_etcd_systemd")
+        self.sh("dh2", "echo theirs >/var/opt/deephaven/report")
+        self.lab.cut_power("dh2")
+        self.lab.boot("dh2")
+        self.wait("the script hangs again", lambda: self.script_hangs("dh2"))
+        self.cancel(job)
+
+        self.assertEqual(self.sh("dh2", "cd /var/opt/deephaven; grep -H . *; find /etc/systemd -name 'dh-etcd*'"),
+                         "log:booted\n")
+        self.assertEqual(self.displaced(job)["/var/opt/deephaven/report"], "theirs\n")
 
 
 class Sandbox(InstallationCase):
-    def test_tracing_is_forbidden(self):
-        self.everywhere("d=/run/systemd/system/dhetcd-exec-.service.d; mkdir -p $d; "
-                        r"printf '[Service]\nSystemCallFilter=~ptrace\n' >$d/zz.conf; systemctl daemon-reload")
-        self.everywhere(sites.SIMPLE_UNIT_WITH_ENVIRONMENT)
-        before, list_before = states(self.lab), members(self.lab)
-        self.follow_advice()
-        self.add(address(2))
-
-        # Nothing shows who has written the file in the shared folder, so it is kept and named.
-        done = self.dhetcd("rollback", "--yes", self.newest_job()["job"])
-        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
-        self.assertIn(f"/etc/default/dh-etcd on {address(2)} was not rolled back, because somebody else may have",
-                      done.stdout + done.stderr)
-        self.sh("dh2", "rm /etc/default/dh-etcd")
-        self.assert_unchanged(before, list_before)
+    def test_no_line_of_a_log_is_lost(self):
+        self.works(sites.SCRIPTS_LOG_THROUGH_A_LOOP)
+        for log in self.everywhere("cat /var/log/deephaven/install.log"):
+            self.assertGreater(log.count("first line"), 0)
+            self.assertEqual(log.count("last line"), log.count("first line"), log)
 
     def test_sudo_logs_its_sessions(self):
         def sessions():
             return self.sh("dh2", "find /var/log/audit-trail -name timing; grep chmod /var/log/sudo.log").splitlines()
 
         during = []
-        self.lab.all(lambda host: host.write(CONF, "[scripts]\nWritePaths=/var/log/sudo.log\n"))
+        self.allow_writes("/var/log/sudo.log")
         self.works(sites.SUDO_LOGS_ITS_SESSIONS, rehearse=True, added=lambda: during.extend(sessions()))
         self.assertGreaterEqual(len(during), 4)
         self.assertLessEqual(set(during), set(sessions()))
 
     def test_a_script_fails_without_a_word(self):
-        self.works(sites.PACKAGER_FAILS_WITHOUT_A_WORD, advice=True)
+        self.everywhere(sites.PACKAGER_FAILS_WITHOUT_A_WORD)
+        self.assertIn("WritePaths=", self.add(address(2), expect=ROLLED_BACK))
+        self.allow_writes("/var/opt/site")
+        self.works("true")
 
 
 class EtcdAccount(InstallationCase):
