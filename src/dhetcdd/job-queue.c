@@ -3,7 +3,7 @@
 #include "job-queue.h"
 
 #include "basic/string-util.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 #define USEC_PER_DAY (86400U * USEC_PER_SEC)
 

@@ -2,7 +2,7 @@
 
 #include "last-login.h"
 
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 #include "protocol/host-methods.h"
 #include "remote/host-call.h"
 #include "remote/ssh-command.h"

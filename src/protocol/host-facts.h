@@ -7,8 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "backup-catalog.h"
 #include "basic/record.h"
-#include "catalog.h"
 #include "history-entry.h"
 
 typedef struct CertificateFacts {

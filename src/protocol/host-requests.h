@@ -11,8 +11,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "backup-catalog.h"
 #include "basic/json-util.h"
-#include "catalog.h"
 #include "host-answers.h"
 #include "membership-record.h"
 #include "job-record.h"

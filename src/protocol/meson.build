@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # What programs tell each other, and what they store.
 protocol_sources = files(
-  'catalog.c',
+  'backup-catalog.c',
   'cluster-status.c',
   'deephaven-facts.c',
   'disk-speed.c',

@@ -10,7 +10,7 @@
 #include "cli/table.h"
 #include "cli/waiting.h"
 #include "kinds/kinds.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 #include "remote/manager-call.h"
 
 #define CATALOG_TIMEOUT (180 * USEC_PER_SEC)

@@ -5,7 +5,7 @@
 
 #include <systemd/sd-bus.h>
 
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 /* Puts a job's ID or a file into the request, as the backup that the job is about. */
 int request_backup(const char *name);

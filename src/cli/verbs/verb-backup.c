@@ -6,7 +6,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 int verb_backup(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;

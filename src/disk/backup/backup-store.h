@@ -10,7 +10,7 @@
  * A nightly backup or a copy is assembled in a partial folder, which is not listed, and then renamed. */
 
 #include "basic/names.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 #define BACKUPS_DIR DHETCD_STATE_DIR "/backups"
 

@@ -3,7 +3,7 @@
 
 #include "disk/backup/backup-file.h"
 #include "engine/work.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 /* Writes FOLDER/configuration.tar: all that is needed to use the snapshot beside it, as this host has it now. */
 int configuration_save(Work *w, const char *folder, const BackupDescription *about, uint64_t etcd_cluster_id,

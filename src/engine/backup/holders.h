@@ -5,7 +5,7 @@
 
 #include "disk/backup/backup-file.h"
 #include "engine/work.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 
 #define HOLDERS_MAX 32U
 

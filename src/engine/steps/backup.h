@@ -3,5 +3,5 @@
 
 #include "engine/work.h"
 
-/* Does the work of step_backup, for one of the reasons of protocol/catalog.h. */
+/* Does the work of step_backup, for one of the reasons of protocol/backup-catalog.h. */
 int backup_save(Work *w, const char *reason, char **reterr) _must_check_;

@@ -3,7 +3,7 @@
 /* TryLogins: which members' hosts this host can reach. Listing their backups takes the same way as a job does. */
 
 #include "host/method.h"
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 #include "remote/manager-call.h"
 
 int try_logins_run(const Call *c, json_t **ret, char **reterr) {

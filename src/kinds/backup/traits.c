@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "protocol/catalog.h"
+#include "protocol/backup-catalog.h"
 #include "protocol/job-kind.h"
 
 const JobKind kind_backup = {

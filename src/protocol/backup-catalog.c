@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "catalog.h"
+#include "backup-catalog.h"
 
 #include "basic/string-util.h"
 
