@@ -21,7 +21,6 @@ else
     'data-place' : [[], disk],
     'data-swap' : [[], disk],
     'data-syncs' : [[], disk],
-    'decide' : [[], engine],
     'endpoints' : [[], disk],
     'etcd-client' : [['etcd-node.c'], etcd],
     'etcd-endpoint' : [[], etcd],
@@ -84,6 +83,7 @@ else
     'unpacked' : [[], disk],
     'waiting-text' : [[], kinds],
     'wal-head' : [[], disk],
+    'whether-to-recover' : [[], engine],
     'word-wrap' : [['../../src/cli/word-wrap.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
   }
   foreach name, parts : unit_tests

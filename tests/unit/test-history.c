@@ -4,7 +4,7 @@
 #include "dhetcdd/history-import.h"
 #include "disk/history/compare.h"
 #include "disk/history/next-entry.h"
-#include "engine/recover/decide.h"
+#include "engine/recover/whether-to-recover.h"
 #include "test-util.h"
 
 static char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };

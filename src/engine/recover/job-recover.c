@@ -21,7 +21,6 @@
 #include <assert.h>
 
 #include "basic/error.h"
-#include "decide.h"
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -31,6 +30,7 @@
 #include "revert.h"
 #include "systemd/unit-failure.h"
 #include "takeover.h"
+#include "whether-to-recover.h"
 
 /* The engine returns a state or an error. */
 static int take_state(int result, TxnState *ret) {

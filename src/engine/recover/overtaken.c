@@ -6,11 +6,11 @@
 
 #include "basic/error.h"
 #include "basic/problem.h"
-#include "decide.h"
 #include "engine/history/exchange.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
+#include "whether-to-recover.h"
 
 static const char *present_boot(char ret[static SD_ID128_STRING_MAX]) {
         sd_id128_t id;

@@ -9,7 +9,6 @@
 #include "basic/failpoint.h"
 #include "basic/problem.h"
 #include "converge.h"
-#include "decide.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "engine/history/job-entry.h"
@@ -18,6 +17,7 @@
 #include "overtaken.h"
 #include "takeover-follow.h"
 #include "undo-job.h"
+#include "whether-to-recover.h"
 
 /* The answer can only refuse a takeover, so a host without a root client asks without verifying the member. */
 static bool former_member_answers(Work *w, const Host *h) {

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The decisions of a recovery, as pure functions. The models in tests/model check the rules behind them. */
+/* Pure functions that tell whether a job is still to be recovered: by its log, by the history, and by its hosts in a
+ * takeover. job-recover.c has the choice between forward and back. The models in tests/model check the rules. */
 
 #include "protocol/history-entry.h"
 #include "protocol/host-answers.h"

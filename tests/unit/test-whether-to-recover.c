@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The decisions of a recovery. */
+/* Whether a job is still to be recovered. */
 
-#include "engine/recover/decide.h"
+#include "engine/recover/whether-to-recover.h"
 #include "test-util.h"
 
 /* Makes a log from the types of its records; "=STATE" is an end. */

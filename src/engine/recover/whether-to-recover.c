@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "decide.h"
+#include "whether-to-recover.h"
 
 Course choose_course(const TxnRecords *records, bool retry) {
         TxnState state = txn_state_of(records);
