@@ -150,9 +150,9 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 return sd_bus_message_read(m, "v", "i", &s->exec_main_status);
         if (streq(name, "ExecMainStartTimestamp"))
                 return sd_bus_message_read(m, "v", "t", &s->started_usec);
-        if (streq(name, "ActiveEnterTimestamp"))
+        if (streq(name, "ActiveEnterTimestampMonotonic"))
                 return sd_bus_message_read(m, "v", "t", &s->ready_usec);
-        if (streq(name, "ActiveExitTimestamp"))
+        if (streq(name, "ActiveExitTimestampMonotonic"))
                 return sd_bus_message_read(m, "v", "t", &s->left_usec);
         if (streq(name, "ExecMainCode"))
                 return sd_bus_message_read(m, "v", "i", &s->exec_main_code);

@@ -21,19 +21,19 @@ typedef struct UnitState {
         uint64_t started;                       /* CLOCK_REALTIME of its last start; 0 where it never ran */
         int32_t exec_main_code;                 /* CLD_EXITED, CLD_KILLED, …; 0 where the process has not ended */
         int32_t exec_main_status;
-        uint64_t started_usec,
-                ready_usec; /* CLOCK_REALTIME: of its main process, and when it became active; 0: never */
-        uint64_t left_usec; /* when it last ceased to be active */
-        char **environment; /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
-        char *user;         /* of a service: its User=, which is "" for root */
-        uint32_t uid;       /* with which it was started; 0 or UINT32_MAX if it is not running, or runs as root */
-        char *group;        /* its Group=, or "" */
-        char **groups;      /* its SupplementaryGroups= */
-        char *program;      /* of its first ExecStart=; NULL: it has none */
-        char *type;         /* of a service */
-        char **stops;       /* the units to which systemd passes on a stop of this one */
-        char **drop_ins;    /* those that systemd has read */
-        bool stale;         /* its files have changed since systemd read them */
+        uint64_t started_usec; /* CLOCK_REALTIME: of its main process; 0: never */
+        uint64_t ready_usec;   /* CLOCK_MONOTONIC: when it became active; 0: never */
+        uint64_t left_usec;    /* CLOCK_MONOTONIC: when it last ceased to be active */
+        char **environment;    /* "NAME=VALUE", of a service: what its unit file and drop-ins set */
+        char *user;            /* of a service: its User=, which is "" for root */
+        uint32_t uid;          /* with which it was started; 0 or UINT32_MAX if it is not running, or runs as root */
+        char *group;           /* its Group=, or "" */
+        char **groups;         /* its SupplementaryGroups= */
+        char *program;         /* of its first ExecStart=; NULL: it has none */
+        char *type;            /* of a service */
+        char **stops;          /* the units to which systemd passes on a stop of this one */
+        char **drop_ins;       /* those that systemd has read */
+        bool stale;            /* its files have changed since systemd read them */
 } UnitState;
 
 void unit_state_done(UnitState *s);

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <systemd/sd-id128.h>
+#include <time.h>
 
 #include "basic/config.h"
 #include "basic/digest.h"
@@ -523,6 +524,14 @@ static void add_backup_directory(HostFacts *facts) {
                                             stat(data, &st) >= 0 && backups.st_dev == st.st_dev;
 }
 
+/* Readers subtract ready_usec from time_usec. That span must not change when the wall clock is set, as after a boot. */
+static int64_t usec_since(uint64_t monotonic_usec) {
+        struct timespec now;
+
+        (void) clock_gettime(CLOCK_MONOTONIC, &now);
+        return (int64_t) ((uint64_t) now.tv_sec * USEC_PER_SEC + (uint64_t) now.tv_nsec / 1000 - monotonic_usec);
+}
+
 static void add_unit(HostFacts *facts, const UnitState *u) {
         facts->unit.load_state = pool_text(&facts->pool, u->load_state);
         facts->unit.active_state = pool_text(&facts->pool, u->active_state);
@@ -532,7 +541,8 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
         facts->unit.program = pool_text(&facts->pool, u->program);
         facts->unit.job = u->job != 0;
         facts->unit.started_usec = (int64_t) u->started_usec;
-        facts->unit.ready_usec = (int64_t) u->ready_usec;
+        if (u->ready_usec > 0)
+                facts->unit.ready_usec = facts->time_usec - usec_since(u->ready_usec);
         if (u->exec_main_code == CLD_EXITED && u->exec_main_status == 0 && u->left_usec > u->ready_usec)
                 facts->unit.served_usec = u->left_usec - u->ready_usec;
 }
