@@ -262,6 +262,30 @@ static int replace_host_files(const Call *c, const char *snapshot, bool keep_oth
         return r;
 }
 
+static bool is_outdated(const Stage *s) {
+        char then[DIGEST_HEX_SIZE], now[DIGEST_HEX_SIZE];
+
+        return snapshot_describe(s->snapshot, then, NULL, NULL) >= 0 && snapshot_digest_now(s->roots, now, NULL) >= 0 &&
+               !streq(then, now);
+}
+
+/* A person may have mended a file since the snapshot, on whose copy the work would fail for ever. */
+static int make_of_present_files(const Call *c, const Stage *s, StageWork work, char **reterr) {
+        _cleanup_free_ char *why = NULL;
+        int r;
+
+        r = make(c, s, work, &why);
+        if (r >= 0)
+                return r;
+        if (!is_outdated(s))
+                return fail(reterr, r, "%s", error_text(why, r));
+
+        r = take_anew(s, reterr);
+        if (r < 0)
+                return r;
+        return make(c, s, work, reterr);
+}
+
 int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
         _cleanup_(stage_done) Stage s = {};
         int r = stage_new(c, &s, reterr);
@@ -270,7 +294,10 @@ int stage_run(const Call *c, StageWork work, StageEnd end, char **reterr) {
                 _cleanup_free_ char *why = NULL;
 
                 if (!is_made(&s)) {
-                        r = make(c, &s, work, reterr);
+                        if (end == STAGE_EDIT)
+                                r = make_of_present_files(c, &s, work, reterr);
+                        else
+                                r = make(c, &s, work, reterr);
                         if (r < 0)
                                 break;
                 }

@@ -19,6 +19,7 @@ typedef int (*StageWork)(const Call *c, const Stage *s, char **reterr);
 
 typedef enum StageEnd {
         STAGE_REPLACE, /* the host's files become what was made */
+        STAGE_EDIT,    /* the same for work that runs no script, and so may be repeated after a failure */
         STAGE_KEEP,    /* what was made is kept, for stage_replace() in a later step */
 } StageEnd;
 

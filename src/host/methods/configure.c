@@ -39,7 +39,7 @@ static int change_files(const Call *c, char **reterr) {
         if (made < 0)
                 return made;
 
-        edited = stage_run(c, configure, STAGE_REPLACE, reterr);
+        edited = stage_run(c, configure, STAGE_EDIT, reterr);
         if (edited < 0)
                 return edited;
 
