@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The generator makes a package, and each host unpacks its part on copies. No host is changed by that, so whatever is
- * wrong with the new certificates refuses the job. */
+/* Each host unpacks its part of the package on copies. No host is changed by that, so whatever is wrong with the new
+ * certificates refuses the job. */
 
 #include <time.h>
 
@@ -15,50 +15,10 @@
 #include "engine/notes.h"
 #include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
-#include "engine/steps/steps.h"
 #include "engine/steps/trial.h"
 #include "renew.h"
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
-#define OF_FIRST_PHASE "the package of the first phase is used"
-
-static int generate_check(void *world, char **reterr) {
-        int r;
-
-        if (!NOTES(world, renew_notes).resumed)
-                return 1;
-
-        r = first_phase_take(world, reterr);
-        if (r < 0)
-                return r;
-
-        return skip_step(reterr, OF_FIRST_PHASE);
-}
-
-static int generate_apply(void *world, char **reterr) {
-        return step_generate.apply(world, reterr);
-}
-
-static void generate_foresee(void *world, StepForecast *f) {
-        const Work *w = world;
-
-        step_generate.foresee(world, f);
-        if (OPTIONS(w, renew_options).resumes)
-                *f = (StepForecast){ .skipped = true, .why = OF_FIRST_PHASE };
-}
-
-/* It has the name of an addition's step, under which the host keeps what the generator has made. */
-const Step step_renew_generate = {
-        .name = "generate",
-        .title = "Generating a package with new certificates for all members",
-        .changes = CHANGES_THIS_HOST,
-        .scripts = (const char *const[]){ "generate", NULL },
-        .undoes = "nothing was changed",
-        .foresee = generate_foresee,
-        .refuses = true,
-        .check = generate_check,
-        .apply = generate_apply,
-};
 
 /* ---- on the hosts ---- */
 
@@ -365,36 +325,4 @@ const Step step_renew_prepare = {
         .foresee = prepare_foresee,
         .refuses = true,
         .apply = prepare_apply,
-};
-
-/* ---- the backup ---- */
-
-#define NO_BACKUP "etcd does not answer; the job does not touch its data"
-
-/* Without a member list the roster has come from config.yaml, and has no member IDs. */
-static bool etcd_is_silent(const Work *w) {
-        return w->roster.hosts[0].member_id == 0;
-}
-
-static int backup_check(void *world, char **reterr) {
-        return etcd_is_silent(world) ? skip_step(reterr, NO_BACKUP) : 1;
-}
-
-static int backup_apply(void *world, char **reterr) {
-        return step_backup.apply(world, reterr);
-}
-
-static void backup_foresee(void *world, StepForecast *f) {
-        step_backup.foresee(world, f);
-        if (etcd_is_silent(world))
-                *f = (StepForecast){ .skipped = true, .why = NO_BACKUP };
-}
-
-const Step step_renew_backup = {
-        .name = "backup",
-        .title = "Saving a backup of etcd's data",
-        .asks = CHANGES_THIS_HOST,
-        .foresee = backup_foresee,
-        .check = backup_check,
-        .apply = backup_apply,
 };
