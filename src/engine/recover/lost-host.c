@@ -63,32 +63,55 @@ static bool answers(Work *w, Host *h) {
         return !host_is_unreachable(host_recall(h->client, w->job, CALL_TIMEOUT, &records, NULL));
 }
 
-int lost_host_recall(Work *w, const char *address, char **reterr) {
-        bool behind = work_was_begun(w, &step_finish, 0) || w->roster.decided; /* listed until lost_host_catch_up() */
-        bool found = false;
+/* The old member of a replacement in place is no host of its own: its address is the new node's. */
+static bool is_remote_host(const Work *w, const Host *h) {
+        return !h->this_host && !(h->role == ROLE_LEFT && work_replaces_in_place(w));
+}
 
+/* A host that has left the cluster is not asked. */
+static bool is_absent(Work *w, Host *h) {
+        return h->role == ROLE_LEFT || !answers(w, h);
+}
+
+static int recall_listed_host(Work *w, Host *h, char **reterr) {
+        host_set_lost(h, is_absent(w, h));
+
+        /* A host that may have missed the job's finish stays listed until lost_host_catch_up(). */
+        if (host_is_lost(h) || w->roster.decided || work_was_begun(w, &step_finish, 0))
+                return 0;
+        return lost_host_set_listed(w, h, false, reterr);
+}
+
+static int leave_out_on_request(Work *w, const char *address, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                bool asked = streq(h->address, address), removed = h->role == ROLE_LEFT;
-                int r;
-
-                if (h->this_host || (removed && work_replaces_in_place(w)) || (!asked && !lost_host_is_listed(w, h)))
+                if (!is_remote_host(w, h) || !streq(h->address, address))
                         continue;
 
-                found = found || asked;
-                host_set_lost(h, removed || !answers(w, h)); /* a host that has left the cluster is not probed */
-                if (asked && !host_is_lost(h))
+                host_set_lost(h, is_absent(w, h));
+                if (!host_is_lost(h))
                         return fail(reterr, -EINVAL, "%s answers, and is not left out; %s", address,
                                     advise("run", "dhetcd recover %s", w->job));
+                return lost_host_set_listed(w, h, true, reterr);
+        }
+        return fail(reterr, -EINVAL, "%s is not a remote host of job %s; %s", address, w->job,
+                    advise("see", "dhetcd show %s", w->job));
+}
 
-                r = lost_host_set_listed(w, h, host_is_lost(h) || behind, reterr);
+int lost_host_recall(Work *w, const char *address, char **reterr) {
+        FOREACH_HOST (h, w, HOSTS_ALL) {
+                int r;
+
+                if (!is_remote_host(w, h) || !lost_host_is_listed(w, h) || streq(h->address, address))
+                        continue;
+
+                r = recall_listed_host(w, h, reterr);
                 if (r < 0)
                         return r;
         }
 
-        if (address && !found)
-                return fail(reterr, -EINVAL, "%s is not a remote host of job %s; %s", address, w->job,
-                            advise("see", "dhetcd show %s", w->job));
-        return 0;
+        if (!address)
+                return 0;
+        return leave_out_on_request(w, address, reterr);
 }
 
 bool lost_host_give_up(void *world) {
