@@ -25,6 +25,11 @@ away, the unit tries its ssh port every few seconds. Both ends of a connection l
 
 Outside a job, a host changes for only two reasons: it recovers the job whose lock it holds, or it carries out an order.
 
+A node undoes an addition only if it is known not to be a member, since a person may have added it meanwhile. Until a member with a quorum
+tells, the node keeps the job's lock. So does a host that fails to finish or undo a job. It tries again, and *dhetcd doctor* reports the cause
+as _host-behind_. That lock does not keep out a *restore*, or a *remove* or *replace* of the host's member. Before any other job, mend the
+cause, or drop the lock with *dhetcd doctor --fix*, which leaves the host's files as they are.
+
 # ORDERS
 
 A job that leaves out a member gives it an order, and the plan says so:
@@ -40,7 +45,7 @@ The host carries out the order only if all of this is known to be true at that m
   replaces all members, except by a node that they were adding.
 . The host's data belongs to the member that the order names: etcd's WAL has the cluster ID and the member ID that the job recorded. If a job without a quorum recorded
   only the cluster ID, the host's _initial-cluster_ must name a member that stayed. No IDs are needed while the host has the lock of that job,
-  or of a stuck job that was ended by it.
+  or of a stuck job that was ended by it. Otherwise the order waits while _config.yaml_ or the data directory cannot be read.
 . The cluster that gave the order has a quorum, and its member list agrees. Until that cluster answers, the order waits.
 . The order is still open: neither the host nor the cluster has recorded it as done or as obsolete.
 

@@ -50,6 +50,7 @@ engine_sources = files(
   'history/reverted.c',
   'history/sides.c',
   'history/tell.c',
+  'history/verdicts.c',
   'history/view-history.c',
   'processes/ask.c',
   'processes/compare.c',

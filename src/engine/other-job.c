@@ -51,11 +51,19 @@ static bool is_unreachable(const Work *w, const char *address) {
         return r == -EHOSTUNREACH || r == -ETIMEDOUT;
 }
 
+bool other_job_yields(const Work *w, const HostFacts *facts) {
+        const HistoryState *state = &facts->history.state;
+
+        if (!facts->lock.job || !state->failure || !streq(state->stale_lock, facts->lock.job))
+                return false;
+        return w->request->kind->leaves_out || (w->request->old && strv_contains(facts->addresses, w->request->old));
+}
+
 int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by, char **reterr) {
         const char *job = facts->lock.job, *coordinator = facts->lock.coordinator;
         int r;
 
-        if (!job || streq(job, w->job))
+        if (!job || streq(job, w->job) || other_job_yields(w, facts))
                 return 0;
         r = w->transaction ? other_job_can_end(host, job, coordinator, reterr) : 0; /* a job may run during a probe */
         if (r < 0)

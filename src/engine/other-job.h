@@ -11,6 +11,10 @@ typedef int (*LockQuery)(Work *w, void *userdata, char **ret_by, char **reterr);
 /* Waits until the query finds no job. Returns -EBUSY if waiting is disabled or times out. */
 int other_job_wait(Work *w, LockQuery ask, void *userdata, char **reterr) _must_check_;
 
+/* Returns whether this job takes the host's lock over. The host must have failed to end the job that holds the lock,
+ * and this job must remove its member or replace its data. */
+bool other_job_yields(const Work *w, const HostFacts *facts);
+
 /* Answers as a LockQuery, from a host's facts. */
 int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts, char **ret_by,
                          char **reterr) _must_check_;

@@ -81,6 +81,7 @@ else
     'txn-log' : [[], txn],
     'unit-run' : [[], [systemd, dependency('threads')]],
     'unpacked' : [[], disk],
+    'verdicts' : [[], engine],
     'waiting-text' : [[], kinds],
     'wal-head' : [[], disk],
     'whether-to-recover' : [[], engine],

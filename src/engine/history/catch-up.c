@@ -96,33 +96,28 @@ static void tell_of_finish(const CatchUp *c, const Work *w, const HistoryEntry *
         tell_of_job_end(c->history, w->job, c->self->address, "has completed its part of", undo);
 }
 
-/* The host is unlocked even if its member does not start, or no job could remove or replace that member. */
+/* After a failure the host keeps the lock, and the next round tries again. See other_job_yields() for the way out. */
 static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, char **reterr) {
         const EntryMark *changed = c->history->last.changed;
-        int finished, r;
+        int r;
 
         FOREACH_HOST (node, w, HOSTS_NEW)
                 host_set_promoted(node, true);
         w->roster.decided = w->roster.decided || w->roster.entry;
 
-        finished = work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC, .interval = VERIFY_INTERVAL },
-                              try_to_finish, h, reterr);
-        if (finished == -ECANCELED || finished == -ESHUTDOWN || finished == -ESTALE)
-                return finished;
-
-        /* A rollback of the job compares the host with this snapshot. */
-        if (finished >= 0)
-                finished = host_snapshot(h->client, w->job, step_unlock.name, CALL_TIMEOUT, h->digest, reterr);
-
-        if (finished >= 0)
-                tell_of_finish(c, w, entry);
-
-        r = host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr);
+        r = work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC, .interval = VERIFY_INTERVAL }, try_to_finish, h,
+                       reterr);
         if (r < 0)
                 return r;
 
+        /* A rollback of the job compares the host with this snapshot. */
+        r = host_snapshot(h->client, w->job, step_unlock.name, CALL_TIMEOUT, h->digest, reterr);
+        if (r < 0)
+                return r;
+
+        tell_of_finish(c, w, entry);
         c->configured = changed && streq(changed->job, w->job);
-        return finished;
+        return host_unlock(h->client, w->job, "succeeded", CALL_TIMEOUT, reterr);
 }
 
 static int drop_lock(const CatchUp *c, Work *w, Host *h, const char *outcome, char **reterr) {
@@ -141,25 +136,80 @@ static int undo_job(const CatchUp *c, Work *w, Host *h, char **reterr) {
         return host_unlock(h->client, w->job, "rolled-back", CALL_TIMEOUT, reterr);
 }
 
-/* A person may have made a member of the node while it still had the lock of an addition that was rolled back. */
-static bool has_joined_by_hand(const CatchUp *c) {
+/* A person may have made a member of the node while it still had the lock of an addition that was rolled back. A later
+ * job may have recorded that member. `then` is the host in the job's entry, or NULL. */
+static Fact has_joined_by_hand(const CatchUp *c, const EntryHost *then) {
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        const MemberIdentity *data = &c->facts.identity;
 
-        if (c->self->member || c->facts.identity.member_id == 0)
-                return false;
+        if ((c->self->member && (!then || then->member)) ||
+            (data->member_id == 0 && host_facts_data_is_known(&c->facts)))
+                return FACT_NO;
 
         list = exchange_ask_members(c->exchange, &c->history->last);
-        return list_has_identity(list, &c->facts.identity);
+        if (list && data->member_id != 0)
+                return fact_of(list_has_identity(list, data));
+        if (list)
+                return etcd_members_find_address(list, c->self->address) ? FACT_UNKNOWN : FACT_NO;
+
+        /* The job has removed the member that it has recorded, and a member that is added later gets another ID. */
+        if (then && !then->member && data->member_id != 0 && data->member_id == then->identity.member_id)
+                return FACT_NO;
+        return FACT_UNKNOWN;
+}
+
+static JobEnd end_of_job(const CatchUp *c, const HistoryEntry *entry, bool missed) {
+        if (!entry->id)
+                return JOB_END_NONE;
+        if (!streq(entry->job, c->facts.lock.job))
+                return JOB_END_BY_OTHER;
+        if (entry->number == c->history->n && (entry->open || !missed))
+                return JOB_END_AT_WORK;
+        return entry->back ? JOB_END_BACK : JOB_END_FORWARD;
+}
+
+static int gather_lock_facts(const CatchUp *c, const HistoryEntry *entry, PortablePlan *ret_plan, LockFacts *ret,
+                             char **reterr) {
+        const EntryHost *then = entry_find_host(entry, c->self->address);
+        _cleanup_(recall_answer_done) RecallAnswer records = {};
+        int local = address_is_local(c->facts.lock.coordinator), r;
+        bool missed = then && then->missed > 0;
+
+        r = host_recall(c->peer->client, c->facts.lock.job, CALL_TIMEOUT, &records, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = (LockFacts){
+                .end = end_of_job(c, entry, missed),
+                .missed = missed || entry->open,
+                .former = c->self->left_by,
+                .to_stop = is_to_stop(c),
+                .recorded = records.outcome,
+                .blocked = c->facts.unit.blocked,
+                .own_job = local < 0 ? FACT_UNKNOWN : fact_of(local > 0),
+        };
+        if (host_plan_find(c->facts.lock.job, ret_plan) || !records.known)
+                ret->has_plan = fact_of(ret_plan->plan.hosts);
+        if (verdict_on_lock(ret) == LOCK_WAITS)
+                ret->joined = has_joined_by_hand(c, then);
+        return 0;
+}
+
+static const char *missing_fact(const CatchUp *c, const LockFacts *f) {
+        if (f->joined != FACT_UNKNOWN)
+                return f->has_plan == FACT_UNKNOWN ? "its plan cannot be read" : "this host's addresses are unknown";
+        if (!host_facts_data_is_known(&c->facts))
+                return "this host may have become a member, and its config.yaml or data directory cannot be read";
+        return "this host may have become a member, and no member with a quorum answers";
 }
 
 static int end_locking_job(CatchUp *c, char **reterr) {
         const char *job = c->facts.lock.job;
-        _cleanup_(recall_answer_done) RecallAnswer records = {};
         _cleanup_(history_entry_done) HistoryEntry entry = {};
         _cleanup_(portable_plan_done) PortablePlan plan = {};
         _cleanup_(work_freep) Work *w = NULL;
-        const EntryHost *then;
-        bool is_own, missed;
+        LockVerdict verdict;
+        LockFacts facts;
         Host *h;
         int r;
 
@@ -167,39 +217,27 @@ static int end_locking_job(CatchUp *c, char **reterr) {
         if (r < 0)
                 return r;
 
-        is_own = streq(entry.job, job);
-        then = entry_find_host(&entry, c->self->address);
-        missed = then && then->missed > 0;
+        r = gather_lock_facts(c, &entry, &plan, &facts, reterr);
+        if (r < 0)
+                return r;
 
-        if (is_own && entry.number == c->history->n && (entry.open || !missed))
+        verdict = verdict_on_lock(&facts);
+        if (verdict == LOCK_IN_USE)
                 return fail(reterr, -EBUSY, "job %s is still at work", job);
-        if (is_to_stop(c) && !(is_own && entry.back))
-                return 0; /* an undo might start the member's etcd, so the lock is taken over instead */
+        if (verdict == LOCK_WAITS)
+                return fail(reterr, -EAGAIN, "it keeps the lock of job %s for now: %s", job, missing_fact(c, &facts));
+        if (verdict == LOCK_FOR_ORDER)
+                return 0;
 
-        (void) host_plan_find(job, &plan);
         r = open_work(c, job, &plan, c->facts.lock.coordinator, &w, &h, reterr);
         if (r < 0)
                 return r;
 
-        r = host_recall(h->client, job, CALL_TIMEOUT, &records, reterr);
-        if (r < 0)
-                return r;
-
-        /* A former member without an order keeps everything as it is, since a person may have set it up again. */
-        if ((c->self->left_by && !is_to_stop(c) && !(is_own && entry.back)) || has_joined_by_hand(c))
-                return drop_lock(c, w, h, NULL, reterr);
-
-        /* A job without an entry has ended on the other hosts without any change. One of this host is fenced from now
-         * on, and cannot undo its own changes. */
-        if (!entry.id && address_is_local(c->facts.lock.coordinator) <= 0)
-                return drop_lock(c, w, h, NULL, reterr);
-        if (!is_own || entry.back)
+        if (verdict == LOCK_UNDO)
                 return undo_job(c, w, h, reterr);
-        if (plan.plan.hosts && !records.outcome && (missed || entry.open))
+        if (verdict == LOCK_FINISH)
                 return finish_job(c, w, h, &entry, reterr);
-
-        /* A machine that was reverted to the middle of a restore may have the old data, so its start stays blocked. */
-        return drop_lock(c, w, h, records.outcome || !c->facts.unit.blocked ? "succeeded" : NULL, reterr);
+        return drop_lock(c, w, h, verdict == LOCK_RELEASE ? "succeeded" : NULL, reterr);
 }
 
 /* ---- an order ---- */

@@ -7,6 +7,7 @@
 
 #include "disk/history/history.h"
 #include "engine/work.h"
+#include "verdicts.h"
 
 typedef struct Peer Peer;
 struct Peer {
@@ -112,18 +113,6 @@ bool peer_has_just_returned(const Peer *p);
 /* Returns whether a person has stopped and disabled the peer's etcd. */
 bool peer_is_switched_off(const Peer *p);
 
-/* Returns whether a split with the side of the peer's source was reported. It lasts until a person ends it. */
-bool peer_was_reported(const Exchange *x, const Peer *p, const EntryHost *self);
-
-typedef enum SideUse {
-        SIDE_UNUSED,
-        SIDE_UNKNOWN, /* the peer's etcd runs beside others, and does not answer */
-        SIDE_MAY_BE_IN_USE,
-} SideUse;
-
-/* Returns whether anything shows that clients may have used the peer's side since its source went on without it. */
-SideUse peer_side_use(Exchange *x, const Peer *p, const EntryHost *self);
-
 /* ---- orders.c: nothing is changed ---- */
 
 /* Returns the member list of the voter at this URL, or NULL unless it knows a leader. */
@@ -133,9 +122,9 @@ EtcdMembers *exchange_ask_voter(Exchange *x, const char *url);
  * NULL if none of the entry's members has a quorum. */
 EtcdMembers *exchange_ask_members(Exchange *x, const HistoryEntry *e);
 
-/* Returns whether the list, which may be NULL, has the member whose data has these IDs. */
+/* Returns whether the list has the member whose data has these IDs. */
 static inline bool list_has_identity(const EtcdMembers *list, const MemberIdentity *data) {
-        return list && list->cluster_id == data->cluster_id && etcd_members_find_id(list, data->member_id);
+        return list->cluster_id == data->cluster_id && etcd_members_find_id(list, data->member_id);
 }
 
 /* Fills in the verdict, once the peer has its source. */

@@ -396,6 +396,8 @@ static int wait_for_return(Work *w, char *const *watched, uint64_t pause) {
 static void warn_of_waiting(Exchange *x) {
         const char *cause = "no member with a quorum confirms that to this host";
 
+        if (!host_facts_data_is_known(&x->peers->facts))
+                cause = "its config.yaml or data directory cannot be read";
         FOREACH_PEER (p, x)
                 if (p->hangs)
                         cause = "a former member's etcd does not answer, so it is unknown whether the old cluster is "

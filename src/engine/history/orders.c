@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Decides whether a job's order applies to a host that has missed that job. tests/model/orders.pml has the rules. */
+/* Gathers the facts for the verdict on a job's order to a host that has missed that job. */
 
 #include "exchange.h"
 
@@ -90,13 +90,6 @@ static bool is_configured_with_giver(const Peer *p, const EntryHost *self) {
         return false;
 }
 
-/* A copy of the cluster may have its ID, so the cluster's ID alone needs more evidence. */
-static bool has_named_member(const Peer *p, const EntryHost *self) {
-        if (!identity_matches(&self->identity, &p->facts.identity))
-                return false;
-        return self->identity.member_id != 0 || self->abandoned || is_configured_with_giver(p, self);
-}
-
 /* Returns whether a job explains why the host's data lacks the order's IDs. The ordering job, or the stuck job that it
  * ended, may have replaced the data. An order that failed halfway has already moved the data. */
 static bool is_in_hands_of_job(const Peer *p, const EntryHost *self) {
@@ -108,7 +101,6 @@ static bool is_in_hands_of_job(const Peer *p, const EntryHost *self) {
                streq(entry.job, self->left_by);
 }
 
-/* A former member that a job has tried to add again has only that job to roll back. */
 static bool has_job_to_undo(const Peer *p) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
 
@@ -116,30 +108,107 @@ static bool has_job_to_undo(const Peer *p) {
                entry.back;
 }
 
-static bool is_stranger(const Peer *p, const EntryHost *self) {
+/* The data may be out of sight only for now. But once a person has switched the member off, nothing waits for it. */
+static bool is_data_unknown(const Peer *p) {
+        return !host_facts_data_is_known(&p->facts) && !peer_is_switched_off(p);
+}
+
+/* The unit may be waiting for the data's file system. */
+static Fact has_data(const Peer *p) {
+        if (peer_has_data(p))
+                return FACT_YES;
+        return !host_facts_data_is_known(&p->facts) || p->facts.unit.job ? FACT_UNKNOWN : FACT_NO;
+}
+
+static Fact has_named_member(const Peer *p, const EntryHost *self) {
+        if (is_in_hands_of_job(p, self))
+                return FACT_YES;
+        if (!identity_matches(&self->identity, &p->facts.identity))
+                return is_data_unknown(p) ? FACT_UNKNOWN : FACT_NO;
+
+        /* A copy of the cluster may have its ID, so the cluster's ID alone needs more evidence. */
+        return fact_of(self->identity.member_id != 0 || self->abandoned || is_configured_with_giver(p, self));
+}
+
+static Fact is_stranger(const Peer *p, const EntryHost *self) {
         const HistoryEntry *last = &p->source->history.last;
 
         if (p->facts.cluster_id && !streq(p->facts.cluster_id, last->cluster_id))
-                return true;
-        if (!peer_has_data(p) || identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self))
-                return false;
+                return FACT_YES;
+        if (identity_matches(&self->identity, &p->facts.identity) || is_in_hands_of_job(p, self) ||
+            is_configured_with_giver(p, self))
+                return FACT_NO;
 
         /* Releases before 1.3.0 tell no IDs, and the configuration of an abandoned side may name only that side. */
         if (self->abandoned && !p->status.heeds_verdicts)
-                return false;
-        return !is_configured_with_giver(p, self);
+                return FACT_NO;
+        return is_data_unknown(p) ? FACT_UNKNOWN : fact_of(peer_has_data(p));
 }
 
 /* etcd may still list a member of an abandoned side. That member's own files tell to which side it belongs. */
 static bool is_member_again(const Peer *p, const EntryHost *self, const EtcdMembers *list) {
-        if (!list || !etcd_members_find_address(list, self->address))
+        if (!etcd_members_find_address(list, self->address))
                 return false;
         if (!self->abandoned)
                 return true;
         return p->facts.identity.cluster_id == list->cluster_id && is_configured_with_giver(p, self);
 }
 
-/* ---- the verdict ---- */
+/* ---- its side ---- */
+
+/* Returns whether the peer has had a quorum while no member of the new cluster could have told it of that cluster. */
+static bool has_served_unwatched(const Peer *p, const EntryHost *self) {
+        _cleanup_(history_entry_done) HistoryEntry founding = {};
+
+        if (!self->left_out || strv_length(p->status.state.served_without) == 0)
+                return false;
+        if (history_find_job(&p->source->history, self->left_by, 0, &founding) <= 0)
+                return true;
+
+        FOREACH_ITEM (host, &founding, hosts)
+                if (host->member && !strv_contains(p->status.state.served_without, host->address))
+                        return false;
+        return true;
+}
+
+static bool was_reported(const Exchange *x, const Peer *p, const EntryHost *self) {
+        const HistoryEntry *last = &p->source->history.last;
+
+        STRV_FOREACH (rival, p->status.state.rivals)
+                if (entry_has_member(last, *rival))
+                        return true;
+
+        FOREACH_PEER (other, x)
+                STRV_FOREACH (rival, other->status.state.rivals) {
+                        const EntryHost *host = entry_find_host(last, *rival);
+
+                        if (host && streq(host->left_by, self->left_by))
+                                return true;
+                }
+        return false;
+}
+
+static bool was_left_out_with_others(const HistoryEntry *last, const EntryHost *self) {
+        FOREACH_ITEM (host, last, hosts)
+                if (host != self && host->left_out && streq(host->left_by, self->left_by))
+                        return true;
+        return false;
+}
+
+static Fact ask_for_quorum(Exchange *x, const Peer *p, const EntryHost *self) {
+        const HistoryEntry *last = &p->source->history.last;
+        int r;
+
+        /* A member that has only just lost its leader needs an election timeout to notice. */
+        r = peer_has_quorum(x, p);
+        if (r > 0 && (last->open || !self->left_out) && work_sleep(x->work, LEADER_LOSS_TIMEOUT) >= 0)
+                r = peer_has_quorum(x, p);
+        if (r >= 0)
+                return fact_of(r > 0);
+
+        /* A member that hangs alone has nobody with whom to form a quorum. */
+        return was_left_out_with_others(last, self) ? FACT_UNKNOWN : FACT_NO;
+}
 
 /* etcd rejects a member that it has removed. But the members of a cluster that a rescue or restore has replaced can
  * still form that cluster. */
@@ -150,75 +219,59 @@ static bool could_serve_beside(const Peer *p, const EntryHost *self) {
                (history_find_job(&p->source->history, self->left_by, 0, &left_by) > 0 && left_by.founds);
 }
 
-static OrderVerdict judge_without_order(const Exchange *x, const Peer *p, const EntryHost *self,
-                                        const EtcdMembers *list) {
-        if (peer_is_switched_off(p))
-                return ORDER_VOID;
-
-        /* The data may be out of sight only for now, as while the unit waits for its file system. */
-        if (!host_facts_data_is_known(&p->facts))
-                return ORDER_WAITS;
-        if (!peer_has_data(p))
-                return p->facts.config_error || p->facts.unit.job ? ORDER_WAITS : ORDER_VOID;
-        if (!list)
-                return peer_was_reported(x, p, self) ? ORDER_HELD : ORDER_WAITS;
-        return could_serve_beside(p, self) ? ORDER_HELD : ORDER_UNPROVEN;
-}
+/* ---- the verdict ---- */
 
 static OrderVerdict judge_former_member(Exchange *x, Peer *p, const EntryHost *self) {
         const HistoryEntry *last = &p->source->history.last;
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
-        SideUse use;
-        bool named;
+        OrderFacts f = {
+                .awaited = exchange_awaits(x, &p->source->history, self),
+                .abandoned = self->abandoned,
+                .being_abandoned = self->abandoned && streq(self->left_by, x->job),
+                .job_to_undo = has_job_to_undo(p),
+                .reported = was_reported(x, p, self),
+                .served_unwatched = has_served_unwatched(p, self),
+                .could_serve = could_serve_beside(p, self),
+                .has_config = p->facts.has_config,
+                .switched_off = peer_is_switched_off(p),
+                .just_returned = self->left_out && peer_has_just_returned(p),
+                .stranger = is_stranger(p, self),
+                .has_data = has_data(p),
+                .named = has_named_member(p, self),
+        };
 
-        named = has_named_member(p, self) || is_in_hands_of_job(p, self);
-        if (!named && has_job_to_undo(p))
-                return ORDER_VOID;
-        if (is_stranger(p, self))
-                return ORDER_STRANGER;
+        if (verdict_ends_order(verdict_on_stop(&f)))
+                return verdict_on_stop(&f);
 
+        /* The job that abandons a side answers for the remaining side, which may lack a quorum until the job ends. */
         list = exchange_ask_members(x, last);
-        if (is_member_again(p, self, list))
-                return ORDER_VOID;
+        if (list) {
+                f.listed = fact_of(is_member_again(p, self, list));
+                f.confirms = fact_of(is_list_of_giver(list, last, &self->identity));
+        } else if (f.being_abandoned)
+                f.listed = FACT_NO;
 
-        /* The job that abandons a side needs no confirmation, because the remaining side may lack a quorum until the
-         * job ends. */
-        if (self->abandoned && streq(self->left_by, x->job))
-                return ORDER_DUE;
-
-        if (!named || !exchange_awaits(x, &p->source->history, self) ||
-            (list && !is_list_of_giver(list, last, &self->identity)))
-                return judge_without_order(x, p, self, list);
-
-        if (self->abandoned && list)
-                return ORDER_DUE;
-
-        use = peer_side_use(x, p, self);
-        if (use == SIDE_MAY_BE_IN_USE)
-                return ORDER_HELD;
-
-        /* A reported split lasts until a person ends it. So a member that does not answer is asked again, and not
-         * reported. */
-        p->hangs = use == SIDE_UNKNOWN;
-        return list && !p->hangs ? ORDER_DUE : ORDER_WAITS;
+        if (verdict_on_stop(&f) == ORDER_WAITS && member_is_in_use(&f) == FACT_UNKNOWN) {
+                f.quorum = ask_for_quorum(x, p, self);
+                p->hangs = f.quorum == FACT_UNKNOWN;
+        }
+        return verdict_on_stop(&f);
 }
 
-/* The order to a member that stays is to take the present members into its files. */
 static OrderVerdict judge_member(Exchange *x, const Peer *p, const EntryHost *self) {
         const HistoryEntry *last = &p->source->history.last;
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
         const MemberIdentity *data = &p->facts.identity;
+        OrderFacts f = { .awaited = self->identity.member_id != 0 && exchange_awaits(x, &p->source->history, self) };
 
-        if (self->identity.member_id == 0 || data->member_id != self->identity.member_id ||
-            !exchange_awaits(x, &p->source->history, self))
-                return ORDER_VOID;
-
-        list = exchange_ask_members(x, last);
-        if (!list)
-                return ORDER_WAITS;
-        if (!list_has_identity(list, data))
-                return ORDER_VOID;
-        return is_list_of(list, last) && has_members_of(list, last) ? ORDER_DUE : ORDER_VOID;
+        if (!is_data_unknown(p))
+                f.named = fact_of(data->member_id == self->identity.member_id);
+        if (f.awaited && f.named == FACT_YES)
+                list = exchange_ask_members(x, last);
+        if (list)
+                f.confirms =
+                        fact_of(list_has_identity(list, data) && is_list_of(list, last) && has_members_of(list, last));
+        return verdict_on_update(&f);
 }
 
 /* Returns the number of the first entry of its source that the peer has not caught up with. */

@@ -104,23 +104,28 @@ static const char *left_out_by(const Peer *p) {
         return self->left_out ? self->left_by : NULL;
 }
 
-/* A rescue without a backup keeps etcd's cluster ID, so the old members exit as soon as a partition heals. Returns
- * whether the peer has exited so, and a majority of the old members had been running for long until then. */
-static bool has_exited_from_quorum(const Exchange *x, const Peer *p) {
-        const HistoryEntry *last = &p->source->history.last;
-        size_t voters = 1, running = 0; /* the rescued member was a voter too */
-
-        if (!left_out_by(p) || peer_in_entry(p, last)->abandoned || p->facts.unit.served_usec < RETURN_GRACE ||
-            streq(p->facts.unit.unit_file_state, "disabled"))
-                return false;
+/* Gathers the facts of the members that the job has left out. `last` is the last entry of their source. */
+static SideFacts gather_side(const Exchange *x, const HistoryEntry *last, const char *job) {
+        SideFacts f = { .in_use = FACT_NO, .voters = 1 }; /* the rescued member was a voter too */
 
         FOREACH_ITEM (host, last, hosts)
-                voters += streq(host->left_by, left_out_by(p));
-        FOREACH_PEER (other, x)
-                if (streq(left_out_by(other), left_out_by(p)))
-                        running += other->facts.unit.served_usec >= RETURN_GRACE ||
-                                   (streq(other->facts.unit.active_state, "active") && !peer_has_just_returned(other));
-        return running > voters / 2;
+                f.voters += streq(host->left_by, job);
+
+        FOREACH_PEER (p, x) {
+                bool exited = p->facts.unit.served_usec >= RETURN_GRACE;
+
+                if (!streq(left_out_by(p), job))
+                        continue;
+                if (peer_is_held(p))
+                        f.in_use = FACT_YES;
+                else if (p->hangs && f.in_use == FACT_NO)
+                        f.in_use = FACT_UNKNOWN;
+
+                f.exited |= exited && !peer_in_entry(p, &p->source->history.last)->abandoned &&
+                            !streq(p->facts.unit.unit_file_state, "disabled");
+                f.ran_long += exited || (streq(p->facts.unit.active_state, "active") && !peer_has_just_returned(p));
+        }
+        return f;
 }
 
 /* The hosts' facts matter only where some host has missed something. */
@@ -148,21 +153,11 @@ int exchange_judge(Exchange *x) {
         }
 
         FOREACH_PEER (p, x)
-                if (has_exited_from_quorum(x, p))
-                        p->verdict = ORDER_HELD;
+                if (left_out_by(p)) {
+                        SideFacts side = gather_side(x, &p->source->history.last, left_out_by(p));
 
-        /* A member that has just been rebooted may be what the quorum of a side in use depends on. */
-        FOREACH_PEER (p, x)
-                FOREACH_PEER (other, x)
-                        if (peer_is_held(other) && left_out_by(p) && streq(left_out_by(p), left_out_by(other)))
-                                p->verdict = ORDER_HELD;
-
-        /* Members are also kept running while it is unknown whether their side is in use. */
-        FOREACH_PEER (p, x)
-                FOREACH_PEER (other, x)
-                        if (other->hangs && p->verdict == ORDER_DUE && left_out_by(p) &&
-                            streq(left_out_by(p), left_out_by(other)))
-                                p->verdict = ORDER_WAITS;
+                        p->verdict = verdict_on_side(&side, p->verdict);
+                }
 
         x->work->etcd = etcd_client_free(x->work->etcd); /* an idle connection would delay a stop of etcd */
         return work_sleep(x->work, 0);

@@ -26,10 +26,16 @@ static int check_holder(Work *w, Host *h, char **reterr) {
         return other_job_can_end(h->address, records.lock.job, records.lock.coordinator, reterr);
 }
 
+static const char *lock_to_take_over(const Work *w, const Host *h) {
+        if (w->plan->stale_lock)
+                return w->plan->stale_lock(w, h);
+        return other_job_yields(w, &h->facts) ? h->facts.lock.job : w->request->ends_job;
+}
+
 static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, char **reterr) {
         const LockRequest request = {
                 .plan = plan,
-                .instead_of = w->plan->stale_lock ? w->plan->stale_lock(w, h) : w->request->ends_job,
+                .instead_of = lock_to_take_over(w, h),
                 .reopen = w->revert != REVERT_NONE,
         };
 

@@ -184,12 +184,18 @@ static bool keeps_lock(const ViewHost *h) {
         return h->facts.lock.job && !catches_up;
 }
 
+/* The history has told the host that the job has ended, so the job's own host need not be asked. */
+static bool fails_to_end_job(const ViewHost *h) {
+        return h->facts.history.state.failure && streq(h->facts.history.state.stale_lock, h->facts.lock.job);
+}
+
 void check_lock_left(Examiner *e, const ViewHost *h) {
         const char *id = h->facts.lock.job, *coordinator = h->facts.lock.coordinator;
         const HostFacts *there = view_facts(e->view, coordinator);
+        bool ended = there ? !has_open_job(there, id) : fails_to_end_job(h);
         Finding *f;
 
-        if (!keeps_lock(h) || !there || has_open_job(there, id))
+        if (!keeps_lock(h) || !ended)
                 return;
 
         f = finding_add(e, h->address, NULL,
@@ -204,7 +210,7 @@ void check_lock_unknown(Examiner *e, const ViewHost *h) {
         const char *id = h->facts.lock.job, *coordinator = h->facts.lock.coordinator;
         Finding *f;
 
-        if (!keeps_lock(h) || view_facts(e->view, coordinator))
+        if (!keeps_lock(h) || view_facts(e->view, coordinator) || fails_to_end_job(h))
                 return;
 
         f = finding_add(e, h->address, NULL, "job %s of %s, which does not answer, has locked this host (%s/lock.json)",

@@ -14,6 +14,7 @@
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
+#include "engine/other-job.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
 #include "inspect/certificate-dates.h"
@@ -286,7 +287,7 @@ static int check_locks(Work *w, char **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const char *job = h->facts.lock.job;
 
-                if (job && !streq(job, w->request->ends_job))
+                if (job && !streq(job, w->request->ends_job) && !other_job_yields(w, &h->facts))
                         return fail(
                                 reterr, -EBUSY, "%s is locked by job %s of %s. %s. %s", h->address, job,
                                 h->facts.lock.coordinator ?: "?",

@@ -1,0 +1,127 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""A host returns with the lock of a job that has ended without it, and cannot end that job at once."""
+
+import json
+import time
+import unittest
+
+from history_case import BUILD, LOCK, SequenceCase
+from support import REFUSED, ROLLED_BACK, At, LabCase, address
+
+from dhlab import by_hand, paths, run
+
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
+
+
+class LockedHost(SequenceCase):
+    independent = True
+    lab_options = {"hosts": 4, "members": 2, "switches": {"ca": "same"}, **BUILD}
+
+    def add_and_lose(self, point, script, expect):
+        """dh3 runs the script and loses power while it is being added. It returns after the job has ended."""
+        def lose():
+            by_hand.sh(self.lab, "dh3", script)
+            self.off("dh3")
+
+        cut = At(self, point, lose)
+        self.said("add", address(3), expect=expect)
+        cut.done()
+        self.on("dh3")
+        return self.newest_job()["job"]
+
+    def is_locked(self):
+        return self.lab.host("dh3").path(LOCK).exists()
+
+    def wait_failure(self):
+        """Returns why dh3 cannot catch up."""
+        self.wait("dh3 has tried", lambda: self.state("dh3").get("failure") or not self.is_locked())
+        self.assertTrue(self.is_locked())
+        return self.state("dh3")["failure"]
+
+    def wait_caught_up(self):
+        self.wait("dh3 has caught up", lambda: not self.is_locked() and not self.state("dh3").get("behind"))
+
+    def assert_members(self, *hosts):
+        by_hand.wait_serving(self.lab, *hosts)
+        self.assertEqual(sorted(by_hand.listed(self.lab, "dh1")), list(hosts))
+
+    def let_it_wait(self):
+        """A person adds the node of an addition that was rolled back. A firewall hides the members' client ports."""
+        self.add_and_lose("run.unpack.after-intent", "systemctl mask dhetcd-history", ROLLED_BACK)
+        by_hand.add_by_docs(self.lab, "dh1", "dh3")
+        self.wait("dh3 has the history", lambda: self.state("dh3").get("behind"))
+        self.lab.write("dh3", "/root/away.nft", f"""table inet away {{
+            chain outgoing {{
+                type filter hook output priority 0
+                ip daddr {{ {address(1)}, {address(2)} }} tcp dport 2379 reject with tcp reset
+            }}
+        }}\n""")
+        by_hand.sh(self.lab, "dh3", "nft -f /root/away.nft; systemctl unmask dhetcd-history; "
+                   "systemctl start --no-block dhetcd-history")
+        self.assertIn("no member with a quorum answers", self.wait_failure())
+
+    def let_its_finish_fail(self):
+        """The node votes, and misses the job's finish. Returns the job."""
+        job = self.add_and_lose("forward.finish.after-intent", f"cp -p {CONFIG} /root; echo '[' >>{CONFIG}", REFUSED)
+        self.assertIn("config.yaml", self.wait_failure())
+        return job
+
+    def replace_it(self):
+        self.do("replace", "--yes", address(3), address(4))
+        self.assert_members("dh1", "dh2", "dh4")
+
+    def test_silence_undoes_no_voter(self):
+        self.let_it_wait()
+        config = self.lab.read("dh3", CONFIG)
+        by_hand.sh(self.lab, "dh3", "nft delete table inet away")
+        self.wait_caught_up()
+        self.assertEqual(self.lab.read("dh3", CONFIG), config)
+        self.assertEqual(self.unit("dh3"), ["active", "enabled"])
+        self.assert_members("dh1", "dh2", "dh3")
+
+    def test_a_member_that_waits_is_replaced(self):
+        self.let_it_wait()
+        self.replace_it()
+        self.wait_caught_up()
+        self.assertEqual(self.unit("dh3"), ["inactive", "disabled"])
+
+    def test_a_member_that_waits_is_restored(self):
+        self.let_it_wait()
+        self.do("restore", "--yes", self.do("backup"))
+        self.wait_caught_up()
+        self.assert_members("dh1", "dh2", "dh3")
+
+    def test_a_failed_finish_is_tried_again(self):
+        outcome = self.lab.host("dh3").path(f"/var/lib/dhetcd/host/{self.let_its_finish_fail()}/outcome.json")
+        self.assertFalse(outcome.exists())
+        by_hand.sh(self.lab, "dh3", f"cat /root/config.yaml >{CONFIG}")
+        self.wait_caught_up()
+        self.assertEqual(json.loads(outcome.read_text())["outcome"], "succeeded")
+        self.assertRegex(self.lab.read("dh3", CONFIG), r"initial-cluster-state: \W?new")
+
+    def test_a_member_that_cannot_finish_is_replaced(self):
+        self.let_its_finish_fail()
+        self.replace_it()
+
+
+class ClockStep(LabCase):
+    seconds, independent = 10, True
+    lab_options = {"hosts": 1, "members": 1, **BUILD}
+
+    def test_the_time_in_service_does_not_follow_the_wall_clock(self):
+        """The clock is set an hour ahead after etcd's start. A left-out member's grace is measured by this span."""
+        library = "/usr/lib/clock-ahead.so"
+        run.run(["cc", "-shared", "-fPIC", "-o", str(self.lab.host("dh1").path(library)),
+                 str(paths.HERE / "clock-ahead.c")])
+        self.lab.write("dh1", "/etc/systemd/system/dhetcdd.service.d/clock.conf",
+                       f"[Service]\nEnvironment=LD_PRELOAD={library}\n")
+        reply = by_hand.sh(self.lab, "dh1", "systemctl daemon-reload; systemctl restart dhetcdd; "
+                           "busctl --json=short call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Describe s {}")
+        facts = json.loads(json.loads(reply)["data"][0])
+        self.assertGreater(facts["time_usec"] / 1e6, time.time() + 3000)
+        self.assertAlmostEqual((facts["time_usec"] - facts["unit"]["ready_usec"]) / 1e6,
+                               time.monotonic() - self.etcd_started("dh1") / 1e6, delta=120)
+
+
+if __name__ == "__main__":
+    unittest.main()
