@@ -5,11 +5,11 @@
 #include <systemd/sd-id128.h>
 
 #include "basic/advice.h"
-#include "decide.h"
 #include "engine/history/exchange.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
+#include "whether-to-recover.h"
 
 static const char *present_boot(char ret[static SD_ID128_STRING_MAX]) {
         sd_id128_t id;
