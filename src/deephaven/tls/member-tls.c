@@ -3,9 +3,11 @@
 #include "member-tls.h"
 
 #include <fcntl.h>
+#include <glob.h>
 #include <sys/stat.h>
 
 #include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/untrusted-path.h"
 
 #define NEIGHBOURS_MAX 64U
@@ -37,28 +39,44 @@ static bool is_own(const struct stat *st, uid_t owner) {
         return (st->st_uid == 0 || st->st_uid == owner) && !(st->st_mode & (S_IWGRP | S_IWOTH));
 }
 
-/* Adds the files beside a certificate that only root or the certificate's owner can have put there. */
-static void add_neighbours(Certificates *list, const char *cert_file) {
-        _cleanup_free_ char *dir = strdup(cert_file);
+/* Adds the files of a directory that only root or the owner can have put there. */
+static void add_directory(Certificates *list, const char *dir, uid_t owner) {
         _cleanup_strv_ char **names = NULL;
         _cleanup_close_ int fd = -EBADF;
-        struct stat certificate, st;
+        struct stat st;
 
-        if (!dir || !strrchr(dir, '/') || stat(cert_file, &certificate) < 0)
-                return;
-        *strrchr(dir, '/') = '\0';
         fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (fd < 0 || fstat(fd, &st) < 0 || !is_own(&st, certificate.st_uid) ||
-            list_directory(fd, NEIGHBOURS_MAX, &names) < 0)
+        if (fd < 0 || fstat(fd, &st) < 0 || !is_own(&st, owner) || list_directory(fd, NEIGHBOURS_MAX, &names) < 0)
                 return;
 
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", dir, *name);
 
-                if (fstatat(fd, *name, &st, AT_SYMLINK_NOFOLLOW) >= 0 && S_ISREG(st.st_mode) &&
-                    is_own(&st, certificate.st_uid))
+                if (fstatat(fd, *name, &st, AT_SYMLINK_NOFOLLOW) >= 0 && S_ISREG(st.st_mode) && is_own(&st, owner))
                         add_file(list, path, NEIGHBOUR_SIZE_MAX);
         }
+}
+
+static void add_neighbours(Certificates *list, const char *cert_file) {
+        _cleanup_free_ char *dir = strdup(cert_file);
+        struct stat st;
+
+        if (!dir || !strrchr(dir, '/') || stat(cert_file, &st) < 0)
+                return;
+
+        *strrchr(dir, '/') = '\0';
+        add_directory(list, dir, st.st_uid);
+}
+
+char *member_tls_search(uid_t etcd) {
+        _cleanup_certificates_ Certificates list = {};
+        glob_t found = {};
+
+        (void) glob(DH_ETCD_LATEST "/{,*/,*/*/}", GLOB_BRACE, NULL, &found);
+        STRV_FOREACH (dir, found.gl_pathv)
+                add_directory(&list, *dir, etcd);
+        globfree(&found);
+        return certificates_format(&list);
 }
 
 static bool take_anchor(PortTls *port, const Certificates *candidates) {

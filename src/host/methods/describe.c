@@ -32,6 +32,7 @@
 #include "disk/wal-head.h"
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
+#include "host/etcd-account.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
 #include "host/settings.h"
@@ -210,9 +211,19 @@ const CertificateFacts *describe_certificates(Pool **pool, const char *of_peers,
         return list;
 }
 
-static void add_trust(HostFacts *facts, const ConfigYaml *c) {
+/* A running etcd serves with the certificates that its config.yaml named before the damage. */
+static char *search_certificates(const UnitState *unit) {
+        ServiceAccount etcd;
+
+        if (etcd_account_of_unit(unit, &etcd, NULL) < 0)
+                return NULL;
+
+        return member_tls_search(etcd.uid);
+}
+
+static void add_trust(HostFacts *facts, const ConfigYaml *c, const UnitState *unit) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *pem = strdup("");
+        _cleanup_free_ char *pem = facts->config_error ? search_certificates(unit) : strdup("");
 
         if (c && config_load(NULL, &config, NULL, NULL) < 0)
                 config = NULL;
@@ -328,7 +339,7 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
                 add_config_yaml(facts, unit, c);
         else if (r != -ENOENT)
                 facts->config_error = pool_text(&facts->pool, why ?: strerror(-r));
-        add_trust(facts, c);
+        add_trust(facts, c, unit);
         add_data_directory(facts, c);
         facts->identity = read_identity(c);
         add_obstacles(facts, c, unit);

@@ -42,11 +42,13 @@ class Reading(ReadingCase):
         self.assertIn(self.newest_job()["state"], ("refused", "rolled-back"))
 
     def test_config_that_is_no_yaml(self):
-        self.sh(f"echo 'a: [' >>{CONFIG}")
-        for verb in ("cluster", "backup"):
-            done = self.dhetcd(verb)
-            self.assertEqual(done.returncode, REFUSED)
-            self.assertIn("config.yaml: line", done.stdout + done.stderr)
+        for damage in ("echo 'a: [' >>", "head -c 500 /bin/sh >"):
+            self.sh(f"{damage}{CONFIG}")
+            self.assert_cluster_is_read()
+        self.sh("dhetcd backup --verify")
+        done = self.dhetcd("add", address(2))
+        self.assertEqual(done.returncode, REFUSED)
+        self.assertIn("config.yaml", done.stdout + done.stderr)
 
     def test_dhetcd_conf(self):
         self.lab.write("dh1", CONF, "[job]\n  EarlyElection=Yes\nSyncTimeoutSec=1h\nSyncTimeoutSec=5min\n")
