@@ -18,7 +18,8 @@
 #define DONE "@dhetcd-done "
 #define LOGIN "@dhetcd-login "
 #define ELSEWHERE "@dhetcd-elsewhere "
-#define PROMPT "@dhetcd-password"
+#define SUDO_PROMPT "Password:"
+#define PAM_PROMPT "Password: "
 #define HELPER DHETCD_LIBEXEC_DIR "/dhetcd-setup"
 
 #define LOGIN_SECONDS 300U /* a person may have to answer ssh */
@@ -70,14 +71,15 @@
                 "*) exit 1;; "                                                                                         \
         "esac; s=$?; echo; echo " DONE "$s; done"
 
-/* With -p, sudo would show that prompt for every question of PAM. SUDO_PROMPT replaces only "Password:". */
+/* If its own prompt is "Password:", sudo shows each question in PAM's words, and PAM's question for the password ends
+ * with a space. With passprompt_override, sudo shows its own prompt for every question, which then lacks the space. */
 #define LOGIN_SCRIPT                                                                                                   \
         "exec 2>&1; [ -t 0 ] && stty raw -echo; "                                                                      \
         "has() { PATH=$PATH:/usr/sbin:/sbin; [ -n \"$(ip -o addr show to $1)\" ] || "                                  \
                 "case \" $(hostname -I) \" in *\" $1 \"*) ;; *) false;; esac; }; "                                     \
         "echo; [ -z \"$2\" ] || (has $2) </dev/null 2>/dev/null || { echo " ELSEWHERE "$(uname -n); exit 1; }; "       \
         "echo " LOGIN "$SSH_CONNECTION.; [ \"$(id -u)\" = 0 ] && exec sh -c \"$1\"; "                                  \
-        "export LC_ALL=C SUDO_PROMPT=" PROMPT "; exec sudo -S sh -c \"$1\""
+        "export LC_ALL=C SUDO_PROMPT=" SUDO_PROMPT "; exec sudo -S sh -c \"$1\""
 /* clang-format on */
 
 struct Session {
@@ -415,7 +417,7 @@ static const char *open_line(const Session *s) {
 static bool asks_for_password(const char *line) {
         const char *own_end = strchr(line, ']');
 
-        return streq(line, PROMPT) || (strncmp(line, "[sudo", 5) == 0 && streq(own_end, "] Password: "));
+        return streq(line, PAM_PROMPT) || (strncmp(line, "[sudo", 5) == 0 && streq(own_end, "] " PAM_PROMPT));
 }
 
 static bool has_letters(const char *from, const char *to) {
@@ -492,13 +494,14 @@ static int answer_sudo(Login *login, Attempt *a, Session *s) {
                 return -ENOKEY;
         if (a->questions++ == QUESTIONS_MAX)
                 return -EKEYREJECTED;
-        if (!asks_for_password(line))
-                return relay_question(a, s, line);
+        if (streq(line, SUDO_PROMPT))
+                return relay_question(a, s,
+                                      PURPOSE("(question %u, a password or a code; sudo hides which): ", a->questions));
 
-        /* With passprompt_override, sudo's second question looks like its first. Only a complaint between the two
-         * means that the password was wrong. */
-        if (a->after_password && !has_letters(s->output, line))
-                return relay_question(a, s, "(a second question, whose text sudo hides): ");
+        /* A second module of PAM may ask in the same words. Only a complaint between the two questions means that the
+         * password was wrong. */
+        if (!asks_for_password(line) || (a->after_password && !has_letters(s->output, line)))
+                return relay_question(a, s, line);
 
         return give_password(login, a, s);
 }
