@@ -85,10 +85,32 @@ int revocation_check_files(const Sshd *sshd, const char *account, const char *ad
         return 0;
 }
 
+/* Cuts the next word off a command, and removes its quotes and escapes as sshd does. Returns NULL at the end. */
+static char *take_word(char **rest) {
+        char *word = *rest + strspn(*rest, " \t"), *from = word, *to = word, open = '\0';
+
+        if (!*word)
+                return NULL;
+
+        for (; *from && (open || !strchr(" \t", *from)); from++) {
+                if (*from == '\\' && from[1] && strchr(open ? "\"'\\" : "\"'\\ ", from[1]))
+                        *to++ = *++from;
+                else if (*from == open)
+                        open = '\0';
+                else if (!open && strchr("\"'", *from))
+                        open = *from;
+                else
+                        *to++ = *from;
+        }
+        *rest = *from ? from + 1 : from;
+        *to = '\0';
+        return word;
+}
+
 static int make_command(const Sshd *sshd, const struct passwd *user, const char *key, char ***ret) {
         _cleanup_free_ char *runner = sshd_expand(sshd->key_command_user ?: "nobody", user, NULL);
         _cleanup_free_ char *words = strdup(sshd->key_command);
-        char *rest = NULL;
+        char *rest = words;
 
         if (!runner || !words)
                 return -ENOMEM;
@@ -97,7 +119,7 @@ static int make_command(const Sshd *sshd, const struct passwd *user, const char 
         if (!*ret)
                 return -ENOMEM;
 
-        for (const char *word = strtok_r(words, " \t", &rest); word; word = strtok_r(NULL, " \t", &rest)) {
+        for (const char *word; (word = take_word(&rest));) {
                 _cleanup_free_ char *expanded = sshd_expand(word, user, key);
 
                 if (!expanded || strv_append(ret, expanded) < 0)

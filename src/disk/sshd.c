@@ -143,25 +143,33 @@ char *sshd_expand(const char *word, const struct passwd *user, const char *key) 
         return TAKE_PTR(text);
 }
 
-int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) {
-        _cleanup_free_ char *words = strdup(s->key_files ?: "");
-        char *rest = NULL;
+static int add_key_file(const char *text, size_t length, const struct passwd *user, char ***list) {
+        _cleanup_free_ char *name = strndup(text, length), *expanded = NULL, *path = NULL;
 
-        if (!words)
+        if (!name)
+                return -ENOMEM;
+        if (!unless_none(name))
+                return 0;
+
+        expanded = sshd_expand(name, user, NULL);
+        if (!expanded)
                 return -ENOMEM;
 
-        for (const char *word = strtok_r(words, " ", &rest); word; word = strtok_r(NULL, " ", &rest)) {
-                _cleanup_free_ char *expanded = sshd_expand(word, user, NULL), *path = NULL;
+        path = *expanded == '/' ? strdup(expanded) : format("%s/%s", user->pw_dir, expanded);
+        return path ? strv_append(list, path) : -ENOMEM;
+}
 
-                if (!expanded)
-                        return -ENOMEM;
-                if (!unless_none(word))
-                        continue;
+/* "sshd -T" prints the paths without their quotes, so each run of words may be one path. */
+int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) {
+        for (const char *start = s->key_files ?: ""; *(start += strspn(start, " ")); start += strcspn(start, " "))
+                for (const char *end = start; *end;) {
+                        int r;
 
-                path = *expanded == '/' ? strdup(expanded) : format("%s/%s", user->pw_dir, expanded);
-                if (!path || strv_append(ret, path) < 0)
-                        return -ENOMEM;
-        }
+                        end = strchrnul(end + 1, ' ');
+                        r = add_key_file(start, (size_t) (end - start), user, ret);
+                        if (r < 0)
+                                return r;
+                }
         return 0;
 }
 

@@ -39,7 +39,7 @@ int sshd_ask(const char *account, const char *from, const char *own_address, Ssh
 /* Replaces %h, %u, %U and %%, and with a key ("TYPE BASE64", or NULL) also %t and %k. Caller frees; NULL on OOM. */
 char *sshd_expand(const char *word, const struct passwd *user, const char *key);
 
-/* Lists the absolute paths of AuthorizedKeysFile. They may have wildcards. */
+/* Lists every absolute path that AuthorizedKeysFile may mean. The paths may have wildcards. */
 int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) _must_check_;
 
 /* What is known of the way to a host before its sshd is asked. */

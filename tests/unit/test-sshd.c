@@ -45,17 +45,19 @@ static void test_listeners(void **state) {
 
 static void test_keys(void **state) {
         const struct passwd user = { .pw_name = (char *) "svc", .pw_dir = (char *) "/home/svc", .pw_uid = 7 };
-        _cleanup_free_ char *command = sshd_expand("get %u %t %k %", &user, "ssh-rsa AAAA"), *joined = NULL;
+        _cleanup_free_ char *command = sshd_expand("get %u %t %k %", &user, "ssh-rsa AAAA");
         _cleanup_(sshd_done) Sshd sshd = {};
         _cleanup_strv_ char **files = NULL;
 
-        assert_int_equal(sshd_parse("authorizedkeysfile .ssh/keys %h/k none /etc/%u.%U%%\nauthorizedkeyscommand none\n"
+        assert_int_equal(sshd_parse("authorizedkeysfile .ssh/keys %h/k none /etc/all  the keys /etc/%u.%U%%\n"
+                                    "authorizedkeyscommand none\n"
                                     "pubkeyauthentication yes\nauthenticationmethods publickey,password password\n",
                                     &sshd),
                          0);
         assert_int_equal(sshd_key_files(&sshd, &user, &files), 0);
-        joined = strv_join(files, " ");
-        assert_string_equal(joined, "/home/svc/.ssh/keys /home/svc/k /etc/svc.7%");
+        assert_true(strv_contains(files, "/home/svc/.ssh/keys") && strv_contains(files, "/home/svc/k"));
+        assert_true(strv_contains(files, "/etc/svc.7%") && strv_contains(files, "/etc/all  the keys"));
+        assert_false(strv_contains(files, "/home/svc/none"));
         assert_true(!sshd.key_command && !sshd.refuses_keys && sshd.needs_more);
         assert_string_equal(command, "get svc ssh-rsa AAAA %");
 }
