@@ -59,7 +59,6 @@ DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(from),
         FIELD(host_keys),
         FIELD(has_deephaven),
-        FIELD(has_timers),
         FIELD(checked),
         FIELD_LIST(refusals, setup_refusal),
         FIELD_RECORD(survey, setup_survey));

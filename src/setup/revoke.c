@@ -2,6 +2,8 @@
 
 /* Takes the access of other hosts away, and checks that it is gone. */
 
+#include <systemd/sd-event.h>
+
 #include "action.h"
 #include "basic/error.h"
 #include "basic/event.h"
@@ -10,6 +12,9 @@
 #include "disk/revocation.h"
 #include "removal.h"
 #include "site-text.h"
+#include "systemd/unit-run.h"
+
+#define SYSTEMD_TIMEOUT (60 * USEC_PER_SEC)
 
 /* ---- one host's key ---- */
 
@@ -221,6 +226,38 @@ static int forget_login(Action *a, char **reterr) {
         return store_text(DROPIN_PATH, text, 0644, reterr);
 }
 
+/* The timers' jobs need the key. A host without a key of setup has another login, and keeps its timers. */
+static int disable_timer(Action *a, const char *timer, char **reterr) {
+        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        int r;
+
+        if (path_exists(LOGIN_IDENTITY_FILE) == 0 || !unit_is("is-enabled", timer))
+                return 0;
+
+        r = action_change(a, "disable %s", timer);
+        if (r <= 0)
+                return r;
+
+        r = sd_event_new(&event);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_open_system(&bus);
+        if (r < 0)
+                return fail(reterr, r, "the system bus does not answer: %s", strerror(-r));
+
+        r = sd_bus_attach_event(bus, event, SD_EVENT_PRIORITY_NORMAL);
+        if (r < 0)
+                return r;
+
+        r = unit_run_verb(bus, "StopUnit", timer, SYSTEMD_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        return unit_run_enable(bus, /* enable= */ false, timer, SYSTEMD_TIMEOUT, reterr);
+}
+
 /* Without the private key, a line that some unreachable host still has lets nobody in. */
 static int delete_own_key(Action *a, char **reterr) {
         static const char *const files[] = { LOGIN_IDENTITY_FILE ".pub", LOGIN_IDENTITY_FILE };
@@ -255,6 +292,14 @@ int action_revoke_all(Action *a, char **reterr) {
             add_accepted(a->request.account, &addresses) < 0)
                 return -ENOMEM;
 
+        r = disable_timer(a, "dhetcd-backup.timer", reterr);
+        if (r < 0)
+                return r;
+
+        r = disable_timer(a, "dhetcd-doctor.timer", reterr);
+        if (r < 0)
+                return r;
+
         r = delete_own_key(a, reterr);
         if (r < 0)
                 return r;
@@ -264,11 +309,5 @@ int action_revoke_all(Action *a, char **reterr) {
                 return r;
 
         /* The drop-in is changed last, because it tells a repeated run which account has the keys. */
-        r = forget_login(a, reterr);
-        if (r < 0)
-                return r;
-
-        a->answer.has_timers =
-                unit_is("is-enabled", "dhetcd-backup.timer") || unit_is("is-enabled", "dhetcd-doctor.timer");
-        return 0;
+        return forget_login(a, reterr);
 }

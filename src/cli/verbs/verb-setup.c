@@ -456,10 +456,6 @@ static int revoke_on_host(Site *site, SiteHost *h) {
                 return site_report(h, why, r);
         if (!answer.checked)
                 return site_report(h, "its dhetcd is too old to check that the access is gone; upgrade it", 0);
-
-        if (answer.has_timers)
-                print_line(h, advise("Its timers are still enabled, and need a key. To end them, run there",
-                                     "systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
         return EXIT_DONE;
 }
 

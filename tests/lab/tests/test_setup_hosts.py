@@ -15,6 +15,7 @@ from dhlab import extras, releases
 CONFIG = "/home/alice/.ssh/config"
 SITE = "/etc/ssh/sshd_config.d/01-site.conf"
 ASKED = r"Password for sudo on .*: $"
+HIDDEN = r"sudo on dh2 asks: \(question %d, .*: $"
 
 
 class HostsCase(SetupCase):
@@ -36,7 +37,7 @@ class SetupPassword(HostsCase):
     seconds = 120
     lab_options = {"hosts": 3, "members": 1, "keys": 10, "switches": {"ca": "same"}}
     COMMAND = "dhetcd setup --yes dh2 dh3"
-    CODES = ("755224", "287082")  # of the key in RFC 4226
+    CODES = ("755224", "287082", "359152")  # of the key in RFC 4226
 
     def sudo_runs(self, host):
         return self.lab.journal(host, "-t", "sudo").count("alice")
@@ -84,7 +85,12 @@ class SetupPassword(HostsCase):
         self.type(self.COMMAND, answers={r"sudo on dh2 asks: One-time password.*: $": self.CODES[0]})
 
         self.sh("dh2", "echo 'Defaults passprompt_override' >/etc/sudoers.d/prompt")
-        self.type(self.COMMAND, answers={r"sudo on dh2 asks: \(a second question.*: $": self.CODES[1]})
+        self.type(self.COMMAND, answers={HIDDEN % 1: PASSWORD, HIDDEN % 2: self.CODES[1]})
+
+        # The code comes first. A password in its place would be a failure, and sudo would ask again.
+        self.sh("dh2", "sed -i '/pam_oath/d; /^@include common-auth/i auth requisite pam_oath.so "
+                "usersfile=/etc/users.oath' /etc/pam.d/sudo")
+        self.assertNotIn("Sorry", self.type(self.COMMAND, answers={HIDDEN % 1: self.CODES[2], HIDDEN % 2: PASSWORD}))
         self.sh("dh2", "rm /etc/sudoers.d/prompt; sed -i /pam_oath/d /etc/pam.d/sudo")
 
     def another_password(self):
@@ -229,10 +235,11 @@ class Revocations(HostsCase):
         return ssh
 
     def test_copies_and_connections(self):
-        self.sh("dh2", f"install -D -m 644 {KEYS} /etc/ssh/keys/dhetcd-ssh")
-        self.sshd("dh2", "AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/keys/%u")
-        self.sh("dh4", f"install -m 644 {KEYS} /etc/ssh/store")
-        self.sshd("dh4", "AuthorizedKeysCommand /usr/bin/grep -v %u /etc/ssh/store\nAuthorizedKeysCommandUser nobody")
+        self.sh("dh2", f"install -D -m 644 {KEYS} '/etc/ssh/site keys/dhetcd-ssh'")
+        self.sshd("dh2", 'AuthorizedKeysFile .ssh/authorized_keys "/etc/ssh/site keys/%u"')
+        self.sh("dh4", f"install -m 644 {KEYS} '/etc/ssh/key store'")
+        self.sshd("dh4", "AuthorizedKeysCommand /usr/bin/grep -v %u '/etc/ssh/key store'\n"
+                  "AuthorizedKeysCommandUser nobody")
         idle = self.connect("dh3", 1, "-N")
 
         said = self.as_root("remove", "--yes", "dh3")
@@ -244,7 +251,7 @@ class Revocations(HostsCase):
         self.assertNotEqual(idle.wait(20), 0)
         self.assertEqual([self.logs_in("dh3", n) for n in (1, 2, 4)], [False, False, True])
 
-        self.sh("dh4", ": >/etc/ssh/store")
+        self.sh("dh4", ": >'/etc/ssh/key store'")
         self.as_root("setup", "--remove", "--yes", "dh3")
 
     def test_all_keys(self):
@@ -277,6 +284,9 @@ class Revocations(HostsCase):
             self.assertEqual(self.accepted(host), [])
             self.assertFalse(self.lab.host(host).path(IDENTITY).exists())
             self.assertNotIn("id_setup", self.lab.read(host, DROPIN))
+            for question, answer in (("is-enabled", "disabled"), ("is-active", "inactive")):
+                timers = self.sh(host, f"systemctl {question} dhetcd-backup.timer dhetcd-doctor.timer", check=False)
+                self.assertEqual(timers.stdout.split(), [answer] * 2)
         self.assertIn("nothing was changed", self.as_root(*everything))
         self.as_root("setup", "--yes", "dh4")
 
