@@ -139,6 +139,14 @@ static int try_connect(const struct addrinfo *to, unsigned seconds) {
         return 0;
 }
 
+static int try_connect_any(const struct addrinfo *list, unsigned seconds) {
+        for (; list->ai_next; list = list->ai_next)
+                if (try_connect(list, seconds) == 0)
+                        return 0;
+
+        return try_connect(list, seconds);
+}
+
 /* The jobs' logins follow root's own configuration of ssh. */
 static int ask_roots_ssh(const Site *site, const char *name, SshHabits *ret, char **reterr) {
         const char *line = PURPOSE("%s\n", name);
@@ -173,19 +181,15 @@ static int check_direct(const Site *site, const SiteHost *h, char **reterr) {
         if (root.proxied || getaddrinfo(root.host_name ?: name, PURPOSE("%u", port), &hints, &found) != 0)
                 return 0;
 
-        for (const struct addrinfo *i = found; i; i = i->ai_next) {
-                r = try_connect(i, site->login.connect_timeout);
-                if (r >= 0)
-                        break;
-        }
+        r = try_connect_any(found, site->login.connect_timeout);
         freeaddrinfo(found);
-        if (r >= 0)
-                return 0;
-
-        return fail(reterr, r, "this host cannot connect to its sshd at %s, port %u: %s. %s", name, port, strerror(-r),
-                    own->proxied ? "Your own login goes through a jump host, but the nodes have to reach each other's "
-                                   "sshd without a bastion"
-                                 : "A firewall has to let the nodes reach each other's sshd");
+        if (r < 0)
+                return fail(reterr, r, "this host cannot connect to its sshd at %s, port %u: %s. %s", name, port,
+                            strerror(-r),
+                            own->proxied ? "Your own login goes through a jump host, but the nodes have to reach each "
+                                           "other's sshd without a bastion"
+                                         : "A firewall has to let the nodes reach each other's sshd");
+        return 0;
 }
 
 /* ---- the keys ---- */
@@ -273,9 +277,10 @@ static int find_way(Site *site, SiteHost *h, Way *way, char **reterr) {
         if (r < 0)
                 return r;
 
-        r = check_direct(site, h, reterr);
-        if (r >= 0 || own->proxied || own->listener.port == 0)
-                return r;
+        if (own->proxied || own->listener.port == 0)
+                return check_direct(site, h, reterr);
+        if (check_direct(site, h, NULL) == 0)
+                return 0;
 
         /* The operator's login may have reached a second sshd, or the only listener that a firewall lets through. */
         way->sshd.listeners[0] = own->listener;

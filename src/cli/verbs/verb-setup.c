@@ -25,6 +25,12 @@ static void print_line(const SiteHost *h, const char *text) {
         fputc('\n', stderr);
 }
 
+static void print_indented(const char *text) {
+        fputs("  ", stderr);
+        print_clean(stderr, text);
+        fputc('\n', stderr);
+}
+
 static int stop(Pass pass) {
         if (pass == PASS_PLAN)
                 fputs(UNCHANGED, stderr);
@@ -48,6 +54,14 @@ static bool has_new_node(Site *site) {
         return false;
 }
 
+static void leave_out(Site *site, SiteHost *h, const char *why, int error) {
+        h->dead = h->member && !h->answers && !h->named && !args.remove && has_new_node(site);
+        if (h->dead)
+                print_line(h, "This member answers neither by etcd nor to your login, and is left out.");
+        else
+                (void) site_report(h, why, error);
+}
+
 /* A dead member must not hold up the setup of the node that replaces it. But before all keys go, each member has to
  * say that it has no job or order. */
 static int open_hosts(Site *site) {
@@ -58,15 +72,10 @@ static int open_hosts(Site *site) {
                 int r;
 
                 r = site_open_host(site, h, &why);
-                if (r >= 0)
-                        continue;
-
-                h->dead = h->member && !h->answers && !h->named && !args.remove && has_new_node(site);
-                if (h->dead)
-                        print_line(h, "This member answers neither by etcd nor to your login, and is left out.");
-                else
-                        (void) site_report(h, why, r);
-                failed |= h->named || h->this_host || (args.all && h->member);
+                if (r < 0) {
+                        leave_out(site, h, why, r);
+                        failed |= h->named || h->this_host || (args.all && h->member);
+                }
         }
         return failed ? stop(PASS_PLAN) : EXIT_DONE;
 }
@@ -194,14 +203,9 @@ static void print_group(Site *site, const SiteHost *first, uint64_t hosts) {
                                 h->this_host ? " (this host)" : "");
         fprintf(stderr, ":%s\n", colour_off(2));
 
-        STRV_FOREACH (change, first->changes) {
-                if (hosts_with(site, *change) != hosts)
-                        continue;
-
-                fputs("  ", stderr);
-                print_clean(stderr, *change);
-                fputc('\n', stderr);
-        }
+        STRV_FOREACH (change, first->changes)
+                if (hosts_with(site, *change) == hosts)
+                        print_indented(*change);
 }
 
 /* Each change is printed once, under the hosts that have it. The first of those hosts prints it. */
@@ -266,16 +270,12 @@ static int install_packages(Site *site) {
                         print_line(h, "Installing the package");
 
                 r = site_install(site, h, &cause, &why);
-                if (r >= 0)
-                        continue;
-
-                (void) site_report(h, why, r);
-                STRV_FOREACH (line, cause) {
-                        fputs("  ", stderr);
-                        print_clean(stderr, *line);
-                        fputc('\n', stderr);
+                if (r < 0) {
+                        (void) site_report(h, why, r);
+                        STRV_FOREACH (line, cause)
+                                print_indented(*line);
+                        return stop(PASS_APPLY);
                 }
-                return stop(PASS_APPLY);
         }
         return EXIT_DONE;
 }
