@@ -77,12 +77,22 @@ char *job_change(const FileChange *change) {
 
 /* ---- all of it ---- */
 
+/* After a failure the account offers to finish the installation or to give it up. A task with one of those commands
+ * would read as a third way. */
+static bool is_offered_by_account(const JobView *job, const char *command) {
+        const UnfinishedInstallation *unfinished = job->unfinished_installation;
+
+        if (!command || !unfinished || streq(job->record.state, "succeeded"))
+                return false;
+        return streq(unfinished->finish, command) || strstr(unfinished->give_up ?: "", command);
+}
+
 void job_left_to_do(const JobView *job, JobField on_field, void *userdata) {
         FOREACH_ITEM (item, job, left) {
                 const char *command = item->command;
                 _cleanup_free_ char *line = format("%s%s%s", item->text ?: "?", command ? ": " : "", command ?: "");
 
-                if (line)
+                if (line && !is_offered_by_account(job, command))
                         on_field(userdata, "Left to do", line);
         }
 }

@@ -23,13 +23,17 @@ char *job_describe_missing(const DeephavenNote *note) {
         return format("Deephaven: %zu processes not running", n);
 }
 
+static bool was_checked_before(const DeephavenNote *note) {
+        return note->n_unchecked == 0 && !streq(note->state, DEEPHAVEN_UNKNOWN);
+}
+
 /* Without monit's word, an installer that has stopped short is reason enough to look. */
 bool deephaven_may_be_left_stopped(const JobView *view) {
         const DeephavenNote *note = view->deephaven;
 
         if (!note || !view->unfinished_installation || note->n_missing > 0)
                 return false;
-        return note->configuration_server_down || note->n_unchecked > 0 || streq(note->state, DEEPHAVEN_UNKNOWN);
+        return note->configuration_server_down || !was_checked_before(note);
 }
 
 static int add_doubt(JobView *view) {
@@ -37,9 +41,9 @@ static int add_doubt(JobView *view) {
         _cleanup_free_ char *list = NULL;
 
         if (view->deephaven->configuration_server_down)
-                return job_view_add_line(view, "Deephaven",
-                                         "its configuration_server is not running, and did not run before this job "
-                                         "either. See: dhetcd doctor");
+                return job_view_add_line(
+                        view, "Deephaven", "its configuration_server is not running%s. See: dhetcd doctor",
+                        was_checked_before(view->deephaven) ? ", and did not run before this job either" : "");
 
         FOREACH_ITEM (host, view->deephaven, unchecked)
                 if (strv_append(&hosts, host->host ?: "?") < 0)
@@ -124,6 +128,9 @@ static int add_installation(JobView *view) {
                 return -ENOMEM;
 
         r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
+        if (!streq(view->record.state, "succeeded"))
+                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "First fix the cause. Then %s:",
+                                                unfinished->give_up ? "choose one of these two" : "run this command"));
         RET_GATHER(r, job_view_add_line(view, "To finish it", "%s%s", where, unfinished->finish));
         if (unfinished->give_up)
                 RET_GATHER(r, job_view_add_line(view, "To give it up", "%s%s", where, unfinished->give_up));

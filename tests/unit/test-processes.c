@@ -83,6 +83,24 @@ static void test_host_outside_after_unfinished_installation(void **state) {
         assert_non_null(strstr(text, "Deephaven: the installer may have stopped it on q,"));
 }
 
+static void test_configuration_server_without_baseline(void **state) {
+        const DeephavenFacts now = HOST("a", STOPPED("configuration_server"));
+        const DeephavenFacts before[] = { now, { .host = "a", .version = "/1", .error = "monit does not answer" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(before); i++) {
+                _cleanup_(job_view_done) JobView view = { .unfinished_installation = &(UnfinishedInstallation){} };
+                _cleanup_free_ char *text = NULL;
+                DeephavenNote note;
+
+                assert_int_equal(processes_compare(before + i, &now, 1, &view.pool, &note), 0);
+                view.deephaven = &note;
+                assert_int_equal(account_add_missing(&view), 0);
+                text = job_view_account_text(&view);
+                assert_non_null(strstr(text, "its configuration_server is not running"));
+                assert_int_equal(strstr(text, "did not run before") != NULL, before[i].answered);
+        }
+}
+
 static void test_patience(void **state) {
         const DeephavenFacts before = HOST("a", RUNS("x"));
         const struct {
@@ -159,6 +177,7 @@ int main(void) {
                 cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_silence),
                 cmocka_unit_test(test_host_outside_is_named),
+                cmocka_unit_test(test_configuration_server_without_baseline),
                 cmocka_unit_test(test_patience),
                 cmocka_unit_test(test_versions),
                 cmocka_unit_test(test_outdated),

@@ -118,6 +118,8 @@ int verb_show(int argc, char **argv) {
         }
         print_field(NULL, "Job", argv[1]);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));
+        if (args.brief && args.legend)
+                print_field(NULL, "Commands", "type those below in a root shell (sudo -i)");
         if (args.brief && streq(state, "succeeded")) {
                 job_brief_fields(&job, print_field, NULL);
                 if (args.legend)
