@@ -47,7 +47,8 @@ typedef struct Follow {
         bool end_shown; /* the newest line of the journal was the job's end */
         sigset_t mask;  /* the signal mask before the job was followed */
         unsigned interrupts;
-        int signal; /* the signal that ended the following early, or 0 */
+        unsigned installer_step; /* the number of the last step with output of the installer, or 0 */
+        int signal;              /* the signal that ended the following early, or 0 */
 } Follow;
 
 /* systemd refuses to start the daemon with this error during a shutdown. */
@@ -139,12 +140,18 @@ static bool is_id(const JournalLine *l, const EventKind *kinds, size_t n) {
         return false;
 }
 
+/* The installer's output stays on the screen, so the job's remarks on that output have to stay too. */
+static bool is_remark_on_installer(const Follow *f, const JournalLine *l) {
+        return f->installer_step > 0 && l->step_index == f->installer_step &&
+               streq(l->message_id, event_message_id(EVENT_STEP_PROGRESS));
+}
+
 /* Hides systemd's routine lines about units, and the lines whose content the live view already shows. */
 static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         if (!shows_lines())
                 return false;
         if (f->live)
-                return end || (l->priority <= LOG_WARNING && !l->of_systemd) ||
+                return end || (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
                        streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)) ||
                        streq(l->message_id, event_message_id(EVENT_LEFT_TO_DO));
         return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
@@ -198,6 +205,8 @@ static void on_journal_line(void *userdata, const JournalLine *l) {
                 return;
         }
 
+        if (streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)))
+                f->installer_step = l->step_index;
         if (args.unit)
                 repeat_in_unit(l);
         if (f->live)

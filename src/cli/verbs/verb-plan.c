@@ -122,6 +122,8 @@ static void print_totals(const Forecast *forecast) {
                 printf("if the generator creates a new CA, the cluster takes no writes for about %u s.\n", most);
         else
                 puts("no outage is expected.");
+        if (args.installer_dir)
+                puts("The installer may stop Deephaven; that outage is not included.");
         printf("Afterwards: %u voting members.\n", forecast->members_after);
 }
 

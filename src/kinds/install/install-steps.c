@@ -187,8 +187,8 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         }
 
         work_progress(w,
-                      "it has stopped with exit status %d, and the new nodes have Deephaven, as the vendor's page "
-                      "expects while they are not yet members",
+                      "this failure is expected: the installer has stopped with exit status %d, and the new nodes have "
+                      "Deephaven, as the vendor's page expects while they are not yet members",
                       end.status);
         return 0;
 }

@@ -8,6 +8,7 @@
 #include "engine/forecast.h"
 #include "engine/notes.h"
 #include "kinds/add/add.h"
+#include "kinds/install/install.h"
 #include "problems.h"
 #include "state.h"
 
@@ -121,7 +122,9 @@ int estimate_report(Work *w, bool restarts, char **reterr) {
 
         span_to_string((e.usec / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
         return note_summary(w, reterr,
-                            "the addition of %s is expected to succeed in about %s, %s. Every host is as "
+                            "the addition of %s is expected to succeed in about %s, %s. %sEvery host is as "
                             "it was before the rehearsal",
-                            nodes, span, outage);
+                            nodes, span, outage,
+                            install_is_requested(w) ? "The installer may stop Deephaven; that outage is not included. "
+                                                    : "");
 }

@@ -123,15 +123,18 @@ class FiveCommands(SetupCase):
         return commands[2:]
 
     def on_monday(self, listing, journal, cluster):
+        """The page and the mail name the same shell for their commands."""
+        shell = re.search(r"in a root shell \(`(.*?)`\)", self.page)[1]
+        self.assertIn(f"in a root shell ({shell})", self.mailed("dh1"))
         job = self.newest_job()["job"]
-        self.assertIn(job, self.type(listing))
-        said = self.type(journal.replace("=JOB", f"={job}"))
+        self.assertIn(job, self.type(f"{shell} {listing}"))
+        said = self.type(f"{shell} {journal}".replace("=JOB", f"={job}"))
         for words in ("alice", f"Job {job} is done"):
             self.assertIn(words, said)
         self.assertNotIn("Failed to start", said)
         last_line = re.search(r"should end with:\n\n```\n(.*)", self.page)[1]
-        self.assertIn(last_line, self.type(cluster).strip().splitlines()[-1])
-        said = self.type(re.search(r"`(sudo dhetcd show) JOB`", self.page)[1] + f" {job}")
+        self.assertIn(last_line, self.type(f"{shell} {cluster}").strip().splitlines()[-1])
+        said = self.type(f"sudo dhetcd show {job}")
         self.assertIn("succeeded", said)
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
 
@@ -153,6 +156,7 @@ class FiveCommands(SetupCase):
         self.assertIn(f"{address(2)}: dhetcd is not installed; name the .deb", self.type("dhetcd setup dh2", REFUSED))
         said = self.type(setup)
         self.assertIn("Afterwards: 3 voting members.", said)
+        self.assertIn("that outage is not included", said)
         self.assertEqual(said.count("Password for sudo"), 1)
         self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 40)
         self.assertEqual([line.strip() for line in said.splitlines()[-2:]], [rehearse, schedule])

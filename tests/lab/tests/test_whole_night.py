@@ -198,7 +198,14 @@ class ProcessesAtNight(NightCase):
         self.wait("the mail", lambda: "Subject: dh1: Deephaven: 3 processes not running" in self.mailed("dh1"))
 
     def test_good_night(self):
-        job = self.ends("grow", AT, address(2))
+        for verb in ("plan", "rehearse"):
+            self.assertIn("that outage is not included", self.said(verb, AT, address(2)))
+        self.wait("the rehearsal's mail", lambda: "is done (rehearse" in self.mailed("dh1"))
+
+        watched = ["env", "TERM=xterm", "script", "-qec", f"dhetcd grow {AT} {address(2)}", "/dev/null"]
+        self.assertRegex(self.lab.exec("dh1", watched, timeout=600).stdout,
+                         r"(?s)FAILED: .*\d\d:\d\d:\d\d[^\n]* install: this failure is expected")
+        job = self.shown()
         self.assertEqual((job["deephaven"]["state"], job["deephaven"]["running"]), ("as-before", 3))
         self.assertTrue(job["headline"].startswith("Job "), job["headline"])
         self.assertNotIn("unfinished_installation", job)
@@ -219,6 +226,12 @@ class ProcessesAtNight(NightCase):
         self.assertEqual((job["deephaven"]["state"], self.lab.installer_runs()), ("as-before", 1))
         steps = {step["step"]: step["state"] for step in job["steps"]}
         self.assertEqual((steps["install"], steps["backup"], steps["unpack"]), ("done", "done", "undone"))
+
+        self.wait("the mail", lambda: "The cluster at present" in self.mailed("dh1"))
+        self.assertRegex(self.mailed("dh1"),
+                         r"(?s)root shell.*Next: .*First fix the cause. Then choose one.*To finish it.*To give it up")
+        self.assertNotIn("Left to do", self.mailed("dh1"))
+        self.assertEqual([task["id"] for task in job["left"]], ["cnf-remove"])
 
         self.assertIn("installation-unfinished", self.finding_ids())
         self.typed(job["unfinished_installation"]["give_up"])
