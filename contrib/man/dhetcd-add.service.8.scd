@@ -13,22 +13,14 @@ systemctl start dhetcd-add@_ADDRESS_...
 The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs
 no escaping. The exit status is that of *dhetcd*(1). The unit's journal has who asked, the job's steps, its account and its outcome.
 
-*systemctl start*
-	returns when the job has ended, and fails if the node was not added.
-
-*systemctl status*
-	shows the present step or the job ahead in the queue, and finally the outcome.
-
-*systemctl stop*
-	cancels the job, and returns when it is rolled back. After the last promotion the job is completed instead.
+*systemctl start* fails if the node was not added. *systemctl status* shows the present step or the job ahead in the queue, and finally the
+outcome. *systemctl stop* acts as *dhetcd cancel*, and waits for the job's end.
 
 The job itself runs in *dhetcd-job-*_JOB_*.service*, so it continues if this unit is killed. After a reboot it is recovered.
 
 # SEVERAL NODES
 
-	systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
-
-This is one job: either both nodes are added or neither, and stopping one unit cancels the job. *dhetcdd* waits 1 to 10 seconds, until all
+Units that are started together are one job: either all nodes are added or none, and stopping one unit cancels the job. *dhetcdd* waits 1 to 10 seconds, until all
 *dhetcd-add@* units that systemd is starting have sent their requests. Any request with the same options joins the job during that time. If
 *dhetcdd* restarts meanwhile, the remaining units become a second job.
 

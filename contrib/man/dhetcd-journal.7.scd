@@ -63,33 +63,29 @@ as *SCRIPT_OUTPUT*.
 
 # EVENTS
 
+Each event has its message ID, and a description where its name is not enough. *journalctl --dump-catalog* _ID_ explains it in full.
+
 *JOB_QUEUED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01++
 Job JOB was requested, or another node has joined it.
 
 *JOB_WAITING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a02++
-Job JOB is waiting for another job.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a02
 
 *JOB_REFUSED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a03++
-Job JOB was refused, and changed nothing.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a03
 
 *JOB_SUCCEEDED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a04++
-Job JOB is done.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a04
 
 *JOB_ROLLED_BACK*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a05++
-Job JOB was rolled back.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a05
 
 *JOB_STUCK*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a06++
-Job JOB is stuck and needs attention.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a06
 
 *JOB_CANCELED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a07++
-Job JOB was canceled.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a07
 
 *TXN_RECOVERING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0d++
@@ -100,20 +96,16 @@ Job JOB is being recovered.
 Step STEP has started. It has no *DHETCD_JOB*; see above.
 
 *STEP_DONE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0f++
-Step STEP is done.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0f
 
 *STEP_SKIPPED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a10++
-Step STEP was not needed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a10
 
 *STEP_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a11++
-Step STEP failed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a11
 
 *STEP_PROGRESS*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12++
-Step STEP is in progress.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12
 
 *STEP_UNDOING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a13++
@@ -124,20 +116,17 @@ Job JOB is being rolled back from step STEP.
 The changes of job JOB were undone.
 
 *UNDO_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a15++
-The rollback of job JOB failed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a15
 
 *WARNING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16++
 dhetcd has met a problem that does not stop the job. The following kinds explain most warnings.
 
 *EVEN_MEMBERS*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa0++
-Job JOB leaves an even number of members.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa0
 
 *CHECK_WARNING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1++
-A check has found a problem that does not stop job JOB.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1
 
 *JOB_NOTE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2++
@@ -152,8 +141,7 @@ A certificate on HOST needs manual care.
 Job JOB could not update HOST.
 
 *STEP_RETRIED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa5++
-Step STEP failed, and is retried.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa5
 
 *FILE_KEPT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa6++
@@ -164,16 +152,14 @@ A file on HOST was left unchanged.
 A backup may not be enough for a restore.
 
 *REPORT_INCOMPLETE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa8++
-The report of job JOB is incomplete.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa8
 
 *RECORD_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa9++
 dhetcdd could not read, write or remove one of its records.
 
 *SETTING_IGNORED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aaa++
-A setting in dhetcd.conf is ignored.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aaa
 
 *CALL_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aab++
@@ -184,36 +170,30 @@ A request of job JOB failed on this host.
 etcd on HOST is slow to start.
 
 *WORKER_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad++
-The worker of job JOB exited with an error.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad
 
 *SNAPSHOT_TAKEN*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17++
-A snapshot of HOST was taken.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17
 
 *HOST_RESTORED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18++
 The files of HOST were put back, or HOST has returned after job JOB left it out.
 
 *SCRIPT_OUTPUT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19++
-Output of a vendor's script.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19
 
 *UNIT_CHANGED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1b++
 dh-etcd.service was started, stopped or changed.
 
 *HOST_CHANGED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1c++
-HOST was changed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1c
 
 *ACCESS_DENIED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1d++
-A request was denied.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1d
 
 *JOB_RESCUED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1e++
-Job JOB was ended by a rescue.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1e
 
 *RESCUE_PLAN*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1f++
@@ -232,8 +212,7 @@ The cluster is split, and a person has to choose a side.
 A member that was left out must not rejoin with its old data.
 
 *REHEARSAL_PROBLEM*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90++
-The rehearsal JOB has found a problem.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90
 
 *REHEARSAL_UNTRIED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91++
@@ -248,20 +227,17 @@ The account of job JOB, directly before its end, with the last lines of a failed
 A process of Deephaven does not run after job JOB.
 
 *PROCESSES_STARTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1++
-Job JOB starts processes of Deephaven.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1
 
 *INSTALLATION_UNFINISHED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2++
-Deephaven's installation is unfinished.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2
 
 *LEFT_TO_DO*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
 Job JOB leaves something for the operator to do. See *dhetcd-install*(1).
 
 *JOB_TAKEN_OVER*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a21++
-Another host has taken over job JOB.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a21
 
 *TXN_FOLLOWED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a22++
@@ -284,24 +260,20 @@ The ssh host key of HOST is trusted.
 The ssh host key of HOST is no longer trusted.
 
 *HOST_KEY_CHANGED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a32++
-The ssh host key of HOST has changed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a32
 
 *JOB_SCHEDULED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33++
-The addition of etcd node NODE is scheduled.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33
 
 *JOB_UNSCHEDULED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34++
-The addition of etcd node NODE is no longer scheduled.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34
 
 *JOB_MISSED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35++
 The scheduled addition of etcd node NODE was not started.
 
 *JOB_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36++
-Job JOB has failed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36
 
 *INSTALLER_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38++

@@ -20,14 +20,11 @@ A verb that runs a job, and *watch*
 *show*
 	The result of *GetJob*, with that of *GetChanges* as *changes* (null if the user may not see it).
 
-*list*, *history*, *cluster*
-	The result of *ListJobs*; of *GetHistory*; *cluster* of *Probe*.
+*list*; *history*; *cluster*; *doctor*
+	The result of *ListJobs*; of *GetHistory*; *cluster* of *Probe*; the array *findings* of *Examine*.
 
 *plan*, *check*
 	The result of *Plan*, even if the job would be refused.
-
-*doctor*
-	An array of the findings; see *dhetcd-doctor*(1).
 
 *backup --list*
 	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256*, *path*, *host* (of the path), *reason*,

@@ -46,9 +46,7 @@ systemctl disable --now dh-etcd.service
 busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB
 ```
 
-To add it again, run on the rescued host:
-
-	dhetcd add --move-data-aside NODE
+To add it again, run *dhetcd add --move-data-aside* _NODE_ on the rescued host.
 
 # SEE ALSO
 

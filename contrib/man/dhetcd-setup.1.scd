@@ -37,8 +37,8 @@ Setup logs in to each host once, with your agent and _~/.ssh/config_; under sudo
 To choose a member's name or user, list that member too. A host is refused if its host key has changed, or if it lacks the node's address.
 
 On each host, this one included, *sudo*(8) has to allow you a shell. Setup asks for the password once, and again where it is wrong or ssh has
-accepted a host key unchecked. You answer any other question. Setup asks nothing without a terminal, with *--no-ask-password*, or under a sudo
-that logs your input.
+accepted a host key unchecked. You answer any other question, and with _passprompt\_override_ every question, since sudo then hides
+which one is for the password. Setup asks nothing without a terminal, with *--no-ask-password*, or under a sudo that logs your input.
 
 # OPTIONS
 
@@ -56,7 +56,7 @@ that logs your input.
 	Remove the key of each _NODE_ from all hosts, end its connections, and check each source of keys that sshd names. A member is refused.
 
 *--remove --all*
-	Revoke and delete every key of setup. It is refused while a job, schedule or order is open, or a member is unreachable.
+	Revoke and delete every key of setup, and disable the timers of *--nights*, which need it. It is refused while a job, schedule or order is open, or a member is unreachable.
 
 # FAILURES
 

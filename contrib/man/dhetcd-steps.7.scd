@@ -261,7 +261,8 @@ etcd's account cannot read is refused.
 Peers trust the _trusted-ca-file_ of _peer-transport-security_, or everybody with _auto-tls_. Clients trust their _cacert_. dhetcd keeps the
 two apart, and needs no setting for one CA, two CAs, an intermediate CA, self-signed certificates, or one certificate for all.
 
-dhetcd takes trust only from a member's own files and from *CAFile=*, never from a client folder, which belongs to another account. A new node's
+dhetcd takes trust only from a member's own files and from *CAFile=*, never from a client folder, which belongs to another account. If
+_config.yaml_ is unreadable, those files are the certificates of root or of etcd's account below _/etc/etcd/dh/latest_. A new node's
 clients get a CA from those sources. If there is none, they get the member's certificate itself, and the job warns that their _cacert_ has to follow
 its renewal. A configuration package is refused if it has a CA that no member trusts and that was in another account's file before the job.
 

@@ -21,23 +21,7 @@ that each verb needs.
 
 # EXAMPLES
 
-Prepare the hosts, see the plan, rehearse, and add two nodes:
-
-```
-dhetcd setup --package=dhetcd.deb 10.128.1.150 10.128.1.151
-dhetcd plan 10.128.1.150 10.128.1.151
-dhetcd rehearse 10.128.1.150 10.128.1.151
-dhetcd add 10.128.1.150 10.128.1.151
-```
-
-Add them next Saturday night, or through systemd:
-
-```
-dhetcd schedule 10.128.1.150 10.128.1.151 --on 'Sat 02:00' --until 05:00
-systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
-```
-
-From a script:
+*dhetcd help* _VERB_ has examples of each verb. To add two nodes from a script:
 
 ```
 job=$(dhetcd add --no-block 10.128.1.150 10.128.1.151)
@@ -46,23 +30,9 @@ dhetcd watch --quiet "$job" || dhetcd show "$job"
 
 # WHEN SOMETHING FAILS
 
-*dhetcd show* _JOB_ names the cause, the host and the next command. *dhetcd doctor* finds problems that no job reports. A job that has
-not succeeded has one of these states:
-
-*refused*, *canceled*, *rolled-back*
-	Everything is as it was before. Fix the cause, and run the same command again.
-
-*failed*
-	A change can be neither completed nor rolled back, and the job names it.
-
-*stuck*
-	The job cannot be completed or rolled back at present, because a host is unreachable or the quorum is lost. Bring the host back. The
-	job is retried every 5 minutes, or at once with *recover*.
-
-*rescued*
-	A rescue or restore has ended the stuck job.
-
-_/usr/share/doc/dhetcd/when-something-fails.md_ says when to use *recover*, *rollback*, *rescue* and *restore*.
+*dhetcd show* _JOB_ names the cause, the host and the next command. *dhetcd doctor* finds problems that no job reports. A job that has not
+succeeded is *refused*, *canceled*, *rolled-back*, *failed*, *stuck* or *rescued*; after the first three, fix the cause and run the same command again.
+_/usr/share/doc/dhetcd/when-something-fails.md_ explains each state, and says when to use *recover*, *rollback*, *rescue* and *restore*.
 
 # NAMING NODES
 
@@ -179,8 +149,8 @@ precedence over an abbreviation.
 
 ## Maintenance
 
-*backup*
-	Save etcd's data with this host's configuration. The cluster needs a leader, though this host need not reach it. No host is changed or
+*backup* [*--list*]
+	List the backups, or save etcd's data with this host's configuration. The cluster needs a leader, though this host need not reach it. No host is changed or
 	locked. See *dhetcd-backup*(1).
 
 *defrag*
@@ -321,29 +291,20 @@ These options apply to *renew*.
 	With *defrag* and *rescue*: first discard the old revisions of all keys, and defragment every member. That cannot be undone: a client
 	that watches or reads an old revision gets an error.
 
-*--leave-out=*_ADDRESSES_, *--others-are-off*
-	With *restore*: see *dhetcd-restore*(1).
-
 *--without-authentication*
 	With *restore* and *rescue*: if authentication is off in the backup, leave it off.
 
-*--yes-i-lose-quorum*, *--from-snapshot=*_BACKUP_
-	With *rescue*: see *dhetcd-rescue*(1).
+*--leave-out=*_ADDRESSES_, *--others-are-off*; *--yes-i-lose-quorum*, *--from-snapshot=*_BACKUP_
+	With *restore*: see *dhetcd-restore*(1); with *rescue*: see *dhetcd-rescue*(1).
 
 *--of-job=*_JOB_
 	With *prune-data*: only this job's data. Give the whole ID.
 
-*--without=*_ADDRESS_, *--all*, *--takeover*
-	With *recover*, and *--all* with *setup*: see above.
+*--without=*_ADDRESS_, *--all*, *--takeover*, *--list*, *--remove*
+	With *recover*, *setup*, *trust* and *backup*: see VERBS.
 
 *--nightly*, *--export=*_FILE_, *--verify*
 	With *backup*: see *dhetcd-backup*(1).
-
-*--list*
-	With *trust* and *backup*: list the keys, or the backups.
-
-*--remove*
-	With *setup* and *trust*: see above.
 
 *--fingerprint=*_SHA256:…_
 	With *trust*: accept only the key with this fingerprint of *ssh-keygen -l*, without asking.
@@ -357,11 +318,8 @@ These options apply to *renew*.
 *--no-ssh-check*
 	With *install*, *grow*, *plan*, *rehearse* and *schedule*: do not try the installer's ssh and sudo beforehand.
 
-*--expect=*_etcd-setup-check_
-	With *install*: count the installer's expected failure as a success.
-
-*--file=*_FILE_, *--role=*_ROLE_, *--host-key=*_KEY_, *--all-roles*, *--dry-run*
-	With *cnf*: see *dhetcd-install*(1).
+*--expect=*_etcd-setup-check_; *--file=*_FILE_, *--role=*_ROLE_, *--host-key=*_KEY_, *--all-roles*, *--dry-run*
+	With *install*; with *cnf*: see *dhetcd-install*(1).
 
 *--brief*
 	With *show*: omit the changed files, and the steps and details of a success.

@@ -19,10 +19,9 @@ DOCS = pathlib.Path(__file__).resolve().parents[3] / "contrib" / "docs"
 PAGES = ("installing", "adding-nodes", "backup-and-restore", "when-something-fails")
 PUBLIC_KEY = "/etc/dhetcd/ssh/id_ed25519.pub"
 KEY = "/schema/key-000000"
-# These compile, or are for other systems. test_package builds the package with the first, test_nights runs restic,
-# and test_setup takes the way of "dhetcd setup".
+# These compile, or are for other systems. test_package builds the package with the first, and test_nights runs restic.
 NOT_RUN = {("backup-and-restore", "Outside the cluster", 0), ("backup-and-restore", "Outside the cluster", 1),
-           ("installing", "Debian 12 and 13", 0), ("installing", "RHEL", 0), ("installing", "Setting up", 0),
+           ("installing", "Debian 12 and 13", 0), ("installing", "RHEL", 0),
            ("installing", "Ubuntu, Debian 11, or from source", 0)}
 SAME_ADDRESS = ("when-something-fails", "Replacing a dead member", 1)
 
