@@ -94,16 +94,16 @@ int record_save(const RecordType *type, const char *path, const void *record, Er
 
 #define DECLARE_RECORD(Type, name)                                                                                     \
         DECLARE_RECORD_PART(Type, name);                                                                               \
-        _unused_ _must_check_ static inline int name##_read(const json_t *json, Type *ret, Error **reterr) {            \
+        _unused_ _must_check_ static inline int name##_read(const json_t *json, Type *ret, Error **reterr) {           \
                 return record_read_owned(name##_type(), json, ret, reterr);                                            \
         }                                                                                                              \
         _unused_ static inline json_t *name##_write(const Type *record) {                                              \
                 return record_write(name##_type(), record);                                                            \
         }                                                                                                              \
-        _unused_ _must_check_ static inline int name##_load(const char *path, Type *ret, Error **reterr) {              \
+        _unused_ _must_check_ static inline int name##_load(const char *path, Type *ret, Error **reterr) {             \
                 return record_load(name##_type(), path, ret, reterr);                                                  \
         }                                                                                                              \
-        _unused_ _must_check_ static inline int name##_save(const char *path, const Type *record, Error **reterr) {     \
+        _unused_ _must_check_ static inline int name##_save(const char *path, const Type *record, Error **reterr) {    \
                 return record_save(name##_type(), path, record, reterr);                                               \
         }                                                                                                              \
         _unused_ static inline void name##_done(Type *record) {                                                        \

@@ -22,13 +22,13 @@ typedef struct TxnRecord {
         const char *type;
         int64_t time;
         const char *step;
-        const char *state; /* of an "end" */
-        const Error *why, *cause, *advice;
-        int error;             /* a positive errno */
-        const json_t *digests; /* of a "snapshot", by host */
-        const char *key;       /* of a "note" */
+        const char *state;                 /* of an "end" */
+        const Error *why, *cause, *advice; /* no field: see `texts` */
+        int error;                         /* a positive errno */
+        const json_t *digests;             /* of a "snapshot", by host */
+        const char *key;                   /* of a "note" */
         const json_t *value;
-        const Error *of_note; /* for the writer: the error whose sentence stands in the value */
+        const Error *of_note; /* no field: for the writer, the error whose sentence stands in the value */
 
         /* Only the log itself sets the rest, which is how it stores the errors above. */
         struct {

@@ -53,7 +53,7 @@ static bool has_new_node(Site *site) {
         return false;
 }
 
-static void leave_out(Site *site, SiteHost *h, const char *why, int error) {
+static void leave_out(Site *site, SiteHost *h, const Error *why, int error) {
         h->dead = h->member && !h->answers && !h->named && !args.remove && has_new_node(site);
         if (h->dead)
                 print_line(h, "This member answers neither by etcd nor to your login, and is left out.");

@@ -4,7 +4,6 @@
 
 #include <assert.h>
 
-#include "basic/advice.h"
 #include "basic/failpoint.h"
 #include "disk/lock-file.h"
 #include "engine/member-stop.h"

@@ -5,7 +5,6 @@
 #include <sys/stat.h>
 #include <time.h>
 
-#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
