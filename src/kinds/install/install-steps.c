@@ -186,10 +186,11 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 return r;
         }
 
-        work_progress(w,
-                      "this failure is expected: the installer has stopped with exit status %d, and the new nodes have "
-                      "Deephaven, as the vendor's page expects while they are not yet members",
-                      end.status);
+        work_progress(
+                w,
+                "a failure is expected here: the installer has stopped with exit status %d, and the new nodes have "
+                "Deephaven, as the vendor's page expects while they are not yet members",
+                end.status);
         return 0;
 }
 
