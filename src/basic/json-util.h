@@ -21,15 +21,6 @@ static inline json_int_t json_get_integer(const json_t *object, const char *key,
         return json_is_integer(value) ? json_integer_value(value) : otherwise;
 }
 
-/* The first object of an array whose member `key` is that string; NULL where there is none, or `value` is NULL.
- * Borrowed. */
-static inline json_t *json_find(const json_t *array, const char *key, const char *value) {
-        for (size_t i = 0; value && i < json_array_size(array); i++)
-                if (streq(json_get_string(json_array_get(array, i), key), value))
-                        return json_array_get(array, i);
-        return NULL;
-}
-
 /* Whether the string is in the array. What is no array has none. */
 static inline bool json_has_string(const json_t *array, const char *s) {
         for (size_t i = 0; i < json_array_size(array); i++)

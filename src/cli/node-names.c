@@ -97,10 +97,6 @@ static int resolve(char **word, bool member) {
         return EXIT_DONE;
 }
 
-int resolve_node_name(char **word) {
-        return resolve(word, /* member= */ false);
-}
-
 /* The first of the nodes of a job that removes is a member. It may be named again, to be replaced in place. */
 static int resolve_nodes(char **nodes, bool removes) {
         const char *first = nodes[0];

@@ -6,6 +6,3 @@
 /* argv[0] is the verb. Prints what each name stands for, and returns an exit code. A name that is refused is kept
  * as args.bad_name, so that a wrong use of the verb is reported first. */
 int resolve_node_arguments(char **argv);
-
-/* The same for one word, which then points to the address. */
-int resolve_node_name(char **word);

@@ -14,7 +14,6 @@
 #include "basic/cleanup.h"
 
 #define POLKIT_INSPECT "org.dhetcd1.inspect"
-#define POLKIT_ADD_NODE "org.dhetcd1.add-node"
 #define POLKIT_ROLLBACK "org.dhetcd1.rollback"
 #define POLKIT_SCHEDULE "org.dhetcd1.schedule"
 #define POLKIT_HOST_MANAGE "org.dhetcd1.host-manage"

@@ -805,7 +805,10 @@ static const struct {
 };
 
 static const json_t *find(const json_t *findings, const char *id) {
-        return json_find(findings, "id", id);
+        for (size_t i = 0; i < json_array_size(findings); i++)
+                if (streq(json_get_string(json_array_get(findings, i), "id"), id))
+                        return json_array_get(findings, i);
+        return NULL;
 }
 
 static void test_doctor(void **state) {
