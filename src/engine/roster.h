@@ -45,7 +45,7 @@ typedef struct Host {
         HostFacts facts;              /* as the newest call of Describe found them */
         char *hostname;               /* as it said when the plan was made; or NULL */
         char **dependents;            /* the units that ran before the job, and stop with its member; owned */
-        char **kept_files;            /* that its undo has left as somebody else has changed them; owned */
+        char **kept_files;            /* the files that its undo has left, and the copies of displaced ones; owned */
         json_t *changes;              /* of its files, once the job is done; owned */
         json_t *logins;  /* { FOLDER: stamp } of its client folders that have logged in (protocol/survey.h); owned */
         json_t *relayed; /* the units of scripts there whose output this host's journal has; NULL: not known; owned */

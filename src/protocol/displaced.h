@@ -2,7 +2,7 @@
 #pragma once
 
 /* Where a script has written in place, an undo keeps a copy of each file that it removes or replaces. The copy of /A/B
- * is DISPLACED_DIR/JOB/STEP/A/B, with STEP.N for a step's Nth script. It may be the only one of another program's
+ * is DISPLACED_DIR/JOB/STEP/A/B, with STEP.N for the Nth run in a step. It may be the only one of another program's
  * file, so it is never pruned. */
 
 #include <string.h>
