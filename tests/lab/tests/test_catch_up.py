@@ -103,6 +103,12 @@ class LockedHost(SequenceCase):
         self.let_its_finish_fail()
         self.replace_it()
 
+    def test_a_member_that_cannot_finish_is_removed(self):
+        self.let_its_finish_fail()
+        self.do("remove", "--yes", address(3))
+        self.assert_members("dh1", "dh2")
+        self.assertFalse(self.is_locked())
+
 
 class ClockStep(LabCase):
     seconds, independent = 10, True
