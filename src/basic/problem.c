@@ -6,6 +6,8 @@
 
 #include "string-util.h"
 
+#define PROBLEM_SIZE_MAX (1024U * 1024U)
+
 /* clang-format off */
 DEFINE_RECORD(NextCommand, next_command,
         FIELD(command, .required = true),
@@ -27,6 +29,17 @@ DEFINE_RECORD(Error, problem,
         FIELD_LIST(evidence, quotation),
         FIELD_RECORD(next, next_commands, .flat = true));
 /* clang-format on */
+
+int problem_of_reply(sd_bus_message *reply, Pool **pool, Error *ret) {
+        const char *text;
+
+        if (sd_bus_message_rewind(reply, true) < 0 || sd_bus_message_read(reply, "ss", NULL, &text) <= 0 ||
+            strlen(text) > PROBLEM_SIZE_MAX)
+                return -ENODATA;
+
+        return record_read(problem_type(), pool_take_json(pool, json_loads(text, JSON_REJECT_DUPLICATES, NULL)), pool,
+                           ret, NULL);
+}
 
 int next_commands_add(NextCommands *next, Pool **pool, NextCommand command) {
         NextCommand *items;

@@ -8,7 +8,6 @@
 #include <sys/ioctl.h>
 #include <sys/stat.h>
 
-#include "basic/problem.h"
 #include "advice.h"
 #include "string-util.h"
 

@@ -8,7 +8,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "basic/problem.h"
 #include "advice.h"
 #include "fs.h"
 #include "string-util.h"

@@ -56,7 +56,6 @@ void say_taken_error(Error *error) {
 }
 
 void json_failure_end(int exit_code) {
-
         _cleanup_json_ json_t *json = NULL;
         size_t n = strlen(messages);
         const char *text = messages;

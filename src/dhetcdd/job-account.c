@@ -32,16 +32,11 @@ static bool ended_in_earlier_release(const JobView *view) {
 static int find_problem(JobView *view, Error *ret) {
         const char *text = job_record_last_words(&view->record);
 
-        if (ended_in_earlier_release(view)) {
-                *ret = (Error){ .text = text ?: "" };
-                return next_commands_parse(&ret->next, &view->pool, text);
-        }
-        if (view->record.problem) {
-                *ret = *view->record.problem;
+        *ret = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
+        if (!ended_in_earlier_release(view))
                 return 0;
-        }
-        *ret = (Error){ .text = text ?: "" };
-        return 0;
+
+        return next_commands_parse(&ret->next, &view->pool, text);
 }
 
 static int drop_restricted(Error *problem, Pool **pool) {

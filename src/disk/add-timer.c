@@ -197,7 +197,8 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
                 .on = r == -EPROTONOSUPPORT ? "(newer format)" : "(damaged)",
                 .until = "",
         };
-        ret->unreadable = pool_strdup(pool, error_text(why, r));
+        ret->damage = pool_take(pool, error_copy(CAUSE(why, r)));
+        ret->unreadable = ret->damage ? ret->damage->text : NULL;
         return ret->schedule.nodes && ret->schedule.options && ret->unreadable ? 0 : -ENOMEM;
 }
 

@@ -9,6 +9,7 @@
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/clients/membership.h"
 #include "work.h"
+#include "basic/problem.h"
 
 #define SECRET_SIZE_MAX 4096U
 #define ASK_AGAIN_USEC (30 * USEC_PER_SEC)
@@ -149,7 +150,9 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
         _cleanup_free_ Error *why = NULL;
         Work *w = userdata;
         char host[HOST_MAX];
+        _cleanup_(pool_freep) Pool *pool = NULL;
         const json_t *last;
+        Error cause;
         uint16_t port;
         int r;
 
@@ -158,28 +161,37 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
 
         last = json_object_get(w->access.asked, host);
         if (!last || now_boot() >= (uint64_t) json_get_integer(last, "until", 0)) {
+                json_t *error = NULL;
                 uint64_t until;
 
                 r = fetch_certificate(w, host, &why);
                 if (r == -ECANCELED)
                         return r;
+                if (r < 0)
+                        error = record_write(problem_type(), CAUSE(why, r));
+                if (r < 0 && !error)
+                        return -ENOMEM;
 
                 until = now_boot() + ASK_AGAIN_USEC;
                 if (!w->access.asked)
                         w->access.asked = json_object();
                 if (json_object_set_new(w->access.asked, host,
-                                        json_pack("{sI ss*}", "until", (json_int_t) until, "error",
-                                                  r < 0 ? error_text(why, r) : NULL)) < 0)
+                                        json_pack("{sI so*}", "until", (json_int_t) until, "error", error)) < 0)
                         return -ENOMEM;
                 last = json_object_get(w->access.asked, host);
         }
-        if (!json_get_string(last, "error"))
+        if (!json_object_get(last, "error"))
                 return 0;
+
+        r = record_read(problem_type(), json_object_get(last, "error"), &pool, &cause, reterr);
+        if (r < 0)
+                return r;
+
         return fail(
                 reterr, -ENOKEY,
                 "the member's own certificate could not be fetched from its host (%s). Make that host reachable, or "
                 "name the member's CA as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
-                json_get_string(last, "error"));
+                &cause);
 }
 
 /* ---- the root client ---- */

@@ -172,7 +172,6 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
                 return -ENOMEM;
 
         for (Thread *t = threads; t->host; t++) {
-
                 Host *h = t->host;
 
                 if (!host_is_lost(h))

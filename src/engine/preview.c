@@ -91,7 +91,7 @@ static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64
 }
 
 /* `date` is 0 if it is unknown, and `refusal` is NULL after a timeout. */
-static int add_to_view(View *v, const Schedule *schedule, uint64_t date, const char *refusal) {
+static int add_to_view(View *v, const Schedule *schedule, uint64_t date, const Error *refusal) {
         _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", ");
         ViewSchedule *s = v->schedules + v->n_schedules++;
 
@@ -101,7 +101,7 @@ static int add_to_view(View *v, const Schedule *schedule, uint64_t date, const c
         *s = (ViewSchedule){
                 .node = strdup(schedule->nodes[0]),
                 .description = format("the addition of %s on %s", nodes, date > 0 ? SCHEDULE_DATE(date) : schedule->on),
-                .refusal = copy_or_null(refusal),
+                .refusal = error_copy(refusal),
         };
         return s->node && s->description && (s->refusal || !refusal) ? 0 : -ENOMEM;
 }
@@ -139,7 +139,7 @@ static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline,
         if (verdict >= 0)
                 return 0;
         if (verdict != -ECANCELED)
-                return add_to_view(v, schedule, date, error_text(why, verdict));
+                return add_to_view(v, schedule, date, CAUSE(why, verdict));
 
         r = work_sleep(w, 0);
         if (r < 0)

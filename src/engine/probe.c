@@ -111,7 +111,6 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         _cleanup_(forecast_done) Forecast forecast = {};
         _cleanup_strv_ char **hazards = NULL, **remarks = NULL;
         _cleanup_free_ Error *why = NULL;
-
         int r;
 
         r = forecast_or_refuse(w, &cluster, &forecast, &why);

@@ -167,8 +167,7 @@ static bool is_silence(int error) {
 
 /* Each URL gets its share of the time, and as much is left for the call itself. */
 static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **reterr) {
-        _cleanup_strv_ char **all = NULL;
-        _cleanup_free_ char *text = NULL;
+        _cleanup_free_ Error *all = NULL;
         size_t n = strv_length(route->urls);
         int result = 0;
 
@@ -188,11 +187,9 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **re
                         return fail_with(reterr, r, why);
                 if (result == 0 || is_silence(result))
                         result = r;
-                if (strv_append(&all, error_text(why, r)) < 0)
-                        return -ENOMEM;
+                (void) fail(&all, r, "%s%s%s", all, all ? "; " : "", CAUSE(why, r));
         }
-        text = strv_join(all, "; ");
-        return fail(reterr, result, "%s", text ?: strerror(-result));
+        return fail_with(reterr, result, all);
 }
 
 int etcd_channel(EtcdClient *c, const char *endpoint, uint64_t deadline, GrpcChannel **ret, Error **reterr) {

@@ -129,7 +129,7 @@ typedef struct ViewSide {
 typedef struct ViewSchedule {
         char *node;        /* the first one, which names the schedule */
         char *description; /* "the addition of NODES on DATE" */
-        char *refusal;     /* NULL: the examination has timed out */
+        Error *refusal;    /* NULL: the examination has timed out */
 } ViewSchedule;
 
 typedef struct View {

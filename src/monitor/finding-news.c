@@ -57,7 +57,7 @@ static char *describe_news(const Notification *news, size_t remaining) {
         if (!out)
                 return NULL;
 
-        fputs(news->n_appeared > 0 ? "Error: " : "Resolved: ", out);
+        fputs(news->n_appeared > 0 ? "Problem: " : "Resolved: ", out);
         write_finding_title(out, news->n_appeared > 0 ? news->appeared : news->gone);
         if (changes > 1)
                 fprintf(out, ", and %zu more", changes - 1);

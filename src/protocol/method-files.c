@@ -7,7 +7,6 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 
 #define SIZE_MAX_OF_FILE (8 * 1024 * 1024)

@@ -36,11 +36,12 @@ DECLARE_RECORD(ScheduleTurn, schedule_turn);
 
 typedef struct ScheduleEntry {
         Schedule schedule;
-        const char *unreadable;           /* why it will not run; it then has one node, and no valid date */
-        const char *calendar;             /* with `unreadable`: the timer's OnCalendar=, if that can be read */
-        uint64_t since_usec;              /* when it was made, or else when its file was written */
-        const ScheduleTurn *last;         /* NULL: no date has got a job */
-        uint64_t next_usec;               /* 0: no date is left */
+        const char *unreadable;   /* why it will not run; it then has one node, and no valid date */
+        const Error *damage;      /* no field: the same with its commands, where the schedule was read; or NULL */
+        const char *calendar;     /* with `unreadable`: the timer's OnCalendar=, if that can be read */
+        uint64_t since_usec;      /* when it was made, or else when its file was written */
+        const ScheduleTurn *last; /* NULL: no date has got a job */
+        uint64_t next_usec;       /* 0: no date is left */
         const json_t *asked_usec, *armed; /* 0.1.0 stored these, and they are passed on */
 } ScheduleEntry;
 DECLARE_RECORD_PART(ScheduleEntry, schedule_entry);

@@ -257,18 +257,12 @@ static bool may_advise(const HostClient *h, const NextCommand *next, const char 
 
 /* Gives an error the data that the host has sent with it. Commands without a host are for that host. */
 static int receive_problem(const HostClient *h, sd_bus_message *answer, int error, Error **reterr) {
-        const char *host = h->local ? NULL : h->address, *text;
+        const char *host = h->local ? NULL : h->address;
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_json_ json_t *json = NULL;
         Error problem;
         size_t n = 0;
 
-        if (!reterr || !*reterr || sd_bus_message_rewind(answer, true) < 0 ||
-            sd_bus_message_read(answer, "ss", NULL, &text) <= 0 || strlen(text) > ANSWER_SIZE_MAX)
-                return error;
-
-        json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (record_read(problem_type(), json, &pool, &problem, NULL) < 0)
+        if (!reterr || !*reterr || problem_of_reply(answer, &pool, &problem) < 0)
                 return error;
 
         FOREACH_ITEM (next, &problem.next, items) {

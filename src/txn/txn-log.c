@@ -12,7 +12,6 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 
 #define SUM_DIGITS 16U

@@ -24,8 +24,8 @@ static void test_once(void **state) {
         FindingRecord elsewhere = room;
 
         elsewhere.subject = "/srv";
-        assert_news(&told, &elsewhere, &quiet, "Error", 1);
-        assert_news(&nothing, &room, &quiet, "Error: No room (room-low on 10.0.0.2)\n", 1);
+        assert_news(&told, &elsewhere, &quiet, "Problem", 1);
+        assert_news(&nothing, &room, &quiet, "Problem: No room (room-low on 10.0.0.2)\n", 1);
         assert_news(&told, &room, &quiet, NULL, 1);
         assert_news(&told, NULL, &quiet, "Resolved: No room", 0);
         assert_news(&nothing, &(FindingRecord){ .id = "x", .severity = "note" }, &quiet, NULL, 0);
@@ -33,8 +33,8 @@ static void test_once(void **state) {
 
 static void test_unknown_is_not_gone(void **state) {
         assert_news(&told, NULL, &(DoctorFigures){ .silent_hosts = (char *[]){ (char *) room.host, NULL } }, NULL, 1);
-        assert_news(&told, &(FindingRecord){ .id = DOCTOR_FAILED }, NULL, "Error", 2);
-        assert_news(&told, &(FindingRecord){ .id = "cluster-silent" }, &quiet, "Error", 2);
+        assert_news(&told, &(FindingRecord){ .id = DOCTOR_FAILED }, NULL, "Problem", 2);
+        assert_news(&told, &(FindingRecord){ .id = "cluster-silent" }, &quiet, "Problem", 2);
 }
 
 static void test_schedule_not_examined(void **state) {
@@ -47,8 +47,8 @@ static void test_schedule_not_examined(void **state) {
 
 static void test_during_a_job(void **state) {
         assert_news(&nothing, &room, &busy, NULL, 0);
-        assert_news(&(Reported){ .put_off = true }, &room, &busy, "Error", 1);
-        assert_news(&nothing, &(FindingRecord){ .id = "cluster-split" }, &busy, "Error", 1);
+        assert_news(&(Reported){ .put_off = true }, &room, &busy, "Problem", 1);
+        assert_news(&nothing, &(FindingRecord){ .id = "cluster-split" }, &busy, "Problem", 1);
 }
 
 int main(void) {

@@ -208,7 +208,7 @@ void fixture_view(json_t *description, View *ret) {
                 ret->schedules[ret->n_schedules++] = (ViewSchedule){
                         .node = strdup(json_get_string(description, "schedule")),
                         .description = strdup("the addition"),
-                        .refusal = copy_or_null(json_get_string(description, "schedule_refusal")),
+                        .refusal = read_error(description, "schedule_refusal"),
                 };
         }
         if (json_get_string(description, "awaited"))

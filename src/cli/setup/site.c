@@ -374,7 +374,7 @@ int site_open_host(Site *site, SiteHost *h, Error **reterr) {
 
 static bool is_complaint(const char *line) {
         return strncmp(line, "E: ", 3) == 0 || strncmp(line, "Err:", 4) == 0 || strcasestr(line, "error:") ||
-               strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Error");
+               strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Problem");
 }
 
 /* The last lines of a package manager only sum up. The cause is at its first complaint, or in the output of a package's

@@ -389,9 +389,9 @@ static int check_complete(Site *site) {
                 else if (!h->session && (h->member || args.remove))
                         k = site_report(h, PLAIN("it was left out, because the login failed"), 0);
                 else if (!h->session)
-                        print_line(h, PURPOSE("An earlier setup has prepared this node. If it will not be added, "
-                                              "revoke its key: dhetcd setup --remove %s",
-                                              h->address));
+                        say_error("%s: An earlier setup has prepared this node. %s\n", h->address,
+                                  advise("If it will not be added, revoke its key", "dhetcd setup --remove %s",
+                                         h->address));
         }
         if (k != EXIT_DONE)
                 fputs("The other hosts are done. Once the cause is fixed, run the same command again.\n", stderr);

@@ -23,15 +23,20 @@ static const char *error_name(int r) {
         }
 }
 
+void manager_keep_error(const Error *why) {
+        if (why->next.n_items == 0)
+                return;
+
+        free(sent[SENT_MAX - 1]);
+        memmove(sent + 1, sent, (SENT_MAX - 1) * sizeof(Error *));
+        sent[0] = error_copy(why);
+}
+
 int manager_set_error(sd_bus_error *error, int r, const Error *why) {
         if (!why)
                 return sd_bus_error_set_errno(error, r);
 
-        if (why->next.n_items > 0) {
-                free(sent[SENT_MAX - 1]);
-                memmove(sent + 1, sent, (SENT_MAX - 1) * sizeof(Error *));
-                sent[0] = error_copy(why);
-        }
+        manager_keep_error(why);
         return sd_bus_error_set(error, error_name(r), why->text);
 }
 

@@ -18,6 +18,7 @@ int manager_set_error(sd_bus_error *error, int r, const Error *why);
 
 /* An error on the bus is only a text, so the last ones are kept for GetCommands. manager_sent_error() returns the error
  * with exactly this text, or NULL. */
+void manager_keep_error(const Error *why);
 const Error *manager_sent_error(const char *text);
 
 int manager_reply_json(sd_bus_message *message, const json_t *v); /* NULL is -ENOMEM */

@@ -201,8 +201,8 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
                 return r;
 
         if (!add_timer_takes(entry->schedule.on))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "The schedule of %s cannot be read: %s",
-                                         entry->schedule.nodes[0], entry->unreadable ?: "its date is invalid");
+                return manager_fail(error, -EINVAL, "The schedule of %s cannot be read: %s", entry->schedule.nodes[0],
+                                    entry->damage ?: PLAIN(entry->unreadable ?: "its date is invalid"));
 
         r = caller_identify(message, &caller);
         if (r < 0)

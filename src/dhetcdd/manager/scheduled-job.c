@@ -208,7 +208,7 @@ static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate
                 return r;
 
         note_job(entry, due, j, /* missed= */ true);
-        return fail(reterr, -EBUSY, "Job %s: refused: %s", j->id, j->text);
+        return fail(reterr, -EBUSY, "Job %s: refused: %s", j->id, CAUSE(j->problem, -EBUSY));
 }
 
 static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, Job **ret,

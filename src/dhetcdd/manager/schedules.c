@@ -7,6 +7,8 @@
 #include "disk/add-timer.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
+#include "reply.h"
+#include "basic/problem.h"
 
 #define SET_TIMEOUT (120 * USEC_PER_SEC)
 
@@ -35,7 +37,11 @@ uint64_t schedule_next_date(sd_bus *bus, const Schedule *schedule) {
 static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = userdata;
         const sd_bus_error *e = sd_bus_message_get_error(reply);
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        Error problem;
 
+        if (e && problem_of_reply(reply, &pool, &problem) >= 0)
+                manager_keep_error(&problem);
         if (message)
                 (void) (e ? sd_bus_reply_method_error(message, e) : sd_bus_reply_method_return(message, NULL));
         return 0;

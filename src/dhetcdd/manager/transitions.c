@@ -122,16 +122,16 @@ int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) {
         return add_new_job(s, j, by, "queued", reterr);
 }
 
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *text, Error **reterr) {
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, Error **reterr) {
         int r;
 
         j->state = JOB_REFUSED;
         j->ended_usec = now_real();
-        r = add_new_job(s, j, by, text->text, reterr);
+        r = add_new_job(s, j, by, why->text, reterr);
         if (r < 0)
                 return r;
 
-        job_end(s, j, JOB_REFUSED, text);
+        job_end(s, j, JOB_REFUSED, why);
         return 0;
 }
 

@@ -10,7 +10,7 @@
 int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) _must_check_;
 
 /* The same for a job that is refused from the beginning. It is never on disk as queued, so no crash makes it run. */
-int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *text, Error **reterr) _must_check_;
+int job_add_refused(JobStore *s, Job *j, const Requester *by, const Error *why, Error **reterr) _must_check_;
 void job_end(JobStore *s, Job *j, JobState state, const Error *result);
 
 /* For a stuck job. With `retry` it is tried only briefly, as the timer does. `without` may name a host to leave out. */

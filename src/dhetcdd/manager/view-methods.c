@@ -21,6 +21,7 @@ static int no_such_job(const char *id, sd_bus_error *error) {
 
 int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {
         _cleanup_(job_view_done) JobView other = {};
+        const Error *text;
         const char *id;
         int r;
 
@@ -35,15 +36,15 @@ int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_erro
                 return no_such_job(id, error);
         if (r < 0)
                 return r;
+        text = other.record.problem ?: PLAIN(other.record.text);
         if (other.release && streq(other.record.state, "stuck"))
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s: %s", id, other.record.text);
+                return manager_fail(error, -EINVAL, "Job %s: %s", id, text);
         if (other.release)
                 return manager_fail(error, -EINVAL, "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. %s",
                                     id, advise("To remove a node from the cluster", "dhetcd remove ADDRESS"));
         if (other.unreadable)
-                return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s cannot be read: %s", id,
-                                         other.record.text);
-        return sd_bus_error_setf(error, DHETCD_ERROR_NO_SUCH_JOB, "This is %s", other.record.text);
+                return manager_fail(error, -EINVAL, "Job %s cannot be read: %s", id, text);
+        return manager_fail(error, -ENOENT, "This is %s", text);
 }
 
 static JobEntry entry_of(const JobRecord *record, const char *host, unsigned position) {

@@ -251,6 +251,7 @@ int v0_complete_schedules(ScheduleList *schedules) {
 
                 options = (json_t *) old.schedule.options;
                 if (v0_take_policy(options, strv_length(old.schedule.nodes), &why) < 0) {
+                        entry->damage = NULL;
                         entry->unreadable = pool_strdup(&schedules->pool, error_text(why, -EINVAL));
                         if (!entry->unreadable)
                                 return -ENOMEM;

@@ -73,7 +73,6 @@ static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) 
         unsigned n = 0;
 
         for (const Finding *f = findings->first; f && n < EFFECTS_MAX; f = f->next) {
-
                 if (!finding_refuses(f, MOMENT_ROLLBACK))
                         continue;
 

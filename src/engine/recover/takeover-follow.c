@@ -40,7 +40,7 @@ static const char *coordinator_of(const Work *w, const RecallAnswer *records) {
 /* -EAGAIN where no host that knows the job answers. */
 static int ask_others(Work *w, Takeover *t, Error **reterr) {
         const char *own = work_this_host(w)->address;
-        _cleanup_free_ char *silent = NULL;
+        _cleanup_free_ Error *silent = NULL;
         bool known = false;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
@@ -53,7 +53,8 @@ static int ask_others(Work *w, Takeover *t, Error **reterr) {
                         continue;
                 r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, &why);
                 if (r < 0) {
-                        if (store_string(&silent, error_text(why, r)) < 0)
+                        (void) fail_with(&silent, r, why);
+                        if (!silent)
                                 return -ENOMEM;
                         continue;
                 }

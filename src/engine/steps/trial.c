@@ -152,7 +152,7 @@ static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *
 
 static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
-        _cleanup_free_ char *rejection = NULL;
+        _cleanup_free_ char *text = NULL;
         _cleanup_free_ Error *fault = NULL;
         int r;
 
@@ -171,13 +171,14 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
                         return r;
         }
 
-        rejection = answer->rejection ? format("; etcd logs: %s", answer->rejection) : strdup("");
-        if (!fault || !rejection)
+        text = format("%s%s%s", error_text(fault, -ENOMEM), answer->rejection ? "; etcd logs: " : "",
+                      answer->rejection ?: "");
+        if (!fault || !text)
                 return -ENOMEM;
 
-        text_make_printable(rejection);
-        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s%s. %s. %s", h->address, fault, rejection,
-                    advise("See", "dhetcd doctor"),
+        text_make_printable(text);
+        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s. %s. %s", h->address,
+                    as_phrase(error_reword(fault, text)), advise("See", "dhetcd doctor"),
                     advise_option(w->request, NULL, "force", "If this failure does not matter"));
 }
 

@@ -10,7 +10,6 @@
 #include "basic/advice.h"
 #include "basic/json-file.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "deephaven/tls/losses.h"
 #include "deephaven/tls/package-tls.h"
 #include "host/clients/client-folder.h"

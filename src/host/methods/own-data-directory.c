@@ -11,7 +11,6 @@
 #include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "disk/data-owner.h"

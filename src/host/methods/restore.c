@@ -7,7 +7,6 @@
 
 #include "basic/advice.h"
 #include "basic/names.h"
-#include "basic/problem.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"

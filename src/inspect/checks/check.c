@@ -35,7 +35,6 @@ bool examiner_knows(const Examiner *e, const char *kind, const char *host, const
 }
 
 /* The text becomes one line: a line of a journal may be cut in the midst of a character. */
-
 static void set_text(Error **field, const Error *text) {
         _cleanup_free_ char *line = text ? strdup(text->text) : NULL;
 

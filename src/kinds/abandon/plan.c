@@ -5,7 +5,6 @@
  * former member that will never return. */
 
 #include "basic/advice.h"
-#include "basic/problem.h"
 #include "basic/threads.h"
 #include "disk/history/next-entry.h"
 #include "engine/history/exchange.h"

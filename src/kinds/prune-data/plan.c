@@ -5,7 +5,6 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
-#include "basic/problem.h"
 #include "basic/string-util.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"

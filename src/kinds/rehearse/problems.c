@@ -45,21 +45,21 @@ static Trial prevented_by(const Finding *f) {
         return _TRIAL_END;
 }
 
-static int add_problem(Work *w, const char *host, const Error *text, bool preflight, Trial prevents, Error **reterr) {
+static int add_problem(Work *w, const char *host, const Error *why, bool preflight, Trial prevents, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
-        const RehearsalProblem problem = { text->text, preflight, prevents };
+        const RehearsalProblem problem = { why->text, preflight, prevents };
 
         FOREACH_ITEM (known, &notes, problems)
                 if (streq(known->text, problem.text))
                         return 0;
 
-        work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Error %zu: %s", notes.n_problems + 1,
-                   problem.text);
-        return NOTE_APPEND(w, rehearse_notes, problems, &problem, text, reterr);
+        work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Problem %zu: %s",
+                   notes.n_problems + 1, problem.text);
+        return NOTE_APPEND(w, rehearse_notes, problems, &problem, why, reterr);
 }
 
-int problems_add(Work *w, const Error *text, Error **reterr) {
-        return add_problem(w, NULL, text, /* preflight= */ false, _TRIAL_END, reterr);
+int problems_add(Work *w, const Error *why, Error **reterr) {
+        return add_problem(w, NULL, why, /* preflight= */ false, _TRIAL_END, reterr);
 }
 
 /* That the ports of a host are closed is no further problem if the host is off. */

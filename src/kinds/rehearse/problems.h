@@ -21,7 +21,7 @@ typedef enum Trial {
 int problems_add_findings(Work *w, const View *v, const Findings *findings, Moment moment, Error **reterr) _must_check_;
 
 /* Logs a problem that prevents no trial. */
-int problems_add(Work *w, const Error *text, Error **reterr) _must_check_;
+int problems_add(Work *w, const Error *why, Error **reterr) _must_check_;
 
 /* Returns whether any of the findings would stop an addition, and is new since the preflight. */
 bool problems_would_grow(const Findings *findings, Moment moment);

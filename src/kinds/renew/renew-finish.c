@@ -140,7 +140,6 @@ int renewal_finish_host(Work *w, Host *h, Error **reterr) {
 /* ---- the files ---- */
 
 static int end_first_phase(Work *w, const char *why, Error **reterr) {
-
         return note_summary(w, reterr,
                             "only the first phase of the renewal is done: the members still have their old "
                             "certificates, and trust the new ones too; %s. %s",

@@ -5,7 +5,6 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
-#include "basic/problem.h"
 #include "deephaven/package-archive.h"
 #include "disk/backup/backup-store.h"
 #include "engine/backup/configuration.h"
