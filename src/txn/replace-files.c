@@ -197,7 +197,9 @@ static bool is_listed(const char *lines, const char *path) {
 }
 
 /* Returns whether a difference that arose in place is known to be somebody else's. */
-static bool is_foreign(const Change *c, const char *path, const TreeEntry *made) {
+static bool is_foreign(const Change *c, const Difference *d, const TreeEntry *now) {
+        const char *path = (d->to ?: d->from)->path;
+        const TreeEntry *made = d->from;
         const struct timespec ended = { (time_t) (c->in_place.ended / USEC_PER_SEC),
                                         (long) (c->in_place.ended % USEC_PER_SEC) * 1000 };
 
@@ -207,7 +209,9 @@ static bool is_foreign(const Change *c, const char *path, const TreeEntry *made)
                 return true;
         if (c->in_place.ended == 0 || !tree_is_there(made) || S_ISDIR(made->st.st_mode))
                 return false;
-        return is_earlier(&ended, &made->st.st_mtim);
+
+        /* A later chmod or chown leaves the time of the content as it is. */
+        return is_earlier(&ended, has_same_content(now, d->to) ? &now->st.st_ctim : &made->st.st_mtim);
 }
 
 /* The file has the content of its copy in SNAPSHOT.made. A link to that copy needs no room on the disk, and no access
@@ -252,7 +256,7 @@ static int change_path(Change *c, const Difference *d, Error **reterr) {
                 return 0;
         if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to))
                 return c->undo || c->kept ? keep_path(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
-        if (is_foreign(c, path, d->from))
+        if (is_foreign(c, d, &now))
                 return keep_path(c, path);
         if (c->in_place.displaced && loses_content(&now, d->to)) {
                 r = keep_displaced(c, path);

@@ -220,6 +220,22 @@ static void test_in_place_keeps_known_changes_of_others(void **state) {
         expect_displaced("tree/a/early", "the script's");
 }
 
+static void test_in_place_keeps_a_later_chmod(void **state) {
+        _cleanup_strv_ char **kept = NULL;
+        char digest[DIGEST_HEX_SIZE];
+        struct stat st;
+
+        assert_int_equal(utimensat(AT_FDCWD, lone, (struct timespec[]){ {}, { 9 } }, 0), 0);
+        take("before", digest);
+        assert_int_equal(chmod(lone, 0400), 0);
+        made_in_place((InPlace){ .ended = 10 * USEC_PER_SEC });
+
+        assert_int_equal(snapshot_undo(in_store("before"), &kept, NULL), 0);
+        assert_true(strv_contains(kept, lone));
+        assert_int_equal(stat(lone, &st), 0);
+        assert_int_equal(st.st_mode & 07777, 0400);
+}
+
 /* The note of that release lists the script's own paths. */
 static void test_in_place_of_1_3_0(void **state) {
         _cleanup_free_ char *note = format("in place\n%s\n", at("tree/a/new"));
@@ -699,6 +715,7 @@ int main(void) {
                 test(test_in_place_without_a_copy),
                 test(test_in_place_keeps_known_changes_of_others),
                 test(test_in_place_of_1_3_0),
+                test(test_in_place_keeps_a_later_chmod),
                 test(test_written_all_the_time),
                 test(test_several),
                 test(test_immutable),
