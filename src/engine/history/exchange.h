@@ -30,6 +30,7 @@ struct Peer {
         bool expelled;        /* that history has news for it: it is no longer a member */
         OrderVerdict verdict; /* on the order that this history has for it */
         bool hangs;           /* its order waits, because its etcd runs and does not tell whether it serves */
+        bool may_serve;       /* its order waits, and it is not known to be unused */
         bool spared;          /* it does not get that history, although its order has ended */
 };
 

@@ -90,13 +90,20 @@ static bool is_configured_with_giver(const Peer *p, const EntryHost *self) {
         return false;
 }
 
+/* The unit may be waiting for the data's file system. */
+static Fact has_data(const Peer *p) {
+        if (peer_has_data(p))
+                return FACT_YES;
+        return !host_facts_data_is_known(&p->facts) || p->facts.unit.job ? FACT_UNKNOWN : FACT_NO;
+}
+
 /* Returns whether a job explains why the host's data lacks the order's IDs. The ordering job, or the stuck job that it
  * ended, may have replaced the data. An order that failed halfway has already moved the data. */
 static bool is_in_hands_of_job(const Peer *p, const EntryHost *self) {
         _cleanup_(history_entry_done) HistoryEntry entry = {};
 
         if (!p->facts.lock.job)
-                return p->status.state.failure && !peer_has_data(p);
+                return p->status.state.failure && has_data(p) == FACT_NO;
         return history_find_job(&p->source->history, p->facts.lock.job, 0, &entry) > 0 &&
                streq(entry.job, self->left_by);
 }
@@ -111,13 +118,6 @@ static bool has_job_to_undo(const Peer *p) {
 /* The data may be out of sight only for now. But once a person has switched the member off, nothing waits for it. */
 static bool is_data_unknown(const Peer *p) {
         return !host_facts_data_is_known(&p->facts) && !peer_is_switched_off(p);
-}
-
-/* The unit may be waiting for the data's file system. */
-static Fact has_data(const Peer *p) {
-        if (peer_has_data(p))
-                return FACT_YES;
-        return !host_facts_data_is_known(&p->facts) || p->facts.unit.job ? FACT_UNKNOWN : FACT_NO;
 }
 
 static Fact has_named_member(const Peer *p, const EntryHost *self) {
@@ -232,7 +232,7 @@ static OrderVerdict judge_former_member(Exchange *x, Peer *p, const EntryHost *s
                 .reported = was_reported(x, p, self),
                 .served_unwatched = has_served_unwatched(p, self),
                 .could_serve = could_serve_beside(p, self),
-                .has_config = p->facts.has_config,
+                .has_config = p->facts.has_config || p->facts.config_error,
                 .switched_off = peer_is_switched_off(p),
                 .just_returned = self->left_out && peer_has_just_returned(p),
                 .stranger = is_stranger(p, self),
@@ -255,6 +255,8 @@ static OrderVerdict judge_former_member(Exchange *x, Peer *p, const EntryHost *s
                 f.quorum = ask_for_quorum(x, p, self);
                 p->hangs = f.quorum == FACT_UNKNOWN;
         }
+
+        p->may_serve = verdict_on_stop(&f) == ORDER_WAITS && member_is_in_use(&f) != FACT_NO;
         return verdict_on_stop(&f);
 }
 

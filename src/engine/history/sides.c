@@ -118,7 +118,7 @@ static SideFacts gather_side(const Exchange *x, const HistoryEntry *last, const 
                         continue;
                 if (peer_is_held(p))
                         f.in_use = FACT_YES;
-                else if (p->hangs && f.in_use == FACT_NO)
+                else if (p->may_serve && f.in_use == FACT_NO)
                         f.in_use = FACT_UNKNOWN;
 
                 f.exited |= exited && !peer_in_entry(p, &p->source->history.last)->abandoned &&
