@@ -51,9 +51,7 @@ static bool is_unreachable(const Work *w, const char *address) {
 }
 
 bool other_job_yields(const Work *w, const HostFacts *facts) {
-        const HistoryState *state = &facts->history.state;
-
-        if (!facts->lock.job || !state->failure || !streq(state->stale_lock, facts->lock.job))
+        if (!history_state_keeps_lock(&facts->history.state, facts->lock.job))
                 return false;
         return w->request->kind->leaves_out || (w->request->old && strv_contains(facts->addresses, w->request->old));
 }

@@ -14,6 +14,7 @@
 #include "preview.h"
 #include "protocol/probe.h"
 #include "resolve.h"
+#include "other-job.h"
 
 #define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
 
@@ -32,7 +33,7 @@ static void warn(Work *w, const char *fmt, ...) {
 /* A lock is waited for, so it refuses nothing. */
 static void warn_of_locks(Work *w) {
         FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (h->facts.lock.job)
+                if (h->facts.lock.job && !other_job_yields(w, &h->facts))
                         warn(w, "%s is locked by job %s of %s, so this job would wait", h->address, h->facts.lock.job,
                              h->facts.lock.coordinator ?: "?");
 }

@@ -114,6 +114,11 @@ typedef struct HistoryState {
 } HistoryState;
 DECLARE_RECORD(HistoryState, history_state);
 
+/* Returns whether the host has learned that a job has ended, but fails to end its own part, and so keeps the lock. */
+static inline bool history_state_keeps_lock(const HistoryState *state, const char *job) {
+        return job && state->failure && streq(state->stale_lock, job);
+}
+
 #define HEARD_KEY(host) heard_key((char[HEARD_KEY_SIZE]){ 0 }, host)
 #define HEARD_KEY_SIZE (ADDRESS_MAX + 12U)
 const char *heard_key(char ret[static HEARD_KEY_SIZE], const EntryHost *host);

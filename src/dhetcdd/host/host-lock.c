@@ -137,6 +137,19 @@ static int write_lock(HostOperation *op, const char *coordinator) {
         return write_json(op, HOST_LOCK_PATH, lock);
 }
 
+/* A host that has missed a job's end keeps trying to end its own part, and such a try may be running. */
+static bool is_catching_up_with(const HostService *h, const char *job) {
+        _cleanup_(history_state_done) HistoryState state = {};
+
+        if (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0 || !history_state_keeps_lock(&state, job))
+                return false;
+
+        for (const HostOperation *other = h->operations; other; other = other->next)
+                if (streq(other->job, job) && (other->method->flags & METHOD_CHANGES))
+                        return true;
+        return false;
+}
+
 /* 1: the lock of the job that this one takes over is kept, for the case that this one is rolled back. */
 static int keep_other(HostOperation *op, const char *instead_of) {
         _cleanup_free_ char *kept = job_path(op->job, FORMER_LOCK);
@@ -146,6 +159,9 @@ static int keep_other(HostOperation *op, const char *instead_of) {
 
         if (r < 0 || !streq(lock.job, instead_of))
                 return r < 0 ? r : 0;
+        if (is_catching_up_with(op->host, instead_of))
+                return busy(op, &lock);
+
         other = lock_file_write(&lock);
         r = write_json(op, kept, other);
         return r < 0 ? r : 1;

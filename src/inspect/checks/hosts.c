@@ -187,7 +187,7 @@ static bool keeps_lock(const ViewHost *h) {
 
 /* The history has told the host that the job has ended, so the job's own host need not be asked. */
 static bool fails_to_end_job(const ViewHost *h) {
-        return h->facts.history.state.failure && streq(h->facts.history.state.stale_lock, h->facts.lock.job);
+        return history_state_keeps_lock(&h->facts.history.state, h->facts.lock.job);
 }
 
 void check_lock_left(Examiner *e, const ViewHost *h) {

@@ -127,6 +127,12 @@ static int check_keeper(Peer *keeper, Error **reterr) {
         if (r < 0)
                 return r;
 
+        if (history_state_keeps_lock(&keeper->facts.history.state, keeper->facts.lock.job))
+                return fail(reterr, -EBUSY, "%s cannot end job %s, and keeps its lock. %s", keeper->address,
+                            SHORT(keeper->facts.lock.job),
+                            advise_on(keeper->address, "To drop the lock, run",
+                                      "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",
+                                      shell_word(keeper->facts.lock.job, "JOB")));
         if (keeper->facts.lock.job)
                 return fail(reterr, -EBUSY, "job %s has locked the side that stays. %s", SHORT(keeper->facts.lock.job),
                             advise_on(keeper->facts.lock.coordinator, "To end it first, run", "dhetcd recover %s",
