@@ -89,9 +89,9 @@ static int add_running(JobView *view) {
                 return job_view_add_line(view, "Deephaven",
                                          "monit listed none of its processes as running before the job");
         if (note->running == 1)
-                return job_view_add_line(view, "Deephaven", "its process on the job's hosts runs as before (1)");
+                return job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
 
-        return job_view_add_line(view, "Deephaven", "its processes on the job's hosts run as before (%u)",
+        return job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running",
                                  note->running);
 }
 

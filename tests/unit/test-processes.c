@@ -36,7 +36,7 @@ static void test_as_before(void **state) {
         const DeephavenFacts before[] = { HOST("a", RUNS("x"), RUNS("y"), STOPPED("z")), { .host = "bare" } };
         _cleanup_free_ char *text = account_of(before, before, 2, DEEPHAVEN_AS_BEFORE);
 
-        assert_string_equal(text, "Deephaven: its processes on the job's hosts run as before (2)\n");
+        assert_string_equal(text, "Deephaven: all 2 processes that ran before the job are running\n");
 }
 
 static void test_configuration_server_comes_first(void **state) {

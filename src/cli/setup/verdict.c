@@ -78,9 +78,7 @@ static void print_forecast(const NextJob *j, const PlanAnswer *plan) {
                 puts("and no outage is expected.");
         if (!j->old)
                 puts("The vendor's installer may stop Deephaven; that outage is not included.");
-        printf("Afterwards: %u voting members. ", plan->forecast->members_after);
-        printf("%s: %sdhetcd plan %s%s\n", strv_length(plan->hazards) > 0 ? "Read its notes" : "Each step", j->sudo,
-               j->old ? "replace " : "", j->words);
+        printf("Afterwards: %u voting members.\n", plan->forecast->members_after);
         fflush(stdout);
 }
 

@@ -139,7 +139,8 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                           window > 0 ? "If the host is down at that time, the addition begins when it boots within the "
                                        "window"
                                      : "If the host is down at that time, the addition is reported as missed",
-                          advise("To remove the schedule", "dhetcd unschedule %s", nodes[0]));
+                          advise(nodes[1] ? "To remove the schedule of all its nodes" : "To remove the schedule",
+                                 "dhetcd unschedule %s", nodes[0]));
         return EXIT_DONE;
 }
 

@@ -92,6 +92,12 @@ static void print_changes(const JobView *job, const json_t *changes) {
         }
 }
 
+static bool asks_for_commands(const JobView *job) {
+        if (!streq(job->record.state, "succeeded") || job->n_left > 0 || job->n_remains > 0 || job->next.n_items > 0)
+                return true;
+        return job->deephaven && !streq(job->deephaven->state, "as-before");
+}
+
 int verb_show(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_view_done) JobView job = {};
@@ -118,7 +124,7 @@ int verb_show(int argc, char **argv) {
         }
         print_field(NULL, "Job", argv[1]);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));
-        if (args.brief && args.legend)
+        if (args.brief && args.legend && asks_for_commands(&job))
                 print_field(NULL, "Commands", "type those below in a root shell (sudo -i)");
         if (args.brief && streq(state, "succeeded")) {
                 job_brief_fields(&job, print_field, NULL);
