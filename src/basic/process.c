@@ -91,3 +91,18 @@ int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
         *ret_output = TAKE_PTR(buffer);
         return WEXITSTATUS(status);
 }
+
+int process_check_private_network(Error **reterr) {
+        _cleanup_strv_ char **addresses = NULL;
+        int r;
+
+        r = address_list(&addresses);
+        if (r < 0)
+                return fail(reterr, r, "the network addresses cannot be listed: %s", strerror(-r));
+
+        STRV_FOREACH (address, addresses)
+                if (address_check(*address) >= 0)
+                        return fail(reterr, -EOPNOTSUPP,
+                                    "systemd cannot give etcd a private network; see: sysctl user.max_net_namespaces");
+        return 0;
+}

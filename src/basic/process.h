@@ -3,11 +3,15 @@
 
 #include <sys/types.h>
 
-#include "cleanup.h"
+#include "error.h"
 
 /* Starts a program (found in $PATH) with these descriptors as its standard input, output and error; -1: with ours. No
  * signal is blocked or ignored in it, and it is in a process group of its own: a ^C on a terminal is ours to handle. */
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) _must_check_;
+
+/* Fails unless this process is in a private network. systemd goes on without PrivateNetwork= where the kernel has no
+ * network namespaces. */
+int process_check_private_network(Error **reterr) _must_check_;
 
 #define PROGRAM_OUTPUT_MAX (256U * 1024U)
 

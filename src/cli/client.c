@@ -274,8 +274,7 @@ static int report_invalid_answer(int error, const Error *why) {
 }
 
 int client_read_record(const json_t *json, const RecordType *type, void *ret) {
-        _cleanup_free_ Error *failure = NULL;
-        _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ Error *failure = NULL, *why = NULL;
         int r;
 
         failure = probe_failure_error(json);

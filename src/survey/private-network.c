@@ -10,22 +10,7 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "trial.h"
-
-/* systemd goes on without PrivateNetwork= where the kernel has no network namespaces. */
-static int check_private(Error **reterr) {
-        _cleanup_strv_ char **addresses = NULL;
-        int r;
-
-        r = address_list(&addresses);
-        if (r < 0)
-                return fail(reterr, r, "the network addresses cannot be listed: %s", strerror(-r));
-
-        STRV_FOREACH (address, addresses)
-                if (address_check(*address) >= 0)
-                        return fail(reterr, -EOPNOTSUPP,
-                                    "systemd cannot give etcd a private network; see: sysctl user.max_net_namespaces");
-        return 0;
-}
+#include "basic/process.h"
 
 static int add_address(int fd, const char *address) {
         unsigned char family = strchr(address, ':') ? AF_INET6 : AF_INET, size = family == AF_INET6 ? 16 : 4;
@@ -62,7 +47,7 @@ int private_network_set_up(char *const *addresses, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        r = check_private(reterr);
+        r = process_check_private_network(reterr);
         if (r < 0)
                 return r;
 

@@ -271,8 +271,7 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
 
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ Error *text = NULL;
-                _cleanup_free_ Error *failure = NULL;
+                _cleanup_free_ Error *text = NULL, *failure = NULL;
                 bool again;
 
                 r = undo_once(t, wanted != TXN_ROLLED_BACK, &failure);
@@ -317,8 +316,7 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
 static int insist(Txn *t, size_t i, uint64_t deadline, Error **reported, Error **reterr) {
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ Error *text = NULL;
-                _cleanup_free_ Error *why = NULL;
+                _cleanup_free_ Error *text = NULL, *why = NULL;
                 int r = run_step(t, i, &why);
 
                 if (r >= 0)
@@ -389,8 +387,7 @@ static int happened(Txn *t, Error **reterr) {
         reported = last_words(t);
         begin_tries(t, deadline);
         for (;;) {
-                _cleanup_free_ Error *text = NULL;
-                _cleanup_free_ Error *why = NULL;
+                _cleanup_free_ Error *text = NULL, *why = NULL;
                 int r = t->steps[i]->happened(t->world, &why);
 
                 if (r >= 0)

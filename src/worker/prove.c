@@ -65,23 +65,6 @@ static int pause_briefly(const Proof *p, Error **reterr) {
         return 0;
 }
 
-/* systemd goes on without PrivateNetwork= where the kernel has no network namespaces. */
-static int check_network(Error **reterr) {
-        _cleanup_strv_ char **addresses = NULL;
-        int r;
-
-        r = address_list(&addresses);
-        if (r < 0)
-                return fail(reterr, r, "the network addresses cannot be listed: %s", strerror(-r));
-
-        STRV_FOREACH (address, addresses)
-                if (address_check(*address) >= 0)
-                        return fail(reterr, -EOPNOTSUPP,
-                                    "systemd cannot give the throwaway etcd a private network; see: sysctl "
-                                    "user.max_net_namespaces");
-        return 0;
-}
-
 /* One proof runs at a time. It also removes what a power cut has left of an earlier one. */
 static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
         const char *parent = p->request.scratch;
@@ -397,7 +380,7 @@ static int prove(Proof *p, ProofResult *result, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        r = check_network(reterr);
+        r = process_check_private_network(reterr);
         if (r < 0)
                 return r;
         /* The unit opens the file itself: SELinux lets systemd open files in few folders only. */

@@ -123,8 +123,7 @@ static int find_lasting_after_rollback(Work *w, void *ret_found, Error **reterr)
 
 int verify_rollback(Work *w, Error **reterr) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL, .announce = true };
-        _cleanup_free_ Error *found = NULL;
-        _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ Error *found = NULL, *why = NULL;
         int r;
 
         /* A node that has taken the job over has just lost its root client. */

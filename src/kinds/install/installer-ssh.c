@@ -118,8 +118,7 @@ static int try_login(const Login *l, Error **reterr) {
 }
 
 int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Error **reterr) {
-        _cleanup_free_ Error *of_this_host = NULL;
-        _cleanup_free_ Error *failures = NULL;
+        _cleanup_free_ Error *of_this_host = NULL, *failures = NULL;
         bool names_user = installer_setting(i, "DH_SSH_USER");
         unsigned n_failures = 0;
         int result = 0;
