@@ -198,16 +198,15 @@ static int add_quotation(JobView *view, const Quotation *q) {
 
 static int add_pause(JobView *view, const RestartNote *restart) {
         _cleanup_free_ char *from = time_of_day_to_string(restart->from_usec);
-        char span[32];
 
         if (restart->until_usec < restart->from_usec)
                 return job_view_add_line(view, "Writes paused",
                                          "etcd took no writes from %s, in step %s; the end is unknown", from ?: "?",
                                          restart->step ?: "?");
 
-        span_to_string(restart->until_usec - restart->from_usec, span);
-        return job_view_add_line(view, "Writes paused", "etcd took no writes for up to %s from %s, in step %s", span,
-                                 from ?: "?", restart->step ?: "?");
+        return job_view_add_line(
+                view, "Writes paused", "no writes for at most %.1f s from %s, while etcd on %s restarted",
+                (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?", restart->host ?: "?");
 }
 
 static int add_task(JobView *view, const char *label, const LeftTask *task) {

@@ -32,8 +32,8 @@ static const struct {
           "dhetcd sends it to the leader",
           .avoided = true },
         { V(3, 5, 1), V(3, 5, 20),
-          "promotions are not written to the v3 store (etcd#19557, etcd#20793), so etcd may not start after an upgrade "
-          "to 3.6; that does not affect this job, but upgrade to the newest 3.5 before 3.6" },
+          "nothing needs to be done for this job. If you later move to etcd 3.6, upgrade to the newest 3.5 first, "
+          "or 3.6 may not start (etcd#19557, etcd#20793)" },
 };
 
 void version_hazards(const char *version, json_t *list, json_t *avoided) {

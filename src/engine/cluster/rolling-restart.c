@@ -104,6 +104,21 @@ static bool can_elect_itself(Work *w, const Host *h, const Voters *voters) {
                early_election_applies(w, status.version);
 }
 
+/* The figure is that of the note, which the job's account repeats. */
+static void report_pause(Work *w, const Host *h) {
+        const JobNotes notes = NOTES(w, job_notes);
+        const RestartNote *last = NULL;
+
+        FOREACH_ITEM (restart, &notes, restarts)
+                if (streq(restart->host, h->address))
+                        last = restart;
+
+        if (last && last->outage && last->until_usec >= last->from_usec)
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
+                           "The cluster took no writes for at most %.1f s, while etcd on %s restarted",
+                           (double) (last->until_usec - last->from_usec) / USEC_PER_SEC, h->address);
+}
+
 /* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
 static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_start, Error **reterr) {
         Voters voters = { .restarting = h };
@@ -146,11 +161,12 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
-        if (restart_stops_writes(voters.listed, voters.alive))
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
-                           "The cluster took no writes for at most %.1f s, while %s was restarted",
-                           (double) (now_boot() - begun) / USEC_PER_SEC, h->address);
-        return note_rejoined(w, h, reterr);
+        r = note_rejoined(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        report_pause(w, h);
+        return 0;
 }
 
 /* Another voter that is in quorum now. */

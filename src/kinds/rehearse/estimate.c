@@ -87,10 +87,11 @@ static char *describe_outage(const Estimate *e) {
         if (e->restarts == 0)
                 return strdup("with no restart and no outage");
         if (e->outage_usec == 0)
-                return format("with %zu restarts, one member at a time, and no outage", e->restarts);
+                return format("with %zu restarts of etcd, one member at a time, and no outage", e->restarts);
 
         span_to_string(e->outage_usec, span);
-        return format("with %zu restart%s and an outage of about %s", e->restarts, e->restarts == 1 ? "" : "s", span);
+        return format("with %zu restart%s of etcd and an outage of about %s", e->restarts, e->restarts == 1 ? "" : "s",
+                      span);
 }
 
 int estimate_report(Work *w, bool restarts, Error **reterr) {
@@ -121,10 +122,12 @@ int estimate_report(Work *w, bool restarts, Error **reterr) {
                 return -ENOMEM;
 
         span_to_string((e.usec / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        return note_summary(w, reterr,
-                            "the addition of %s is expected to succeed in about %s, %s. %sEvery host is as "
-                            "it was before the rehearsal",
-                            nodes, span, outage,
-                            install_is_requested(w) ? "The installer may stop Deephaven; that outage is not included. "
-                                                    : "");
+        return note_summary(
+                w, reterr,
+                "the addition of %s is expected to succeed in about %s, %s. %sEvery host is as "
+                "it was before the rehearsal",
+                nodes, span, outage,
+                install_is_requested(w)
+                        ? "The installer runs besides, and may stop Deephaven; that outage is not included. "
+                        : "");
 }

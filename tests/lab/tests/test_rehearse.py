@@ -63,7 +63,7 @@ class Rehearse(RehearseCase):
             writer.check()
         self.assertEqual((seen["clients"], seen["unit"], seen["members"]), ("", "active", 1))
         self.assertNotIn(address(1), seen["config"])
-        self.assertRegex(said, r"expected to succeed in about \d[^,]*, with 1 restart and an outage of about \d")
+        self.assertRegex(said, r"expected to succeed in about \d[^,]*, with 1 restart of etcd and an outage of about")
         self.assertRegex(said, r"the link carries [\d.]+ MiB/s")
         self.assertNotIn("Not tried", said)
 
@@ -234,7 +234,7 @@ class RehearseTrust(RehearseCase):
     def test_client_certificates(self):
         said = self.with_switches(client_auth="cert", tls="self-signed-leaf", client_links="shared", root_client="all")
         self.assertIn("Not tried: the new nodes' client certificates at the members", said)
-        self.assertIn("with 3 restarts, one member at a time, and no outage", said)
+        self.assertIn("with 3 restarts of etcd, one member at a time, and no outage", said)
 
     def test_auto_tls(self):
         self.assertIn("with no restart and no outage", self.with_switches(tls="auto-tls"))
