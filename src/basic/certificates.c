@@ -7,7 +7,6 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
-#include "error.h"
 #include "string-util.h"
 
 #define CERTIFICATES_MAX 1024U

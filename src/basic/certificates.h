@@ -7,9 +7,9 @@
 #include <stdbool.h>
 
 #include "error.h"
-#include "cleanup.h"
 
 #define PEM_SIZE_MAX (1024U * 1024U)
+#define NO_PASSWORD ((void *) "") /* for OpenSSL's PEM readers, which would otherwise ask for one */
 
 /* Each certificate is in a list once. A chain is a list that begins with the leaf. */
 typedef struct Certificates {

@@ -12,7 +12,6 @@
 #include <stddef.h>
 
 #include "config-lists.h"
-#include "error.h"
 #include "fs.h"
 #include "config-values.h"
 #include "string-util.h"

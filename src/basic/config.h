@@ -8,7 +8,6 @@
 #include <stdint.h>
 
 #include "error.h"
-#include "cleanup.h"
 
 #define CONFIG_DIR "/etc/dhetcd"
 #define CONFIG_FILE "dhetcd.conf"

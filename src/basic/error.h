@@ -50,7 +50,7 @@ typedef struct Quotation {
 typedef struct Error {
         const char *text;
         const char *host;   /* where it happened; NULL if that is no single host, or unknown */
-        bool several_hosts; /* it joins the failures of different hosts */
+        bool several_hosts; /* no field: it joins the failures of different hosts */
         Quotation *evidence;
         size_t n_evidence;
         NextCommands next;

@@ -2,7 +2,6 @@
 
 #include "json-file.h"
 
-#include "error.h"
 #include "fs.h"
 
 #define FILE_SIZE_MAX (8U * 1024U * 1024U)

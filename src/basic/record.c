@@ -5,7 +5,6 @@
 #include <assert.h>
 #include <limits.h>
 
-#include "error.h"
 #include "json-file.h"
 
 #define KEY_MAX 64U

@@ -4,7 +4,6 @@
 #include <stdbool.h>
 
 #include "error.h"
-#include "cleanup.h"
 
 /* Whether another file can be renamed to `name` in the open directory: -EPERM where an attribute forbids it (chattr +i,
  * +a), -EBUSY where the file is a mount point of its own, -EROFS or -EACCES where nothing can be written there. `path`

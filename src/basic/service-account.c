@@ -6,7 +6,6 @@
 #include <grp.h>
 #include <pwd.h>
 
-#include "error.h"
 #include "string-util.h"
 
 static bool is_number(const char *s) {

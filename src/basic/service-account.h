@@ -4,7 +4,6 @@
 #include <sys/types.h>
 
 #include "error.h"
-#include "cleanup.h"
 
 #define SERVICE_GROUPS_MAX 1024
 

@@ -10,6 +10,12 @@
 #include <stdarg.h>
 #include <time.h>
 
+void free_secret(char *s) {
+        if (s)
+                explicit_bzero(s, strlen(s));
+        free(s);
+}
+
 void strv_free(char **v) {
         STRV_FOREACH (s, v)
                 free(*s);
@@ -58,6 +64,10 @@ int strv_append(char ***v, const char *string) {
         grown[n + 1] = NULL;
         *v = grown;
         return 0;
+}
+
+int strv_append_once(char ***v, const char *s) {
+        return strv_contains(*v, s) ? 0 : strv_append(v, s);
 }
 
 char **strv_copy(char *const *v) {

@@ -22,6 +22,15 @@ static inline char *copy_or_null(const char *s) {
         return s ? strdup(s) : NULL;
 }
 
+static inline int copy_optional(const char *s, char **ret) {
+        *ret = copy_or_null(s);
+        return s && !*ret ? -ENOMEM : 0;
+}
+
+/* Wipes a password or a key, and frees it. */
+void free_secret(char *s);
+DEFINE_CLEANUP(char *, free_secret)
+
 static inline const char *yes_no(bool b) {
         return b ? "yes" : "no";
 }
@@ -37,7 +46,8 @@ bool strv_contains(char *const *v, const char *s);
 /* Whether the path is the root, or lies below it, by the names alone; strv_covers(): any of the roots. */
 bool path_is_below(const char *path, const char *root);
 bool strv_covers(char *const *roots, const char *path);
-int strv_append(char ***v, const char *s) _must_check_; /* copies s */
+int strv_append(char ***v, const char *s) _must_check_;      /* copies s */
+int strv_append_once(char ***v, const char *s) _must_check_; /* unless it is there */
 char **strv_copy(char *const *v);
 void strv_sort(char **v);
 char *strv_join(char *const *v, const char *separator); /* NULL on OOM */

@@ -8,7 +8,6 @@
 #include <sys/types.h>
 
 #include "error.h"
-#include "cleanup.h"
 
 /* A link cannot be edited, only replaced. So whoever owns it, it counts as root's if nobody else may write the
  * directory that it is in, or any above. `link` is its path, without other links. */

@@ -112,7 +112,7 @@ int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_b
 int client_ask_record(sd_bus *bus, const char *method, const char *argument, const RecordType *type, void *ret,
                       json_t **ret_json);
 int client_ask_array(sd_bus *bus, const char *method, const RecordType *type, void *ret, json_t **ret_json);
-int client_read_record(const json_t *json, const RecordType *type, void *ret); /* reports a ProbeFailure too */
+int client_read_record(const json_t *json, const RecordType *type, void *ret); /* reports a probe's failure too */
 int client_list_jobs(sd_bus *bus, JobList *ret, json_t **ret_json);
 int client_get_job(sd_bus *bus, const char *job, JobView *ret, json_t **ret_json);
 /* Returns GetChanges, { ADDRESS: FileChanges }; NULL if this user is not authorized. */

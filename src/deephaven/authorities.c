@@ -14,6 +14,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "basic/certificates.h"
 
 #define FILES_MAX 256U
 
@@ -138,11 +139,6 @@ static void search_done(Search *s) {
         free(s->items);
 }
 
-/* An encrypted key is none that we could use: never ask for its password. */
-static int no_password(char *buffer, int size, int writing, void *userdata) {
-        return 0;
-}
-
 static int search_certificates(Candidate *c, const char *text, Error **reterr) {
         _cleanup_(certificates_done) Certificates list = { .n = 0 };
         int r;
@@ -183,7 +179,7 @@ static int search_file(Search *s, const char *path, Error **reterr) {
         r = search_certificates(c, text, reterr);
         bio = r < 0 ? NULL : BIO_new_mem_buf(text, (int) size);
         if (bio)
-                c->key = PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL);
+                c->key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
         explicit_bzero(text, size);
         return r < 0 ? r : (bio ? 0 : -ENOMEM);
 }

@@ -8,7 +8,6 @@
 #include <archive.h>
 #include <stdint.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "package-check.h"

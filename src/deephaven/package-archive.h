@@ -9,7 +9,6 @@
 #include <stddef.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct PackageEntry {
         struct archive_entry *metadata; /* as it was read, its size included */

@@ -7,7 +7,6 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "clients/package-update.h"

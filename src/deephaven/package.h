@@ -15,7 +15,6 @@
 #include <stddef.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define PACKAGE_SIZE_MAX (16U * 1024U * 1024U)
 

@@ -8,7 +8,6 @@
 #include <sys/xattr.h>
 
 #include "basic/digest.h"
-#include "basic/error.h"
 #include "basic/string-util.h"
 #include "package-archive.h"
 #include "package-check.h"

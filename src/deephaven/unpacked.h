@@ -7,7 +7,6 @@
 #include <sys/types.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Checks that `client_dir`/USER/password is as in the package, and that no other file was cut to nothing, for each user
  * that has a directory there, of whom there is one at least. Hidden files are the generator's own. Which hosts the root

@@ -3,7 +3,6 @@
 #include "vendor-scripts.h"
 
 #include "basic/config.h"
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"

@@ -4,7 +4,6 @@
 /* Who can write the vendor's scripts, which run as root, on this host. */
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Returns 0 if only root can change the scripts, or dhetcd.conf accepts that others can; else -EPERM, and *reterr says
  * who can and what to do. */

@@ -29,16 +29,6 @@ static bool ended_in_earlier_release(const JobView *view) {
         return !view->host && state >= 0 && !job_state_is_open(state) && !view->record.problem;
 }
 
-static int find_problem(JobView *view, Error *ret) {
-        const char *text = job_record_last_words(&view->record);
-
-        *ret = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
-        if (!ended_in_earlier_release(view))
-                return 0;
-
-        return next_commands_parse(&ret->next, &view->pool, text);
-}
-
 static int drop_restricted(Error *problem, Pool **pool) {
         Quotation *kept = pool_calloc(pool, problem->n_evidence, sizeof(Quotation));
         size_t n = 0;
@@ -56,14 +46,18 @@ static int drop_restricted(Error *problem, Pool **pool) {
 
 static int add_problem(JobView *view, bool with_restricted) {
         Error *problem = pool_calloc(&view->pool, 1, sizeof(Error));
+        const char *text = job_record_last_words(&view->record);
         int r;
 
         if (!problem)
                 return -ENOMEM;
 
-        r = find_problem(view, problem);
-        if (r < 0)
-                return r;
+        *problem = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
+        if (ended_in_earlier_release(view)) {
+                r = next_commands_parse(&problem->next, &view->pool, text);
+                if (r < 0)
+                        return r;
+        }
 
         if (!with_restricted) {
                 r = drop_restricted(problem, &view->pool);

@@ -187,11 +187,6 @@ bool job_nodes_are_valid(char *const *nodes) {
         return strv_length(nodes) >= 1 && strv_length(nodes) <= JOB_NODES_MAX;
 }
 
-static int copy_optional(const char *s, char **ret) {
-        *ret = copy_or_null(s);
-        return s && !*ret ? -ENOMEM : 0;
-}
-
 int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
         const JobOrder *order = &record->order;

@@ -7,7 +7,6 @@
 #include <stdbool.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef enum DataDirectoryState {
         DATA_DIRECTORY_ABSENT,

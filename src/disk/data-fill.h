@@ -6,7 +6,6 @@
  * link, and etcd finds either an empty directory or a complete one. What fills is for a process of its own. */
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Fills the data directory with a copy of the directory `from`: files and directories, with owner, mode and time of
  * change. -ELOOP where a symbolic link is in it. */

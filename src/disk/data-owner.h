@@ -6,7 +6,6 @@
 #include <sys/stat.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define DATA_OWNER_ENTRIES_MAX 4096U
 

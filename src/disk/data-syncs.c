@@ -10,7 +10,6 @@
 #include <sys/wait.h>
 #include <time.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/untrusted-path.h"
 #include "protocol/disk-speed.h"

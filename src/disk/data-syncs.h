@@ -9,7 +9,6 @@
 #include <sys/types.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct DataSyncs {
         char *path; /* of the folder that is used */

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "basic/error.h"
 #include "basic/process.h"
 #include "basic/string-util.h"
 

@@ -5,7 +5,6 @@
 #include <stdint.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Finds the etcdutl or etcdctl that restores a backup for this host's etcd, and returns its path, which the caller
  * frees. `directories` ends with NULL; NULL stands for /usr/bin and /usr/local/bin. Returns -ENOENT if none fits. */

@@ -8,7 +8,6 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/replaceable.h"

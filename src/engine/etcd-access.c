@@ -216,15 +216,9 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
         return 0;
 }
 
-static void wipe(char **s) {
-        if (*s)
-                explicit_bzero(*s, strlen(*s));
-        free(*s);
-}
-
 int work_open_etcd(Work *w, Error **reterr) {
         _cleanup_free_ char *user = NULL, *ca = work_trust_path(w), *cert = NULL, *key = NULL;
-        _cleanup_(wipe) char *password = NULL;
+        _cleanup_(free_secretp) char *password = NULL;
         int r;
 
         if (!ca)

@@ -12,10 +12,6 @@
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 
-static int add_once(char ***list, const char *address) {
-        return strv_contains(*list, address) ? 0 : strv_append(list, address);
-}
-
 /* The resolver would read "2130706433" and "0x7f.1" as addresses. */
 static bool is_numeric(const char *name) {
         _cleanup_(freeaddrinfop) struct addrinfo *found = NULL;
@@ -43,7 +39,7 @@ static int look_up_host(const char *name, char ***ret, Error **reterr) {
                     !address_canonical(text, address) || address_check(address) < 0)
                         continue;
 
-                r = add_once(ret, address);
+                r = strv_append_once(ret, address);
                 if (r < 0)
                         return r;
         }
@@ -83,7 +79,7 @@ static int look_up_node(const Config *config, const char *name, char ***ret, Err
                 if (!address)
                         return -ENOMEM;
                 if (is_same_host(host_names_find(config->ssh_host_names, address), name, addresses) &&
-                    add_once(ret, address) < 0)
+                    strv_append_once(ret, address) < 0)
                         return -ENOMEM;
         }
         if (*ret)
@@ -124,7 +120,7 @@ static int find_members(Work *w, const char *name, char *const *of_host, char **
                 if (!member_address(m) || (!names_member(name, m) && !strv_contains(of_host, m->address)))
                         continue;
 
-                r = add_once(ret, m->address);
+                r = strv_append_once(ret, m->address);
                 if (r < 0)
                         return r;
         }

@@ -12,17 +12,6 @@
 
 #define UNPACK_MEMORY_MAX (64U * 1024U * 1024U)
 
-static void free_secret(char *s) {
-        if (s)
-                explicit_bzero(s, strlen(s));
-        free(s);
-}
-
-static int copy_option(const char *from, char **to) {
-        *to = copy_or_null(from);
-        return from && !*to ? -ENOMEM : 0;
-}
-
 int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, Error **reterr) {
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
 
@@ -42,9 +31,10 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, Error **reterr
         c->unverified = options->unverified;
         c->on_unknown_certificate = options->on_unknown_certificate;
         c->userdata = options->userdata;
-        if (copy_option(options->user, &c->user) < 0 || copy_option(options->password, &c->password) < 0 ||
-            copy_option(options->ca_file, &c->ca_file) < 0 || copy_option(options->cert_file, &c->cert_file) < 0 ||
-            copy_option(options->key_file, &c->key_file) < 0 || copy_option(options->server_name, &c->server_name) < 0)
+        if (copy_optional(options->user, &c->user) < 0 || copy_optional(options->password, &c->password) < 0 ||
+            copy_optional(options->ca_file, &c->ca_file) < 0 || copy_optional(options->cert_file, &c->cert_file) < 0 ||
+            copy_optional(options->key_file, &c->key_file) < 0 ||
+            copy_optional(options->server_name, &c->server_name) < 0)
                 return -ENOMEM;
 
         *ret = TAKE_PTR(c);

@@ -22,7 +22,6 @@
 #include <stdint.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct EtcdClient EtcdClient;
 

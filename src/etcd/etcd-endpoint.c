@@ -20,10 +20,6 @@ static bool is_address(const char *host) {
                inet_pton(AF_INET6, host, &(struct in6_addr){}) == 1;
 }
 
-static int append_once(char ***urls, const char *url) {
-        return strv_contains(*urls, url) ? 0 : strv_append(urls, url);
-}
-
 /* Addresses come first: a name server that does not answer must hold up nobody who needs none. */
 static int append_advertised(char ***urls, const EtcdMember *m, bool addresses) {
         int r = 0;
@@ -33,7 +29,7 @@ static int append_advertised(char ***urls, const EtcdMember *m, bool addresses) 
                 uint16_t port;
 
                 if (r >= 0 && host_from_url(*url, host, &port) >= 0 && is_address(host) == addresses)
-                        r = append_once(urls, *url);
+                        r = strv_append_once(urls, *url);
         }
         return r;
 }
@@ -46,7 +42,7 @@ static int append_peer_host(char ***urls, const EtcdMember *m) {
         if (host_from_url(m->peer_urls[0], host, &port) < 0)
                 return 0;
         url = address_url(host, CLIENT_PORT);
-        return url ? append_once(urls, url) : -ENOMEM;
+        return url ? strv_append_once(urls, url) : -ENOMEM;
 }
 
 int etcd_member_endpoint(const EtcdMember *m, char **ret) {

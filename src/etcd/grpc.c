@@ -5,7 +5,6 @@
 #include <inttypes.h>
 #include <strings.h>
 
-#include "basic/error.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 

@@ -4,7 +4,6 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "systemd/unit-io.h"

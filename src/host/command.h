@@ -10,7 +10,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct Command {
         const char *name; /* of its unit, dhetcd-NAME-PID.service */

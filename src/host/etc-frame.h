@@ -9,7 +9,6 @@
 #include <stdbool.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct EtcFrame {
         char *path;

@@ -4,7 +4,6 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "disk/add-timer.h"

@@ -8,7 +8,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Calls `on_failure` for each service that systemd does not start. */
 typedef int OverdueFailure(sd_bus *bus, const char *unit, const char *cause, Error **reterr);

@@ -12,8 +12,8 @@ DEFINE_RECORD(ProbeRequest, probe_request,
         FIELD(nodes, .empty = EMPTY_OMIT),
         FIELD(options));
 
-DEFINE_RECORD(ProbeFailure, probe_failure,
-        FIELD(error, .required = true),
+DEFINE_RECORD(Error, probe_failure,
+        FIELD(text, .key = "error", .required = true),
         FIELD_RECORD(next, next_commands, .flat = true));
 
 DEFINE_RECORD(ResolveAnswer, resolve_answer,
@@ -64,13 +64,14 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
 /* clang-format on */
 
 Error *probe_failure_error(const json_t *answer) {
-        _cleanup_(probe_failure_done) ProbeFailure failure = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        Error failure;
 
-        if (probe_failure_read(answer, &failure, NULL) < 0)
+        if (record_read(probe_failure_type(), answer, &pool, &failure, NULL) < 0)
                 return NULL;
-        return error_copy(&(Error){ .text = failure.error, .next = failure.next });
+        return error_copy(&failure);
 }
 
 json_t *probe_failure_of(const Error *error) {
-        return probe_failure_write(&(ProbeFailure){ .error = error->text, .next = error->next });
+        return record_write(probe_failure_type(), error);
 }

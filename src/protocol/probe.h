@@ -23,15 +23,9 @@ typedef struct ProbeRequest {
 } ProbeRequest;
 DECLARE_RECORD(ProbeRequest, probe_request);
 
-/* Takes the place of any of the answers below. */
-typedef struct ProbeFailure {
-        Pool *pool;
-        const char *error;
-        NextCommands next;
-} ProbeFailure;
-DECLARE_RECORD(ProbeFailure, probe_failure);
-
-/* Convert between an error and such an answer. The error is NULL if the answer is no failure. Caller frees. */
+/* A failure, with "error" and "next", takes the place of any of the answers below. The first function returns NULL if
+ * the answer is no failure. Caller frees. */
+DECLARE_RECORD_PART(Error, probe_failure);
 Error *probe_failure_error(const json_t *answer);
 json_t *probe_failure_of(const Error *error);
 

@@ -6,7 +6,7 @@
 #include "protocol/probe.h"
 
 /* Calls a method of org.dhetcd1.Manager that takes no arguments, and reads its answer into a record with a pool. A
- * ProbeFailure is an error. Nobody is asked for a password. Returns -EBUSY if too many checks are running. */
+ * probe's failure is an error. Nobody is asked for a password. Returns -EBUSY if too many checks are running. */
 int manager_call(sd_bus *bus, const char *method, uint64_t timeout, const RecordType *type, void *ret,
                  Error **reterr) _must_check_;
 

@@ -4,7 +4,6 @@
 /* What stands in the way of removing dhetcd or its keys, and what a removal leaves. */
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Fails while this host has a job, a schedule or an order for which the hosts need their keys. */
 int removal_check_idle(Error **reterr) _must_check_;

@@ -15,12 +15,6 @@
 #define BLANKS " \t\r\n"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
-static void free_secret(char *text) {
-        if (text)
-                explicit_bzero(text, strlen(text));
-        free(text);
-}
-
 static void pem_file_done(PemFile *file) {
         free_secret(file->text);
         if (file->fd >= 0)

@@ -4,7 +4,6 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
 #include "basic/string-util.h"
 #include "unit-state.h"
 

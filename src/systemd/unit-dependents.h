@@ -4,7 +4,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Lists the running units that systemd stops together with `unit`, directly or through others: those with Requires=,
  * Requisite=, BindsTo=, PartOf= or StopPropagatedFrom=. The list is sorted, and NULL if it is empty. */

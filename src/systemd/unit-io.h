@@ -7,7 +7,6 @@
 #include <sys/types.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define UNIT_IO_DIR "/run/dhetcd" /* the RuntimeDirectory= of dhetcdd.service */
 

@@ -5,7 +5,6 @@
 #include <assert.h>
 #include <inttypes.h>
 
-#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "transient-unit.h"

@@ -6,7 +6,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Moves the processes of a unit with TransientUnit.remains into scopes outside dhetcd.slice, deephaven-*.scope. The
  * unit can then be stopped. The bus must be attached to an event loop, as for unit_run(). */

@@ -4,7 +4,6 @@
 
 #include <systemd/sd-event.h>
 
-#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "signal-sender.h"

@@ -9,7 +9,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Calls systemd without waiting for the resulting job. Returns -EEXIST where a transient unit's name is taken. *ret may
  * be NULL. */

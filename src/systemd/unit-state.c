@@ -3,7 +3,6 @@
 #include "unit-state.h"
 
 #include "basic/digest.h"
-#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 

@@ -8,7 +8,6 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define INVOCATION_ID_SIZE 33U /* 32 hexadecimal digits and the NUL */
 

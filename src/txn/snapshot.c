@@ -7,7 +7,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
 #include "basic/record.h"

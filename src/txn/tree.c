@@ -10,7 +10,6 @@
 #include <string.h>
 #include <sys/sendfile.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/xattr.h"

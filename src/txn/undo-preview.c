@@ -2,7 +2,6 @@
 
 #include "undo-preview.h"
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

@@ -4,7 +4,6 @@
 /* What snapshot_undo() of all snapshots in a directory would make of a file. Nothing is changed. */
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct UndoPreview UndoPreview;
 

@@ -11,7 +11,6 @@
 
 #include <time.h>
 
-#include "basic/error.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "engine/cluster/cluster.h"
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Tells this host's etcd again and again to start an election. Both IDs are hexadecimal. It runs until the process is
  * stopped, or returns a negative errno if it cannot read its files or etcd refuses it. */

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* The main process of dhetcd-proof-ID.service; engine/backup/proof.h has its request and its result, both files in
  * `dir`. The backup is standard input. Fails only if the result cannot be written. */

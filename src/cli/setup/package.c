@@ -4,7 +4,6 @@
 
 #include <sys/mman.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/process.h"
 #include "basic/string-util.h"

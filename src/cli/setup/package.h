@@ -6,7 +6,6 @@
 #include <stddef.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct PackageFile {
         const char *type; /* "deb" or "rpm"; NULL: there is no package */

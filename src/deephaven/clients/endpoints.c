@@ -4,7 +4,6 @@
 
 #include <assert.h>
 
-#include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

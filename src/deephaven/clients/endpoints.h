@@ -7,7 +7,6 @@
 #include <stdbool.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define ENDPOINTS_SIZE_MAX 8192U
 

@@ -13,7 +13,6 @@
 #include <stddef.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 #define CNF_FILE "cluster.cnf"
 #define CNF_INSTALLED "/etc/sysconfig/deephaven/" CNF_FILE

@@ -5,7 +5,6 @@
 #include <openssl/x509v3.h>
 
 #include "basic/certificates.h"
-#include "basic/error.h"
 #include "basic/string-util.h"
 
 #define TEXT_SIZE_MAX 400U

@@ -2,7 +2,6 @@
 #pragma once
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Lists the alternative names and the uses of a certificate that its successor lacks, as "DNS:db1, client
  * authentication". Both are the first of a PEM text. *ret is NULL if nothing is lost; the caller frees it. */

@@ -10,6 +10,7 @@
 
 #include "basic/digest.h"
 #include "basic/fs.h"
+#include "basic/certificates.h"
 
 #define LINKED_FILES_MAX 256U
 
@@ -44,10 +45,6 @@ static int record_key(json_t *scan, EVP_PKEY *key, json_int_t where) {
         return json_object_set_new(scan, digest, json_integer(where)) < 0 ? -ENOMEM : 0;
 }
 
-static int no_password(char *buffer, int size, int writing, void *userdata) {
-        return 0;
-}
-
 /* A block that does not parse must not hide those behind it, so each is read by itself. */
 static int scan_text(json_t *scan, const char *text, size_t size, json_int_t where) {
         static const char begin[] = "-----BEGIN ";
@@ -62,10 +59,10 @@ static int scan_text(json_t *scan, const char *text, size_t size, json_int_t whe
                 if (!bio)
                         return -ENOMEM;
                 if (memmem(p, strcspn(p, "\n"), "PRIVATE KEY", strlen("PRIVATE KEY"))) {
-                        key = PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL);
+                        key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
                         r = record_key(scan, key, where == IN_ROOTS_FILE ? where : IN_OTHERS_FILE);
                 } else {
-                        certificate = PEM_read_bio_X509_AUX(bio, NULL, no_password, NULL);
+                        certificate = PEM_read_bio_X509_AUX(bio, NULL, NULL, NO_PASSWORD);
                         r = record_key(scan, certificate ? X509_get0_pubkey(certificate) : NULL, where);
                 }
                 ERR_clear_error();

@@ -5,7 +5,6 @@
 #include <assert.h>
 #include <ctype.h>
 
-#include "basic/error.h"
 #include "config-yaml-document.h"
 #include "config-yaml.h"
 

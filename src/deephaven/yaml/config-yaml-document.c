@@ -13,7 +13,6 @@
 #include <strings.h>
 #include <yaml.h>
 
-#include "basic/error.h"
 #include "basic/string-util.h"
 #include "config-yaml.h"
 

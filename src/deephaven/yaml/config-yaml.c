@@ -5,7 +5,6 @@
 
 #include "config-yaml.h"
 
-#include "basic/error.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "config-yaml-document.h"

@@ -7,7 +7,6 @@
 #include <stddef.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 #include "basic/digest.h"
 #include "basic/json-util.h"
 

@@ -6,7 +6,6 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "protocol/job-kind.h"

@@ -7,7 +7,6 @@
 #include <stdint.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct HistoryLimits {
         unsigned keep_jobs, keep_days;

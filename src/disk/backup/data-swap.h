@@ -15,7 +15,6 @@
 #include <sys/types.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Runs a program as data_fill_run() does, while etcd may still run on the old data. */
 int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t uid, gid_t gid,

@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <string.h>
 
-#include "basic/error.h"
 #include "basic/names.h"
 
 #define TURN_FILE DHETCD_STATE_DIR "/night.lock"

@@ -6,7 +6,6 @@
 #include <stdbool.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 /* Returns a descriptor, which holds the turn until it is closed. */
 int night_turn_take(Error **reterr) _must_check_;

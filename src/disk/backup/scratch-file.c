@@ -6,7 +6,6 @@
 #include <sys/file.h>
 #include <sys/statvfs.h>
 
-#include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"

@@ -7,7 +7,6 @@
 #include <stdint.h>
 
 #include "basic/error.h"
-#include "basic/cleanup.h"
 
 typedef struct ScratchFile {
         char *path; /* NULL: there is no file, and `fd` has no meaning */

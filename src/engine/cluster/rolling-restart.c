@@ -83,8 +83,15 @@ static int note_rejoined(Work *w, const Host *h, Error **reterr) {
 
         for (size_t i = 0; i < notes.n_restarts; i++) {
                 restarts[i] = notes.restarts[i];
-                if (restarts[i].until_usec == 0 && (!h || streq(restarts[i].host, h->address)))
-                        restarts[i].until_usec = now_real();
+                if (restarts[i].until_usec != 0 || (h && !streq(restarts[i].host, h->address)))
+                        continue;
+
+                restarts[i].until_usec = now_real();
+                if (h && restarts[i].outage && restarts[i].until_usec >= restarts[i].from_usec)
+                        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
+                                   "The cluster took no writes for at most %.1f s, while etcd on %s restarted",
+                                   (double) (restarts[i].until_usec - restarts[i].from_usec) / USEC_PER_SEC,
+                                   h->address);
         }
         return NOTE_LIST(w, job_notes, restarts, restarts, notes.n_restarts, reterr);
 }
@@ -102,21 +109,6 @@ static bool can_elect_itself(Work *w, const Host *h, const Voters *voters) {
                 return false;
         return etcd_status(w->etcd, h->client_url, ETCD_TIMEOUT, &status, NULL) >= 0 &&
                early_election_applies(w, status.version);
-}
-
-/* The figure is that of the note, which the job's account repeats. */
-static void report_pause(Work *w, const Host *h) {
-        const JobNotes notes = NOTES(w, job_notes);
-        const RestartNote *last = NULL;
-
-        FOREACH_ITEM (restart, &notes, restarts)
-                if (streq(restart->host, h->address))
-                        last = restart;
-
-        if (last && last->outage && last->until_usec >= last->from_usec)
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
-                           "The cluster took no writes for at most %.1f s, while etcd on %s restarted",
-                           (double) (last->until_usec - last->from_usec) / USEC_PER_SEC, h->address);
 }
 
 /* Restarts one member, by RestartUnit where `stop_and_start` is NULL, and proves that it has rejoined the cluster. */
@@ -161,12 +153,7 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
-        r = note_rejoined(w, h, reterr);
-        if (r < 0)
-                return r;
-
-        report_pause(w, h);
-        return 0;
+        return note_rejoined(w, h, reterr);
 }
 
 /* Another voter that is in quorum now. */

@@ -38,12 +38,6 @@ DEFINE_RECORD(KeyPair, key_pair,
 
 enum { JOIN = 1, LINK, SWAP, UNLINK, PART };
 
-void free_secret_text(char **text) {
-        if (*text)
-                explicit_bzero(*text, strlen(*text));
-        free(*text);
-}
-
 int read_pem_copy(const char *copy, char **ret, Error **reterr) {
         int r;
 
@@ -54,14 +48,10 @@ int read_pem_copy(const char *copy, char **ret, Error **reterr) {
         return 0;
 }
 
-static int no_password(char *buffer, int size, int writing, void *userdata) {
-        return 0;
-}
-
 static bool belong_together(const char *cert, const char *key) {
         _cleanup_(BIO_free_allp) BIO *bio = BIO_new_mem_buf(key, -1);
         _cleanup_(EVP_PKEY_freep) EVP_PKEY *private =
-                bio ? PEM_read_bio_PrivateKey(bio, NULL, no_password, NULL) : NULL;
+                bio ? PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD) : NULL;
         _cleanup_certificates_ Certificates chain = {};
         bool together = private && certificates_parse(cert, &chain, NULL) >= 0 && chain.n > 0 &&
                         X509_check_private_key(chain.items[0], private) == 1;
@@ -99,7 +89,7 @@ static int copy_of(const Stage *s, const char *path, char **ret, Error **reterr)
 int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, Pool **pool, KeyPair *ret,
                   Error **reterr) {
         const char *cert_path = cert_copy + strlen(s->copies), *key_path = key_copy + strlen(s->copies);
-        _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
+        _cleanup_(free_secretp) char *cert = NULL, *key = NULL;
         _cleanup_free_ char *old = NULL, *found = NULL;
         int r;
 
@@ -148,7 +138,7 @@ typedef struct Line {
 } Line;
 
 static int write_key_file(const char *copy, const char *key, const char *cert) {
-        _cleanup_(free_secret_text) char *text = NULL;
+        _cleanup_(free_secretp) char *text = NULL;
         bool ends_line = *key && key[strlen(key) - 1] == '\n';
 
         text = format("%s%s%s", key, cert && !ends_line ? "\n" : "", cert ?: "");
@@ -172,7 +162,7 @@ static int unlink_certificate(const Line *line, const KeyPair *pair, const char 
 
 /* Returns the pair's certificates after a line: the present ones, until the new one takes the first place. */
 static char *certificates_after(const KeyPair *pair, unsigned line, const char *cert, const char *key_text) {
-        _cleanup_(free_secret_text) char *cert_text = NULL, *all = NULL;
+        _cleanup_(free_secretp) char *cert_text = NULL, *all = NULL;
 
         if (line == JOIN)
                 return read_pem_copy(cert, &cert_text, NULL) < 0 ? NULL : certificates_in(cert_text);
@@ -207,7 +197,7 @@ static int change_files(const Line *line, const KeyPair *pair, const char *cert,
 /* The owner of a folder above may have put other files there. A new key goes only to whoever has the old one. */
 static int change_pair(const Line *line, const Stage *s, const KeyPair *pair, Error **reterr) {
         const char *expected = line->number > SWAP ? pair->new_cert : pair->old;
-        _cleanup_(free_secret_text) char *present = NULL;
+        _cleanup_(free_secretp) char *present = NULL;
         _cleanup_free_ char *cert = NULL, *key = NULL;
         int r;
 

@@ -24,6 +24,5 @@ int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **po
  * Resumes if repeated after a crash. */
 int key_pairs_swap(const Call *c, const KeyPair *pairs, size_t n_pairs, Error **reterr) _must_check_;
 
-/* Reads a text file of the copies. A key is wiped by free_secret_text(). */
+/* Reads a text file of the copies. A key must be freed with free_secret(). */
 int read_pem_copy(const char *copy, char **ret, Error **reterr) _must_check_;
-void free_secret_text(char **text);

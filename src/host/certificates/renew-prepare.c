@@ -114,7 +114,7 @@ static int open_port(const Stage *s, const ConfigYaml *c, const ConfigTls *port,
 }
 
 static int complete_port(KeyPair *pair, const ConfigTls *port, Pool **pool, Error **reterr) {
-        _cleanup_(free_secret_text) char *cert = NULL, *key = NULL;
+        _cleanup_(free_secretp) char *cert = NULL, *key = NULL;
         _cleanup_certificates_ Certificates chain = {};
         time_t soon = time(NULL) + CLOCK_MARGIN_SECONDS;
         int r;

@@ -99,7 +99,7 @@ static int retire_for_clients(const Stage *s, const Retirement *retirement, Erro
 static int retire_for_peers(const Stage *s, const Retirement *retirement, Error **reterr) {
         _cleanup_free_ char *path = NULL, *peers = NULL, *users = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
-        _cleanup_(free_secret_text) char *text = NULL;
+        _cleanup_(free_secretp) char *text = NULL;
         int r;
 
         /* A host without a member has nothing to drop. */

@@ -185,15 +185,10 @@ static bool keeps_lock(const ViewHost *h) {
         return h->facts.lock.job && !catches_up;
 }
 
-/* The history has told the host that the job has ended, so the job's own host need not be asked. */
-static bool fails_to_end_job(const ViewHost *h) {
-        return history_state_keeps_lock(&h->facts.history.state, h->facts.lock.job);
-}
-
 void check_lock_left(Examiner *e, const ViewHost *h) {
         const char *id = h->facts.lock.job, *coordinator = h->facts.lock.coordinator;
         const HostFacts *there = view_facts(e->view, coordinator);
-        bool ended = there ? !has_open_job(there, id) : fails_to_end_job(h);
+        bool ended = there ? !has_open_job(there, id) : history_state_keeps_lock(&h->facts.history.state, id);
         Finding *f;
 
         if (!keeps_lock(h) || !ended)
@@ -211,7 +206,7 @@ void check_lock_unknown(Examiner *e, const ViewHost *h) {
         const char *id = h->facts.lock.job, *coordinator = h->facts.lock.coordinator;
         Finding *f;
 
-        if (!keeps_lock(h) || view_facts(e->view, coordinator) || fails_to_end_job(h))
+        if (!keeps_lock(h) || view_facts(e->view, coordinator) || history_state_keeps_lock(&h->facts.history.state, id))
                 return;
 
         f = finding_add(e, h->address, NULL, "job %s of %s, which does not answer, has locked this host (%s/lock.json)",
