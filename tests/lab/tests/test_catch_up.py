@@ -45,11 +45,16 @@ class LockedHost(SequenceCase):
         by_hand.wait_serving(self.lab, *hosts)
         self.assertEqual(sorted(by_hand.listed(self.lab, "dh1")), list(hosts))
 
+    def is_told(self):
+        """The members' first exchange may end before dh3 is up, and their timer's next one is minutes away."""
+        by_hand.sh(self.lab, "dh1", "systemctl start dhetcd-history")
+        return self.state("dh3").get("behind")
+
     def let_it_wait(self):
         """A person adds the node of an addition that was rolled back. A firewall hides the members' client ports."""
         self.add_and_lose("run.unpack.after-intent", "systemctl mask dhetcd-history", ROLLED_BACK)
         by_hand.add_by_docs(self.lab, "dh1", "dh3")
-        self.wait("dh3 has the history", lambda: self.state("dh3").get("behind"))
+        self.wait("dh3 has the history", self.is_told)
         self.lab.write("dh3", "/root/away.nft", f"""table inet away {{
             chain outgoing {{
                 type filter hook output priority 0
