@@ -59,7 +59,7 @@ typedef struct Error {
 /* The result of advise() or quote() (advice.h). It must be an argument of exactly one message, which frees it. */
 typedef struct Phrase Phrase;
 
-/* An Error that is only a sentence, and `error` or else strerror(r). Both are borrowed, and valid until the block ends. */
+/* An Error that is only a sentence; and `error`, or else strerror(r). Both are borrowed until the block ends. */
 #define PLAIN(sentence) (&(const Error){ .text = (sentence) })
 #define CAUSE(error, r) ((const Error *) ((error) ?: PLAIN(strerror(abs(r)))))
 

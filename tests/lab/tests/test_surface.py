@@ -2,7 +2,8 @@
 """The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
 rest is for tests/check/surface.
 
-DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt."""
+DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt. A version
+that dhlab/releases.py does not list yet is this tree's."""
 
 import json
 import os
@@ -16,6 +17,7 @@ from dhlab import releases
 
 LISTS = LAB.parent / "surface"
 RELEASE = os.environ.get("DHETCD_SURFACE_OF")
+PACKAGED = RELEASE in releases.COMMITS
 INSTALLER = "--installer-dir=/opt/deephaven/installer"
 TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
@@ -35,7 +37,7 @@ def fields(value, path):
 
 class PublicSurface(LabCase):
     seconds = 120
-    lab_options = {"hosts": 2, "members": 1, "dhetcd": not RELEASE,
+    lab_options = {"hosts": 2, "members": 1, "dhetcd": not PACKAGED,
                    **(SHAPE if RELEASE == "1.0.0" else {"switches": {"ca": "same"}})}
     maxDiff = None
 
@@ -50,7 +52,7 @@ class PublicSurface(LabCase):
 
     def test_is_kept(self):
         self.seen, self.said = set(), {}
-        if RELEASE:
+        if PACKAGED:
             self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
         self.see_files()
         self.see_jobs()
