@@ -136,9 +136,10 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
                 say_error("%s: scheduled%s. %s. %s\n", all ?: "?", args.retry ? ", until it succeeds" : ", once",
-                          window > 0 ? "If the host is down at that time, the addition begins when it boots within the "
-                                       "window"
-                                     : "If the host is down at that time, the addition is reported as missed",
+                          window > 0
+                                  ? "If this host is down at that time, the addition begins when it boots within the "
+                                    "window"
+                                  : "If this host is down at that time, the addition is reported as missed",
                           advise(nodes[1] ? "To remove the schedule of all its nodes" : "To remove the schedule",
                                  "dhetcd unschedule %s", nodes[0]));
         return EXIT_DONE;

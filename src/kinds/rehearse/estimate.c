@@ -128,6 +128,6 @@ int estimate_report(Work *w, bool restarts, Error **reterr) {
                 "it was before the rehearsal",
                 nodes, span, outage,
                 install_is_requested(w)
-                        ? "The installer runs besides, and may stop Deephaven; that outage is not included. "
+                        ? "The installer takes more time, and may stop Deephaven; that outage is not included. "
                         : "");
 }

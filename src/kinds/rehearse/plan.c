@@ -353,7 +353,7 @@ static const Step step_rehearse_gate = {
 
 static const Step step_rehearse_roll_back = {
         .name = "roll-back",
-        .title = "Restoring and unlocking every host",
+        .title = "Undoing the rehearsal's changes, as planned",
         .asks = CHANGES_ALL,
         .apply = roll_back_apply,
 };
