@@ -32,8 +32,8 @@ static const struct {
           "dhetcd sends it to the leader",
           .avoided = true },
         { V(3, 5, 1), V(3, 5, 20),
-          "nothing needs to be done for this job. If you later move to etcd 3.6, upgrade to the newest 3.5 first, "
-          "or 3.6 may not start (etcd#19557, etcd#20793)" },
+          "before a later upgrade to etcd 3.6, upgrade to the newest 3.5, or 3.6 may not start (etcd#19557, "
+          "etcd#20793). This job is not affected" },
 };
 
 void version_hazards(const char *version, json_t *list, json_t *avoided) {
