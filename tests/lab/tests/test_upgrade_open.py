@@ -31,11 +31,17 @@ class OpenJobs(KindCase, UpgradeCase):
         self.disarm()
         return job
 
+    def downgrade(self, host):
+        """1.1.0 has no dhetcd-history.service. One that ran while its file went away would leave its folder behind."""
+        host.exec(["systemctl", "mask", "--runtime", "--now", "dhetcd-history"])
+        releases.install(host, self.old)
+        host.exec(["systemctl", "unmask", "--runtime", "dhetcd-history"])
+
     def check(self, name):
         self.prepare(name)
         self.assert_goes_back(self.leave_open(self.kind.last))
         for host in self.upgraded_hosts():
-            releases.install(host, self.old)
+            self.downgrade(host)
         point_of_no_return = self.kind.last.split(".")[0]
         self.assert_succeeds(self.leave_open(f"{point_of_no_return}.after-commit"))
 
