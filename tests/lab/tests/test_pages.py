@@ -182,6 +182,7 @@ class Runbook(PagesCase):
 
         self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
         self.assertIn("no answer", self.type("runbook", "# Runbook", codes=[SUCCEEDED, REFUSED, FOUND]))
+        self.type("runbook", '"A scheduled addition would be refused"', codes=[FOUND])
         self.type("runbook", 'A member has "no answer"', host="dh3")
         self.lab.wait_healthy(3)
         self.lab.cut_power("dh3")
