@@ -83,14 +83,17 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
 	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*.
 
-*CancelJob*(_s_ job), *TakeOver*(_s_ job)
-	As *dhetcd cancel* and *dhetcd recover --takeover*. These methods and the next three return at once.
+*CancelJob*(_s_ job)
+	As *dhetcd cancel*. This method and the next four return at once.
 
 *RollbackJob*(_s_ job, _b_ force)
 	As *dhetcd rollback*. The job runs until it is "rolled-back" or "stuck"; after a refusal it has its former state.
 
 *RecoverJob*(_s_ job, _s_ without)
 	Recovers a stuck job. Unless _without_ is "", the host at that address is left out.
+
+*TakeOver*(_s_ job)
+	As *dhetcd recover --takeover*.
 
 *RecoverAll*() → (_s_ json)
 	Retries all stuck jobs for *RetryBudgetSec=*, unless another job is running or queued. Returns an array of the jobs that are now running.

@@ -462,7 +462,9 @@ class See(LabCase):
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
         left = [text for text in notices if text.startswith("Left to do: ")]
         self.assertEqual(len(left), len(self.look_json("show", self.newest())["left"]))
-        self.assertLessEqual(len(notices) - len(left), 3, notices)
+        unfinished = [text for text in notices if "installation is unfinished" in text]  # by an earlier test's installer
+        self.assertLessEqual(len(unfinished), 1, notices)
+        self.assertLessEqual(len(notices) - len(left) - len(unfinished), 3, notices)
         self.assertIn("requested by", notices[0])
         self.assertIn("is done", notices[-1])
 
@@ -495,7 +497,7 @@ class See(LabCase):
         try:
             self.wait_showing("the list", lambda: terminal.exit_code() is not None, terminal)
             line = next(x for x in terminal.screen().splitlines() if x.startswith(self.newest()))
-            self.assertRegex(line, rf"succeeded +{address(3)} .*…$")
+            self.assertRegex(line, rf"succeeded +add +{address(3)} .*…$")
             self.assertLessEqual(len(line), 60)
         finally:
             terminal.close()
