@@ -226,6 +226,12 @@ Error *error_format(ErrorPart parts[static PARTS_MAX], const char *format, ...) 
 
 /* ---- failing ---- */
 
+static int fail_closed(int r) {
+        if (r < 0)
+                return r;
+        return -ENOTRECOVERABLE;
+}
+
 int fail_format(ErrorPart parts[static PARTS_MAX], Error **reterr, int r, const char *format, ...) {
         _cleanup_free_ Error *error = NULL;
         va_list ap;
@@ -238,7 +244,7 @@ int fail_format(ErrorPart parts[static PARTS_MAX], Error **reterr, int r, const 
                 free(*reterr);
                 *reterr = TAKE_PTR(error);
         }
-        return r < 0 ? r : -ENOTRECOVERABLE;
+        return fail_closed(r);
 }
 
 int fail_with(Error **reterr, int r, const Error *why) {
@@ -249,8 +255,7 @@ int fail_prefix(Error **reterr, int r, const char *format, ...) {
         _cleanup_free_ char *context = NULL;
         va_list ap;
 
-        if (r >= 0)
-                r = -ENOTRECOVERABLE;
+        r = fail_closed(r);
         if (!reterr)
                 return r;
 

@@ -52,7 +52,9 @@ static int add_problem(JobView *view, bool with_restricted) {
         if (!problem)
                 return -ENOMEM;
 
-        *problem = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
+        problem->text = text ?: "";
+        if (view->record.problem)
+                *problem = *view->record.problem;
         if (ended_in_earlier_release(view)) {
                 r = next_commands_parse(&problem->next, &view->pool, text);
                 if (r < 0)

@@ -85,7 +85,9 @@ static int spawn_host_process(HostOperation *op) {
         if (r >= 0)
                 r = sd_event_add_time(op->host->event, &p->timer, CLOCK_BOOTTIME, now_boot() + timeout, 0,
                                       on_process_timeout, op);
-        return r < 0 ? fail(&op->why, r, "dhetcd-host cannot be started: %s", CAUSE(op->why, r)) : 0;
+        if (r < 0)
+                return fail_prefix(&op->why, r, "dhetcd-host cannot be started");
+        return 0;
 }
 
 int host_process_start(HostOperation *op) {

@@ -155,8 +155,10 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, E
         if (r < 0)
                 return r;
         r = call(w, leader, userdata, &first);
+        if (r >= 0)
+                return r;
         if (r != -EHOSTDOWN)
-                return r < 0 ? fail_with(reterr, r, first) : r;
+                return fail_with(reterr, r, first);
 
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 int k;
@@ -309,8 +311,10 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **ret
                 _cleanup_free_ Error *why = NULL;
                 int r = cluster_caught_up(w, h, CAUGHT_UP_MARGIN, NULL, NULL, &why);
 
-                if (r != 0)
-                        return r < 0 ? fail_with(reterr, r, why) : 0;
+                if (r < 0)
+                        return fail_with(reterr, r, why);
+                if (r > 0)
+                        return 0;
                 if (now_boot() >= deadline)
                         return fail(reterr, -ETIMEDOUT, "%s has not caught up with the leader within %" PRIu64 " s: %s",
                                     h->address, timeout / USEC_PER_SEC, CAUSE(why, -ETIMEDOUT));

@@ -186,8 +186,10 @@ static int take_lead_from(Work *w, Host *member, Error **reterr) {
                         return 0;
                 if (r >= 0)
                         r = cluster_hand_over(w, member, &why);
-                if (r >= 0 || r == -ECANCELED || now_boot() >= deadline)
-                        return r < 0 ? fail_with(reterr, r, why) : 0;
+                if (r >= 0)
+                        return 0;
+                if (r == -ECANCELED || now_boot() >= deadline)
+                        return fail_with(reterr, r, why);
                 r = work_sleep(w, POLL_INTERVAL);
                 if (r < 0)
                         return r;
