@@ -63,7 +63,8 @@ class Rehearse(RehearseCase):
             writer.check()
         self.assertEqual((seen["clients"], seen["unit"], seen["members"]), ("", "active", 1))
         self.assertNotIn(address(1), seen["config"])
-        self.assertRegex(said, r"expected to succeed in about \d[^,]*, with 1 restart of etcd and an outage of about")
+        self.assertRegex(said, r"expected to succeed in about \d[^,]*, "
+                               r"with 1 restart of etcd and an outage of about \d")
         self.assertRegex(said, r"the link carries [\d.]+ MiB/s")
         self.assertNotIn("Not tried", said)
 
