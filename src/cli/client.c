@@ -34,7 +34,8 @@ static Error *explain_bus_error(const sd_bus_error *error) {
 int client_error(const sd_bus_error *error) {
         _cleanup_free_ Error *explained = explain_bus_error(error);
         const char *message = error->message ?: error->name;
-        const Error *why = explained ?: PLAIN(message ?: strerror(EIO));
+        const Error *sent = PLAIN(message ?: strerror(EIO));
+        const Error *why = explained ?: sent;
 
         fputs("dhetcd: ", stderr);
         print_cause(why, -EIO);

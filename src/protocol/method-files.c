@@ -39,8 +39,10 @@ int method_answer(const json_t *result, json_t **ret, Error **reterr) {
         r = method_result_read(result, &read, reterr);
         if (r < 0)
                 return r;
+        if (read.error < 0 && !read.problem && read.why)
+                return fail(reterr, read.error, "%s", read.why);
         if (read.error < 0)
-                return fail_with(reterr, read.error, read.problem ?: PLAIN(read.why ?: strerror(-read.error)));
+                return fail_with(reterr, read.error, read.problem);
 
         *ret = json_incref((json_t *) read.answer);
         return 0;

@@ -187,6 +187,8 @@ static int daemon_did_not_start(const HostClient *h, int error, Error **reterr) 
         return fail(reterr, error, "%s: dhetcdd failed to start (%s); %s", h->address, status, see_daemon(h));
 }
 
+#define OTHER_VERSION "it has another version of dhetcd; install the same version on all hosts"
+
 /* Another host's error text is untrusted, so it is shortened, and control characters are removed. */
 static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, Error **reterr) {
         _cleanup_free_ char *text = text_limit(e->message ?: "no text", REMOTE_TEXT_MAX, true);
@@ -206,16 +208,12 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "dhetcdd was not found; install dhetcd on that host" },
                 { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG,
                   "dhetcdd.service was not found; reinstall dhetcd on that host" },
-                { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG,
-                  "it has another version of dhetcd; install the same version on all hosts" },
-                { SD_BUS_ERROR_UNKNOWN_INTERFACE, -ENOPKG,
-                  "it has another version of dhetcd; install the same version on all hosts" },
-                { SD_BUS_ERROR_UNKNOWN_OBJECT, -ENOPKG,
-                  "it has another version of dhetcd; install the same version on all hosts" },
-                { SD_BUS_ERROR_INVALID_ARGS, -ENOPKG,
-                  "it has another version of dhetcd; install the same version on all hosts" },
-
+                { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG, OTHER_VERSION },
+                { SD_BUS_ERROR_UNKNOWN_INTERFACE, -ENOPKG, OTHER_VERSION },
+                { SD_BUS_ERROR_UNKNOWN_OBJECT, -ENOPKG, OTHER_VERSION },
+                { SD_BUS_ERROR_INVALID_ARGS, -ENOPKG, OTHER_VERSION },
         };
+        const char *sent = e->message && text ? text : e->name;
 
         if (sd_bus_error_has_name(e, SD_BUS_ERROR_TIMEOUT))
                 return fail(reterr, -ETIMEDOUT, "%s: dhetcdd did not start in time; %s", h->address, see_daemon(h));
@@ -236,10 +234,7 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                         advise_on(h->address, "run", "usermod -aG " SSH_GROUP " %s && systemctl reload dbus", user));
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].name, e->name))
-                        return fail(reterr, table[i].error, "%s: %s", h->address,
-                                    table[i].next
-                                            ?: e->message ? text ?: "out of memory"
-                                                          : e->name);
+                        return fail(reterr, table[i].error, "%s: %s", h->address, table[i].next ?: sent);
         return fail(reterr, -EREMOTEIO, "%s: %s failed: %s (%s)", h->address, call->method, text ?: "out of memory",
                     e->name);
 }

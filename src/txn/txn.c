@@ -117,8 +117,11 @@ static int end_complete(Txn *t, TxnState state, const Error *why, Error **reterr
                 return r;
 
         missing = t->ops->missing ? t->ops->missing(t->world) : NULL;
-        text = missing && why ? error_new("%s; %s", why, missing) : NULL;
-        return write_end(t, missing ? TXN_FAILED : state, text ?: missing ?: why, NULL, reterr);
+        if (!missing)
+                return write_end(t, state, why, NULL, reterr);
+
+        text = why ? error_new("%s; %s", why, missing) : NULL;
+        return write_end(t, TXN_FAILED, text ?: missing, NULL, reterr);
 }
 
 /* Before something is tried again. -ESHUTDOWN: not by this worker, as its host shuts down and must not wait for it. */

@@ -84,7 +84,8 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
         /* The text is all that a list of jobs or a chat shows. */
         warning = job_describe_missing(scratch.deephaven);
         warned = text && warning ? error_new("%s. %s", warning, text) : NULL;
-        job_end(s, j, state, warned ?: text ?: PLAIN(job_state_to_string(state)));
+        const Error *ending = text ?: PLAIN(job_state_to_string(state));
+        job_end(s, j, state, warned ?: ending);
 }
 
 /* Reports to each queued job what it waits for; logs an event only when that has changed. */

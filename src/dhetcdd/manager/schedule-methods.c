@@ -200,9 +200,10 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
         if (r != 0)
                 return r;
 
+        const char *unreadable = entry->unreadable ?: "its date is invalid";
         if (!add_timer_takes(entry->schedule.on))
                 return manager_fail(error, -EINVAL, "The schedule of %s cannot be read: %s", entry->schedule.nodes[0],
-                                    entry->damage ?: PLAIN(entry->unreadable ?: "its date is invalid"));
+                                    entry->damage ?: PLAIN(unreadable));
 
         r = caller_identify(message, &caller);
         if (r < 0)
