@@ -471,11 +471,10 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
                 return fail(reterr, k, "%s cannot be read: %s", dropins, strerror(-k));
         if (strv_length(names) > DROPINS_MAX)
                 return fail(reterr, -E2BIG, "%s has more than %u files", dropins, DROPINS_MAX);
-        if (r->dropin && !strv_contains(names, r->dropin)) {
-                if (strv_append(&names, r->dropin) < 0)
-                        return -ENOMEM;
-                strv_sort(names);
-        }
+        if (r->dropin && strv_append_once(&names, r->dropin) < 0)
+                return -ENOMEM;
+
+        strv_sort(names);
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", dropins, *name);
                 const char *dot = strrchr(*name, '.'), *text = streq(*name, r->dropin) ? r->text : NULL;

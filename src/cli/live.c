@@ -144,8 +144,7 @@ void live_feed(Live *l, const JournalLine *line) {
         l->present = row;
         set_mark(l, row, line);
         replace_string(&row->last, sentence(line->message));
-        if (line->host && strv_length(row->hosts) < HOSTS_MAX && !strv_contains(row->hosts, line->host) &&
-            strv_append(&row->hosts, line->host) < 0)
+        if (line->host && strv_length(row->hosts) < HOSTS_MAX && strv_append_once(&row->hosts, line->host) < 0)
                 return;
         if (line->what) {
                 replace_string(&l->what, line->what);

@@ -247,7 +247,7 @@ static int find_list(const Inspector *in, const HostFacts *own, bool need_quorum
         if (r >= 0 && !status.learner && strv_append(&order, first) < 0)
                 return -ENOMEM;
         STRV_FOREACH (url, c->endpoints)
-                if (!strv_contains(order, *url) && strv_append(&order, *url) < 0)
+                if (strv_append_once(&order, *url) < 0)
                         return -ENOMEM;
 
         r = find_list_of_quorum(in, order, status.cluster_id, c, need_quorum ? NULL : &alive);

@@ -297,10 +297,10 @@ int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, Er
                 return r;
 
         STRV_FOREACH (path, answer.kept)
-                if (!strv_contains(*kept, *path) && strv_append(kept, *path) < 0)
+                if (strv_append_once(kept, *path) < 0)
                         return -ENOMEM;
         STRV_FOREACH (copy, answer.displaced)
-                if (!strv_contains(*kept, *copy) && strv_append(kept, *copy) < 0)
+                if (strv_append_once(kept, *copy) < 0)
                         return -ENOMEM;
 
         return answer.changed;

@@ -200,7 +200,7 @@ static int add_accepted(const char *account, char ***addresses) {
                 return 0;
 
         FOREACH_ITEM (key, &keys, items)
-                if (!strv_contains(*addresses, key->address) && strv_append(addresses, key->address) < 0)
+                if (strv_append_once(addresses, key->address) < 0)
                         return -ENOMEM;
         return 0;
 }

@@ -52,7 +52,7 @@ static int add_endpoints(char ***list, const char *text) {
                 return r;
 
         STRV_FOREACH (url, urls)
-                if (!strv_contains(*list, *url) && strv_append(list, *url) < 0)
+                if (strv_append_once(list, *url) < 0)
                         return -ENOMEM;
         return 0;
 }

@@ -206,7 +206,7 @@ int stopped_units_add(char *const *units, Error **reterr) {
                 return -ENOMEM;
 
         STRV_FOREACH (unit, earlier.units)
-                if (!strv_contains(all, *unit) && strv_append(&all, *unit) < 0)
+                if (strv_append_once(&all, *unit) < 0)
                         return -ENOMEM;
         return stopped_units_save(UNITS_PATH, &(StoppedUnits){ .units = all }, reterr);
 }

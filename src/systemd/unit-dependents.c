@@ -43,7 +43,7 @@ int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, Error **ret
                         return -ENOMEM;
 
                 STRV_FOREACH (next, state.stops)
-                        if (!strv_contains(seen, *next) && strv_append(&seen, *next) < 0)
+                        if (strv_append_once(&seen, *next) < 0)
                                 return -ENOMEM;
         }
 

@@ -374,7 +374,7 @@ int snapshot_directories(const char *path, char ***ret, Error **reterr) {
                 size_t n = e && S_ISDIR(e->st.st_mode) ? strlen(*root) : (size_t) (strrchr(*root, '/') - *root);
                 _cleanup_free_ char *dir = strndup(*root, n ?: 1);
 
-                if (!dir || (!strv_contains(list, dir) && strv_append(&list, dir) < 0))
+                if (!dir || strv_append_once(&list, dir) < 0)
                         return -ENOMEM;
         }
         if (r >= 0)

@@ -117,8 +117,7 @@ static char **find_timeline_hosts(const Report *report) {
         FOREACH_ITEM (line, report, lines) {
                 const char *host = line->host;
 
-                if (host && !strv_contains(hosts, host) && strv_length(hosts) < HOSTS_MAX &&
-                    strv_append(&hosts, host) < 0)
+                if (host && strv_length(hosts) < HOSTS_MAX && strv_append_once(&hosts, host) < 0)
                         return NULL;
         }
         return TAKE_PTR(hosts);

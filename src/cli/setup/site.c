@@ -251,7 +251,7 @@ static int add_revoked(Site *site, const char *address) {
                           advise("to take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
                 return EXIT_FAILED;
         }
-        if (!strv_contains(site->revoked, address) && strv_append(&site->revoked, address) < 0)
+        if (strv_append_once(&site->revoked, address) < 0)
                 return client_fail(-ENOMEM);
         return EXIT_DONE;
 }

@@ -264,7 +264,7 @@ static int note_absent_members(Exchange *x, Round *round, char ***ret_served_wit
                 return 0;
 
         STRV_FOREACH (address, own->status.state.served_without)
-                if (!strv_contains(absent, *address) && strv_append(&absent, *address) < 0)
+                if (strv_append_once(&absent, *address) < 0)
                         return -ENOMEM;
         *ret_served_without = TAKE_PTR(absent);
         return 0;

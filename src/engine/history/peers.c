@@ -77,7 +77,7 @@ static int add_addresses(char ***list, char **owned_addresses) {
         _cleanup_strv_ char **addresses = owned_addresses;
 
         STRV_FOREACH (address, addresses)
-                if (!strv_contains(*list, *address) && strv_append(list, *address) < 0)
+                if (strv_append_once(list, *address) < 0)
                         return -ENOMEM;
         return 0;
 }

@@ -165,7 +165,7 @@ int processes_note_roster(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 if (!h->this_host && !host_facts_known(&h->facts))
                         continue;
-                if (!strv_contains(addresses, h->address) && strv_append(&addresses, h->address) < 0)
+                if (strv_append_once(&addresses, h->address) < 0)
                         return -ENOMEM;
         }
 

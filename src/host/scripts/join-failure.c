@@ -66,7 +66,7 @@ Error *join_failure_text(uint64_t since) {
                         continue;
 
                 text = text_limit(whole, COMPLAINT_SIZE_MAX, /* printable= */ true);
-                if (!text || (!strv_contains(complaints, text) && strv_append(&complaints, text) < 0))
+                if (!text || strv_append_once(&complaints, text) < 0)
                         return NULL;
         }
         if (!complaints)

@@ -280,7 +280,7 @@ static int allow_sudo_logs(Surroundings *around) {
                 while (*folder && path_exists(folder) == 0)
                         *strrchr(folder, '/') = '\0';
                 if (*folder && !streq(folder, *log) && strchr(folder + 1, '/') &&
-                    !strv_contains(around->writable, folder) && strv_append(&around->writable, folder) < 0)
+                    strv_append_once(&around->writable, folder) < 0)
                         return -ENOMEM;
         }
         return 0;

@@ -193,7 +193,7 @@ static int list_future_members(Work *w, char ***ret, Error **reterr) {
                 return fail(reterr, r, "the member list cannot be read; %s", advise("see", "dhetcd doctor"));
 
         STRV_FOREACH (node, w->request->named)
-                if (!strv_contains(*ret, *node) && strv_append(ret, *node) < 0)
+                if (strv_append_once(ret, *node) < 0)
                         return -ENOMEM;
         return 0;
 }
