@@ -156,7 +156,9 @@ static bool look_after(Exchange *x, const EntryHost *host, Round *round) {
 
         if (peer_is_held(p) || strv_contains(x->peers->status.state.rivals, p->address))
                 return false;
-        if (p->verdict == ORDER_STRANGER || p->spared || !peer_belongs_to(p, history))
+
+        /* Only config.yaml tells whether a host without a history belongs to the cluster. */
+        if (p->verdict == ORDER_STRANGER || p->spared || (!p->facts.config_error && !peer_belongs_to(p, history)))
                 return true;
         if (p->old)
                 return look_after_old_release(p, host);

@@ -4,7 +4,10 @@
 from history_case import BUILD, HISTORY, KEY, SequenceCase
 from support import REFUSED, STOP_DAEMON, At, address
 
+from dhlab import by_hand
+
 OLD = ("dh2", "dh3")
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
 MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
 
 
@@ -47,6 +50,25 @@ class Splits(SequenceCase):
         self.assertNotIn(f"{address(2)} is left as it is", said)
         self.wait_retired("dh2")
         self.assertEqual(self.unit("dh3"), ["active", "enabled"])
+
+    def test_a_side_with_unreadable_configurations_stays(self):
+        self.restore_alone()
+        self.off("dh1")
+        self.on(*OLD)
+        self.put("dh2", "precious")
+        self.wait("dh2 has noticed", lambda: self.state("dh2").get("served_without"))
+        for host in OLD:
+            by_hand.sh(self.lab, host, f"cp {CONFIG} /root; echo '[' >>{CONFIG}")
+
+        by_hand.boot(self.lab, "dh1")
+        by_hand.fire_recover_timer(self.lab, "dh1", *OLD)
+        self.assertEqual([self.unit(host) for host in OLD], [["active", "enabled"]] * 2)
+
+        for host in OLD:
+            by_hand.sh(self.lab, host, f"cat /root/config.yaml >{CONFIG}")
+        by_hand.fire_recover_timer(self.lab, "dh1", *OLD)
+        self.wait_split("dh1", *OLD)
+        self.assertEqual(self.get("dh2"), "precious")
 
     def test_no_job_spans_both_sides(self):
         self.split()
