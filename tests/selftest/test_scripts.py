@@ -128,7 +128,7 @@ class Run(TreeCase):
             self.program(name, '[ "$DHETCD_COVERAGE" = 1 ]')
         self.write("build-tests/coverage/old", "")
         self.whole_run("--all", "--seed=7", "coverage")
-        self.assertEqual(self.calls(), ["coverage --build", "crash/run --seed 7 --no-mutants",
+        self.assertEqual(self.calls(), ["coverage --build", "check/completion", "crash/run --seed 7 --no-mutants",
                                         "lab/run-tests --seed 7 --jobs 4 --all", "coverage"])
         self.assertFalse((self.tree / "build-tests/coverage/old").exists())
 

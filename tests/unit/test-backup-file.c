@@ -106,6 +106,21 @@ static void test_export(void **state) {
         assert_int_equal(open_and_check("export.tar", "truncated"), -EBADMSG);
 }
 
+static void test_export_to_full_disk(void **state) {
+        _cleanup_close_ int fd = open("/dev/full", O_WRONLY | O_CLOEXEC);
+        _cleanup_(backup_freep) Backup *kept = NULL;
+        _cleanup_free_ Error *why = NULL;
+
+        save("./" BACKUP_SNAPSHOT, snapshot, sizeof(snapshot));
+        assert_return_code(mkdir_durable("./files/etc", 0700), 0);
+        assert_int_equal(backup_write_configuration("./" BACKUP_CONFIGURATION, &(BackupManifest){ .sha256 = sha256 },
+                                                    "package", 7, "files", NULL),
+                         0);
+        assert_int_equal(backup_open(BACKUP_SNAPSHOT, &kept, NULL), 0);
+        assert_int_equal(backup_export(kept, fd, &why), -ENOSPC);
+        assert_non_null(strstr(text_of(why), strerror(ENOSPC)));
+}
+
 static void test_damage_anywhere(void **state) {
         const BackupManifest *manifest = &(BackupManifest){ .sha256 = sha256, .sums = true };
         _cleanup_close_ int fd = open("export.tar", O_RDWR | O_CREAT | O_CLOEXEC, 0600);
@@ -245,6 +260,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_plain, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_export, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_export_to_full_disk, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_damage_anywhere, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_failed_rename_leaves_nothing, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_compressed, setup, teardown),

@@ -119,12 +119,14 @@ static void test_compare(void **state) {
                 { "2Lmm!+ 4Lmm!++", "1mLLf 3m--", KIN_AHEAD },
                 { "1mmm 2mLLf 3mLL!+", "1mmm 4Lmm!++", KIN_SPLIT }, /* each has abandoned the other */
                 { "1mmm 2mLLf 3mLL!+ 5mLL!++", "1mmm 4Lmm!++", KIN_AHEAD },
-                { "1mmm 2Lmm!+ 3-mm", "1mmm 4Lmm!+", KIN_AHEAD },  /* two hosts of one side have */
-                { "1Mmmb1", "1mmmfo", KIN_AHEAD },                 /* a takeover has gone back */
-                { "2LmLf1", "1mmmfo 1mMmf", KIN_AHEAD },           /* a restore has ended the job */
-                { "2LmLf1", "1mmmf 3mLm", KIN_SPLIT },             /* but its side has gone on */
-                { "2mLLf", "1Mmmb 3Mmmb", KIN_AHEAD },             /* jobs that changed nothing */
-                { "2Lmm 3-mm", "1mmm", KIN_AHEAD },                /* one etcd cluster */
+                { "1mmm 2Lmm!+ 3-mm", "1mmm 4Lmm!+", KIN_AHEAD }, /* two hosts of one side have */
+                { "1Mmmb1", "1mmmfo", KIN_AHEAD },                /* a takeover has gone back */
+                { "2LmLf1", "1mmmfo 1mMmf", KIN_AHEAD },          /* a restore has ended the job */
+                { "2LmLf1", "1mmmf 3mLm", KIN_SPLIT },            /* but its side has gone on */
+                { "2mLLf", "1Mmmb 3Mmmb", KIN_AHEAD },            /* jobs that changed nothing */
+                { "2Lmm 3-mm", "1mmm", KIN_AHEAD },               /* one etcd cluster */
+                { "1mmm 2mmM", "1mmm 3mmm", KIN_AHEAD },          /* no lost host is forgotten */
+                { "1mmm 3mmM", "1mmm 2mmm", KIN_AHEAD },
                 { "3mmmi 4mmLi", "1mmmi 2mmmi 3mmmi", KIN_AHEAD }, /* pruned differently */
                 { "2mLLfi", "1mmmi", KIN_AHEAD },
                 { "1mLLfi", "2Lmmi", KIN_SPLIT },

@@ -375,9 +375,9 @@ static void test_damaged(void **state) {
         assert_int_equal(inspect(&info, NULL), 0);
 }
 
-static void test_bomb(void **state) {
+/* The package is a gzip file of so many copies of the data, without any tar around them. */
+static void compress_raw(const char *data, size_t size, unsigned copies) {
         struct archive *a = archive_write_new();
-        _cleanup_free_ char *zeroes = calloc(1, 1024 * 1024), *huge = NULL;
         struct archive_entry *e = archive_entry_new();
 
         assert_int_equal(archive_write_set_format_raw(a), ARCHIVE_OK);
@@ -385,10 +385,25 @@ static void test_bomb(void **state) {
         assert_int_equal(archive_write_open_filename(a, package), ARCHIVE_OK);
         archive_entry_set_filetype(e, AE_IFREG);
         assert_int_equal(archive_write_header(a, e), ARCHIVE_OK);
-        for (unsigned i = 0; i < 300; i++)
-                assert_int_equal(archive_write_data(a, zeroes, 1024 * 1024), 1024 * 1024);
+        for (unsigned i = 0; i < copies; i++)
+                assert_int_equal(archive_write_data(a, data, size), size);
         archive_entry_free(e);
         assert_int_equal(archive_write_free(a), ARCHIVE_OK);
+}
+
+static void test_no_tar(void **state) {
+        _cleanup_(package_info_freep) PackageInfo *info = NULL;
+        _cleanup_free_ Error *why = NULL;
+
+        compress_raw("some text\n", 10, 200);
+        assert_int_equal(inspect(&info, &why), -EBADMSG);
+        assert_non_null(strstr(text_of(why), "it is not a tar archive"));
+}
+
+static void test_bomb(void **state) {
+        _cleanup_free_ char *zeroes = calloc(1, 1024 * 1024), *huge = NULL;
+
+        compress_raw(zeroes, 1024 * 1024, 300);
         expect_refused("300 MiB of zeroes");
 
         huge = calloc(1, PACKAGE_SIZE_MAX + 1);
@@ -586,10 +601,9 @@ static void test_merge_refuses(void **state) {
 
 int main(void) {
         static const struct CMUnitTest tests[] = {
-                test(test_inspect),       test(test_inspect_little),
-                test(test_hostile),       test(test_too_many),
-                test(test_damaged),       test(test_bomb),
-                test(test_merge),         test(test_merge_is_reproducible),
+                test(test_inspect),       test(test_inspect_little), test(test_hostile),
+                test(test_too_many),      test(test_damaged),        test(test_no_tar),
+                test(test_bomb),          test(test_merge),          test(test_merge_is_reproducible),
                 test(test_merge_refuses), test(test_templates),
         };
 

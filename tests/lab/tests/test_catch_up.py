@@ -108,6 +108,21 @@ class LockedHost(SequenceCase):
         self.let_its_finish_fail()
         self.replace_it()
 
+    def test_no_job_takes_the_lock_during_a_try(self):
+        job = self.let_its_finish_fail()
+        program = "/usr/libexec/dhetcd/dhetcd-host"
+        self.lab.write("dh3", "/opt/slow", '#!/bin/sh\ncase "$*" in *Configure*) flock /opt/real-host true; esac\n'
+                       'exec /opt/real-host "$@"\n', 0o755)
+        by_hand.sh(self.lab, "dh3", f"cp {program} /opt/real-host; systemd-run -u hold flock /opt/real-host sleep 300; "
+                   f"mount --bind /opt/slow {program}; systemctl restart dhetcdd; "
+                   "systemctl restart --no-block dhetcd-history")
+        self.wait("dh3 tries", lambda: self.lab.exec("dh3", ["pgrep", "-f", "real-host true"], check=False).stdout)
+        self.assertIn(f"locked by job {job}", self.said("remove", "--yes", "--no-wait", address(3), expect=REFUSED))
+
+        by_hand.sh(self.lab, "dh3", "systemctl stop hold")
+        self.do("remove", "--yes", address(3))
+        self.assert_members("dh1", "dh2")
+
     def test_a_member_that_cannot_finish_is_removed(self):
         self.let_its_finish_fail()
         self.do("remove", "--yes", address(3))

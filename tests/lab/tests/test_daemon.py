@@ -2,10 +2,11 @@
 """dhetcdd's own duties, on one host: pruning, notifying, following a job."""
 
 import json
+import re
 import time
 import unittest
 
-from support import REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase
+from support import CONF, REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase
 
 
 class Daemon(LabCase):
@@ -33,6 +34,29 @@ class Daemon(LabCase):
         self.assertEqual(old_backups(), [f"{number:08x}" for number in range(1, 7)])
         self.assertEqual(self.job(backup["job"])["state"], "succeeded")
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
+
+    def test_its_version_is_a_property(self):
+        version = self.dhetcd("--version").stdout.split()[1]
+        asked = ["busctl", "get-property", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager", "Version"]
+        self.assertEqual(self.lab.exec("dh1", asked).stdout, f's "{version}"\n')
+
+    def test_metrics_on_a_full_disk(self):
+        self.lab.write("dh1", CONF, "[metrics]\nTextfileDirectory=/srv/metrics\n")
+        self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm {CONF}; umount -l /srv/metrics"])
+        self.lab.exec("dh1", ["sh", "-ec", "mkdir /srv/metrics; mount -t tmpfs -o size=256k,mode=755 m /srv/metrics"])
+
+        def last_backup():
+            text = self.lab.exec("dh1", ["cat", "/srv/metrics/dhetcd.prom"], check=False).stdout
+            return max(map(float, re.findall(r"(?m)^dhetcd_last_backup_timestamp_seconds (.*)", text)), default=0)
+
+        def back_up():
+            began = time.time()
+            self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
+            self.wait("the metrics have the backup", lambda: last_backup() >= began, 60)
+
+        back_up()
+        self.lab.exec("dh1", ["sh", "-c", "! cat /dev/zero >/srv/metrics/filler"])
+        back_up()
 
     def test_notification_without_settings(self):
         self.lab.exec("dh1", ["cp", "/usr/share/dhetcd/notify/dhetcd-notify@.service", "/etc/systemd/system/"])

@@ -148,3 +148,24 @@ class DailyUse(KeyboardCase):
         for argv in (("cnf", "remove"), ("trust", "--remove"), ("unschedule",)):
             self.said(*argv, "dh2")
             self.assertRegex(self.said(*argv, "dh2"), "not(hing was)? changed")
+
+
+class ClusterCnf(KeyboardCase):
+    seconds, independent = 5, True
+    lab_options = {"hosts": 1, "members": 1, "keys": 10}
+    DIR = "--installer-dir=/opt/deephaven/installer"
+
+    def test_the_printed_command_mends_the_file(self):
+        before = self.sh("dh1", "cat /opt/deephaven/installer/cluster.cnf")
+        self.sh("dh1", "sed -i 's/^DH_NODE_/export &/' /opt/deephaven/installer/cluster.cnf")
+        commands = re.findall("run: (sed .*)", self.said("cnf", "check", self.DIR, expect=REFUSED))
+        self.assertEqual(len(commands), 1)
+        self.sh("dh1", commands[0])
+        self.assertEqual(self.sh("dh1", "cat /opt/deephaven/installer/cluster.cnf"), before)
+
+    def test_the_own_name_has_a_loopback_address(self):
+        """Debian's installer writes that line."""
+        self.sh("dh1", "cp /etc/hosts /root; echo '127.0.1.1 dh1' >/etc/hosts")
+        self.addCleanup(self.sh, "dh1", "cat /root/hosts >/etc/hosts")
+        nodes = json.loads(self.said("cnf", "show", self.DIR, "--json=short"))["nodes"]
+        self.assertEqual([node["addresses"] for node in nodes], [[address(1)]])

@@ -4,7 +4,12 @@
 import json
 import unittest
 
+from history_case import KEY, SequenceCase
 from support import BUSY, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, members, states
+
+from dhlab import by_hand
+
+PACKAGE = "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"
 
 
 class Remove(LabCase):
@@ -307,6 +312,29 @@ class ReplaceDead(LabCase):
         self.lab.boot("dh1")
         self.wait("dh1 has ended the job", lambda: self.job(job)["state"] == "rolled-back", 120)
         self.assert_unchanged(before, list_before)
+
+
+class RemoveOnOddHosts(SequenceCase):
+    seconds = 30
+    lab_options = {**SequenceCase.lab_options, "hosts": 4}
+
+    def test_a_broken_package_stays(self):
+        self.lab.exec("dh2", ["truncate", "--size=100", PACKAGE])
+        broken = self.lab.host("dh2").path(PACKAGE).read_bytes()
+        self.said("remove", "--yes", address(3))
+        self.assert_voters(2)
+        self.assertIn(f"{PACKAGE} still names the former members", self.lab.journal("dh2", "-p", "warning"))
+        self.assertEqual(self.lab.host("dh2").path(PACKAGE).read_bytes(), broken)
+        self.lab.check_packages("dh1")
+
+    def test_only_a_host_outside_the_cluster_has_a_key(self):
+        by_hand.install_clients(self.lab, "dh1", "dh4")
+        warning = "After this job no member can log in"
+        self.assertNotIn(warning, self.said("plan", "remove", address(3), host="dh4"))
+        for host in ("dh1", "dh2"):
+            self.lab.exec(host, ["rm", KEY])
+        self.assertIn(warning, self.said("remove", "--yes", address(3), host="dh4"))
+        self.assert_voters(2)
 
 
 if __name__ == "__main__":

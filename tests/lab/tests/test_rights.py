@@ -9,6 +9,7 @@ import unittest
 
 import test_refuse
 from support import SUCCEEDED, REFUSED, LabCase, address, members, prepare_operators, states
+from test_setup import PASSWORD, SetupCase
 
 RULE = "/usr/share/polkit-1/rules.d/60-dhetcd.rules"
 OTHER_RULE = "/etc/polkit-1/rules.d/50-test.rules"
@@ -335,6 +336,22 @@ class Rights(LabCase):
         self.assertEqual(done.returncode, REFUSED)
         self.assertEqual(self.denials()[-1]["DHETCD_CALLER_UID"], self.uid("stranger"))
         self.assertEqual((self.job(job)["state"] in ("queued", "running"), self.job(job)["cancel"]), (True, False))
+
+
+class Administrator(SetupCase):
+    seconds = 20
+    lab_options = {"hosts": 1, "members": 1, "keys": 10}
+
+    def test_a_terminal_asks_for_the_password(self):
+        self.prepare()
+        self.sh("dh1", "usermod -aG sudo alice")
+        self.assertIn("without --no-ask-password", self.type("dhetcd backup --no-ask-password", REFUSED))
+        self.type("dhetcd backup", REFUSED, answers={"Password: $": "mistyped"})
+        self.assertEqual(self.job_files("dh1"), [])
+
+        self.type("dhetcd backup", answers={"Password: $": PASSWORD})
+        job = self.newest_job()
+        self.assertEqual((job["state"], job["requested_by"]["user"]), ("succeeded", "alice"))
 
 
 if __name__ == "__main__":

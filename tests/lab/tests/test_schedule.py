@@ -151,6 +151,21 @@ class Schedule(LabCase):
         self.unschedule(address(2))
         self.assert_no_schedule()
 
+    def test_3_refusals_have_their_commands(self):
+        def commands_of(*method):
+            call = ["busctl", "--json=short", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager"]
+            error = self.lab.exec("dh1", [*call, *method], check=False).stderr.strip().removeprefix("Call failed: ")
+            return self.lab.exec("dh1", [*call, "GetCommands", "s", error]).stdout
+
+        self.assertIn("systemd-analyze calendar 'whenever'",
+                      commands_of("Schedule", "asa{sv}tss", "1", address(2), "0", "0", "whenever", ""))
+
+        self.schedule(address(2), "--on", NEVER, "--no-check")
+        self.lab.write("dh1", f"/etc/systemd/system/dhetcd-add@{address(2)}.timer.d/50-schedule.conf", "# {\n")
+        self.assertIn(f"dhetcd unschedule {address(2)}", commands_of("AddScheduled", "s", address(2)))
+        self.unschedule(address(2))
+        self.assert_no_schedule()
+
     def test_4_window_ends(self):
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
         try:

@@ -291,5 +291,50 @@ class Revocations(HostsCase):
         self.as_root("setup", "--yes", "dh4")
 
 
+class OddHosts(HostsCase):
+    seconds, independent = 40, True
+    lab_options = {"hosts": 2, "members": 1, "keys": 10, "switches": {"ca": "same"}}
+    used = False
+
+    def setUp(self):
+        if type(self).used:
+            self.new_lab()
+        type(self).used = True
+        self.sh("dh1", "cp -p /etc/dhetcd/ssh/id_ed25519 /root/.ssh")
+
+    def runs(self, account, program):
+        return self.lab.exec("dh1", ["pgrep", "-u", account, "-x", program], check=False).stdout
+
+    def test_a_node_without_deephaven(self):
+        self.sh("dh2", "mv /usr/illumon /root")
+        said = self.as_root("setup", "--yes", "dh2")
+        self.assertIn(f"Deephaven is not on {address(2)} yet", said)
+        self.assertRegex(said, f"dhetcd schedule --installer-dir=\\S+ (dh2|{address(2)})")
+        self.assertTrue(self.logs_in("dh1", 2))
+
+    def test_a_later_file_overrides_the_key(self):
+        later = "/etc/dhetcd/dhetcd.conf.d/zz-site.conf"
+        self.lab.write("dh2", later, "[ssh]\nIdentityFile=/etc/dhetcd/ssh/id_ed25519\n")
+        self.assertIn(f"{later}:2 overrides IdentityFile=", self.as_root("setup", "--yes", "dh2", expect=REFUSED))
+        self.sh("dh2", f"rm {later}")
+        self.as_root("setup", "--yes", "dh2")
+
+    def test_other_logins_of_an_ordinary_account_stay(self):
+        for host in self.lab.hosts:
+            self.sh(host.name, "useradd --create-home svc; install -d -o svc -m 700 ~svc/.ssh; "
+                    "install -o svc -m 600 /root/.ssh/authorized_keys ~svc/.ssh")
+        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/zz-user.conf", "[ssh]\nUser=svc\n")
+        self.as_root("setup", "--yes", "dh2")
+
+        ssh = f"ssh -oUserKnownHostsFile=/etc/dhetcd/known_hosts svc@{address(1)}"
+        self.sh("dh2", f"systemd-run -u person {ssh} -i /etc/dhetcd/ssh/id_ed25519 sleep 300; "
+                f"systemd-run -u bridge sh -c 'sleep 300 | {ssh} -i {IDENTITY}'")
+        self.wait("both are logged in", lambda: self.runs("svc", "sleep") and self.runs("svc", "systemd-stdio-b"))
+
+        self.as_root("setup", "--remove", "--yes", "dh2")
+        self.wait("the bridge has ended", lambda: not self.runs("svc", "systemd-stdio-b"), 20)
+        self.assertEqual(self.sh("dh2", "systemctl is-active person").stdout, "active\n")
+
+
 if __name__ == "__main__":
     unittest.main()

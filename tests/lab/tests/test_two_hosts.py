@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Additions that two hosts are asked for at once: each job changes a cluster that the other one leaves alone."""
 
+import json
 import unittest
 
-from support import SUCCEEDED, REFUSED, ROLLED_BACK, LabCase, address
+from support import BUSY, SUCCEEDED, REFUSED, ROLLED_BACK, LabCase, address
 
 LOCK = "run.lock.before-intent"
 AT_WORK = "run.generate.before-intent"
@@ -83,6 +84,26 @@ class TwoHosts(TwoHostsCase):
         self.end(second, "dh2", SUCCEEDED)
         self.assert_voters(before + 1)
         self.assert_nothing_left()
+
+
+class BesideARunningJob(TwoHostsCase):
+    lab_options = {**TwoHostsCase.lab_options, "hosts": 4}
+
+    def test_plans_say_that_they_would_wait(self):
+        job = self.begin("dh1", 3, "run.backup.before-intent")
+        for options, code, outlook in (([], SUCCEEDED, "wait for its turn"), (["--no-wait"], BUSY, "be refused")):
+            done = self.dhetcd("plan", *options, address(4))
+            self.assertEqual(done.returncode, code, done.stdout + done.stderr)
+            self.assertIn(f"Job {job} is running, so this one would {outlook}", done.stdout)
+
+        done = self.dhetcd("plan", address(4), host="dh2")
+        self.assertIn(f"is locked by job {job} of {address(1)}, so this job would wait", done.stdout + done.stderr)
+
+        done = self.dhetcd("cancel", job, "--json=short", host="dh2")
+        self.assertEqual([(entry["host"], entry["command"]) for entry in json.loads(done.stdout)["next"]],
+                         [(address(1), f"dhetcd show {job}")])
+        self.disarm()
+        self.end(job, "dh1", SUCCEEDED)
 
 
 if __name__ == "__main__":
