@@ -32,15 +32,16 @@ static bool is_login_of(const char *folder, const char *account) {
         return *name == '@' || name[strspn(name, " ")] == '\0';
 }
 
-static bool runs_bridge(const char *folder, pid_t pid) {
-        _cleanup_free_ char *path = format("%s/task/%d/children", folder, (int) pid);
+/* sshd starts the bridge through the account's shell. bash replaces itself with the bridge, but dash forks. */
+static bool runs_bridge(const char *pid, bool or_grandchild) {
+        _cleanup_free_ char *path = format("/proc/%s/task/%s/children", pid, pid);
         char children[LINE_SIZE], name[LINE_SIZE], *rest = NULL;
 
         (void) read_start(children, path);
         for (const char *child = strtok_r(children, " ", &rest); child; child = strtok_r(NULL, " ", &rest)) {
                 _cleanup_free_ char *comm = format("/proc/%s/comm", child);
 
-                if (streq(read_start(name, comm), "systemd-stdio-b\n"))
+                if (streq(read_start(name, comm), "systemd-stdio-b\n") || (or_grandchild && runs_bridge(child, false)))
                         return true;
         }
         return false;
@@ -76,14 +77,14 @@ static int signal_connections(const char *account, const char *from, int signal)
                 return -EIO;
 
         STRV_FOREACH (folder, found.gl_pathv) {
-                pid_t pid = (pid_t) strtol(*folder + strlen("/proc/"), NULL, 10);
+                const char *pid = *folder + strlen("/proc/");
 
                 if (!is_login_of(*folder, account) || !has_socket(*folder, sockets))
                         continue;
-                if (!streq(account, LOGIN_ACCOUNT) && !runs_bridge(*folder, pid))
+                if (!streq(account, LOGIN_ACCOUNT) && !runs_bridge(pid, /* or_grandchild= */ true))
                         continue;
 
-                (void) kill(pid, signal);
+                (void) kill((pid_t) strtol(pid, NULL, 10), signal);
                 n++;
         }
         globfree(&found);

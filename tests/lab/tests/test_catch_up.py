@@ -117,10 +117,13 @@ class LockedHost(SequenceCase):
                    f"mount --bind /opt/slow {program}; systemctl restart dhetcdd; "
                    "systemctl restart --no-block dhetcd-history")
         self.wait("dh3 tries", lambda: self.lab.exec("dh3", ["pgrep", "-f", "real-host true"], check=False).stdout)
-        self.assertIn(f"locked by job {job}", self.said("remove", "--yes", "--no-wait", address(3), expect=REFUSED))
+        removal = self.do("remove", "--yes", "--no-block", address(3))
+        self.wait("the removal waits", lambda: f"locked by job {job}" in self.lab.journal(
+            "dh1", f"DHETCD_JOB={removal}"), 60)
+        self.assertEqual(json.loads(self.lab.read("dh3", LOCK))["job"], job)
 
         by_hand.sh(self.lab, "dh3", "systemctl stop hold")
-        self.do("remove", "--yes", address(3))
+        self.said("watch", removal)
         self.assert_members("dh1", "dh2")
 
     def test_a_member_that_cannot_finish_is_removed(self):
