@@ -38,6 +38,10 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Er
                 .reopen = w->revert != REVERT_NONE,
         };
 
+        /* A lock that yields to this job is busy only while the host itself tries to end the lock's job. */
+        bool yields = other_job_yields(w, &h->facts);
+        uint64_t until = yields ? now_boot() + w->config->step_timeout_usec : deadline;
+
         h->hold = HOLD_LOCKED;
         for (;;) {
                 _cleanup_free_ Error *why = NULL;
@@ -49,14 +53,14 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Er
                 if (r != -EBUSY)
                         return fail_with(reterr, r, why);
 
-                r = check_holder(w, h, reterr);
+                r = yields ? 0 : check_holder(w, h, reterr);
                 if (r < 0)
                         return r;
 
-                if (!w->request->wait || now_boot() >= deadline)
+                if (!w->request->wait || now_boot() >= until)
                         return fail_with(reterr, -EBUSY, why);
 
-                work_waits(w, deadline, error_text(why, -EBUSY));
+                work_waits(w, until, error_text(why, -EBUSY));
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)
                         return r;
