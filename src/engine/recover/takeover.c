@@ -9,7 +9,6 @@
 #include "basic/failpoint.h"
 #include "converge.h"
 #include "engine/cluster/cluster.h"
-#include "engine/cluster/quorum.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -170,12 +169,10 @@ static int take_over_once(Work *w, Error **reterr) {
         return NOTE(w, engine_notes, fenced, true, reterr);
 }
 
-/* The daemon adds the command that goes on from here. */
-static int stuck(Work *w, int error, const Error *why, Error **reterr) {
-        _cleanup_free_ Error *advice = quorum_advice(w), *text = NULL;
+/* The transaction adds the advice on a lost quorum, and the daemon adds the command that goes on from here. */
+static int stuck(Work *w, const Error *why, Error **reterr) {
+        _cleanup_free_ Error *text = error_new("not all hosts of the job are reachable: %s", why);
 
-        text = error_new("%s%s%s%s", error != -EPERM ? "not all hosts of the job are reachable: " : "", why,
-                         advice ? ". " : "", advice);
         if (!text)
                 return -ENOMEM;
 
@@ -197,7 +194,7 @@ static int take_over(Work *w, const TxnLimits *limits, Error **reterr) {
                 if (r == -EPERM)
                         return txn_end(w->transaction, TXN_REFUSED, CAUSE(why, r), reterr);
                 if (r == -ENOMEM || now_boot() >= deadline)
-                        return stuck(w, r, CAUSE(why, r), reterr);
+                        return stuck(w, CAUSE(why, r), reterr);
                 work_progress(w, "retrying: %s", error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
@@ -216,7 +213,6 @@ int takeover_not_possible(Work *w, int error, const Error *why, Error **reterr) 
 int takeover_prepare(Work *w, const Recovery *how, Error **reterr) {
         const TakeoverNote *note = NOTES(w, job_notes).takeover;
         const char *from = note ? note->from : NULL;
-
         int r;
 
         if (!from)

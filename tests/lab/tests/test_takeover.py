@@ -4,6 +4,7 @@
 import json
 import unittest
 
+from history_case import SequenceCase
 from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, LabCase, When, address, fingerprint, members, states
 
 NEW, LOCK = "dh4", "/var/lib/dhetcd/host/lock.json"
@@ -419,6 +420,22 @@ class TakeoverOfMany(TakeoverCase):
         self.assertEqual(self.job(job)["state"], "rolled-back", self.job(job))
         self.lab.wait_healthy(2)
         self.assert_unchanged(before, list_before)
+
+
+class TakeoverOfRestore(SequenceCase):
+    def test_it_is_stuck_until_another_member_answers(self):
+        self.put("dh1", "backed up")
+        backup = self.do("backup")
+        self.put("dh1", "later")
+        job = self.interrupt("run.restore-swap.after-intent", ["restore", backup], "dh1", "dh3")
+        said = self.said("recover", "--takeover", job, expect=STUCK, host="dh2")
+        self.assertIn(f"not all hosts of the job are reachable: {address(3)}", said)
+        self.assertEqual(self.job(job, "dh2")["text"].count("The quorum is lost"), 1)
+
+        self.on("dh3")
+        self.dhetcd("recover", job, host="dh2")
+        self.wait("the job has gone back", lambda: self.job(job, "dh2")["state"] == "rolled-back")
+        self.assertEqual(self.get("dh2"), "later")
 
 
 if __name__ == "__main__":
