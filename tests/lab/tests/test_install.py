@@ -457,5 +457,23 @@ class GrowWhole(InstallerCase):
         self.assert_nothing_left()
 
 
+class NodeWithoutDhetcd(InstallerCase):
+    seconds = 30
+    lab_options = {"hosts": 2, "members": 1, "keys": 10}
+
+    def test_it_is_asked_as_the_installer_would(self):
+        self.lab.write("dh1", CNF, cnf(2, generated=False))
+        self.lab.exec("dh1", ["cp", "-p", "/etc/dhetcd/ssh/id_ed25519", "/root/.ssh"])
+        self.lab.exec("dh2", ["sh", "-ec", "systemctl mask --now dhetcdd; mv /usr/illumon/latest /root"])
+        install = ("install", f"--installer-dir={DIR}", "--expect=etcd-setup-check")
+        done = self.dhetcd(*install)
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn(f"has not copied Deephaven to {address(2)}", done.stdout + done.stderr)
+
+        self.lab.exec("dh2", ["mv", "/root/latest", "/usr/illumon"])
+        done = self.dhetcd(*install)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+
+
 if __name__ == "__main__":
     unittest.main()

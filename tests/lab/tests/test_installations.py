@@ -344,6 +344,12 @@ class SlowLink(InstallationCase):
         run.run(["tc", "-n", f"dhlab-{self.lab.name}", "qdisc", "add", "dev", "vb-dh2", "root", "tbf", "rate", "8mbit",
                  "burst", "32k", "latency", "200ms"])
 
+    def test_a_rehearsal_foresees_a_timeout(self):
+        self.sh("dh1", "printf '[job]\\nSyncTimeoutSec=1\\nStepTimeoutSec=20\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf")
+        done = self.dhetcd("rehearse", address(2))
+        self.assertNotEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assertRegex(done.stdout + done.stderr, r"A new node would time out.* Set SyncTimeoutSec=\d+")
+
     def test_data_that_arrives_is_waited_for(self):
         self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"the link carries (0\.\d|1\.0) MiB/s")
         self.add(address(2))

@@ -6,6 +6,8 @@ import unittest
 
 from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, At, LabCase, address, members, states
 
+from dhlab import by_hand
+
 LOCK = "/var/lib/dhetcd/host/lock.json"
 
 
@@ -281,6 +283,25 @@ class RevertFaults(LabCase):
         self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, SUCCEEDED)
         self.lab.exec("dh1", ["rm", CONF])
         self.assert_unchanged(before, list_before)
+
+
+class RevertAfterAdditionByHand(LabCase):
+    seconds = 45
+    lab_options = {"hosts": 3, "members": 1, "keys": 10, "switches": {"ca": "same"}}
+
+    def test_the_advised_removal_works(self):
+        self.add(address(2))
+        job = self.newest_job()["job"]
+        by_hand.add_by_docs(self.lab, "dh1", "dh3")
+
+        done = self.dhetcd("rollback", "--yes", "--force", job)
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn(f"as it is now: dhetcd remove {address(2)}", done.stdout + done.stderr)
+        self.assert_voters(3)
+
+        done = self.dhetcd("remove", "--yes", address(2))
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assertEqual(sorted(by_hand.listed(self.lab, "dh1")), ["dh1", "dh3"])
 
 
 if __name__ == "__main__":

@@ -6,6 +6,9 @@ import unittest
 
 from support import BUSY, SUCCEEDED, REFUSED, ROLLED_BACK, LabCase, address
 
+from dhlab.provision import cluster_cnf
+
+INSTALLER = "/opt/deephaven/installer"
 LOCK = "run.lock.before-intent"
 AT_WORK = "run.generate.before-intent"
 WITH_LEARNER = "run.sync.before-intent"
@@ -84,6 +87,26 @@ class TwoHosts(TwoHostsCase):
         self.end(second, "dh2", SUCCEEDED)
         self.assert_voters(before + 1)
         self.assert_nothing_left()
+
+
+class GrowBesideARunningJob(TwoHostsCase):
+    seconds = 60
+    lab_options = {**TwoHostsCase.lab_options, "hosts": 3}
+
+    def test_the_installer_waits_for_the_lock(self):
+        self.lab.write("dh1", f"{INSTALLER}/cluster.cnf", cluster_cnf(self.lab.hosts[:2]))
+        self.wait_at("run.lock.applied", "dh2")
+        other = self.dhetcd("defrag", "--yes", "--force", "--no-block", host="dh2").stdout.split()[-1]
+        self.wait("the hosts are locked", lambda: self.is_reached("dh2"), 60)
+
+        job = self.dhetcd("grow", "--no-block", f"--installer-dir={INSTALLER}", address(3)).stdout.split()[-1]
+        self.wait("it waits", lambda: f"is locked by job {other}" in self.told(job, "dh1"), 60)
+        self.assertEqual(self.lab.installer_runs(), 0)
+
+        self.disarm("dh2")
+        self.end(other, "dh2", SUCCEEDED)
+        self.end(job, "dh1", SUCCEEDED)
+        self.assert_voters(3)
 
 
 class BesideARunningJob(TwoHostsCase):
