@@ -135,8 +135,12 @@ class BrokenMember(BadDayCase):
     seconds = 70
     lab_options = {**LAB, "hosts": 3, "members": 3}
 
+    def locked_hosts(self):
+        return {host.name for host in self.lab.hosts if host.path("/var/lib/dhetcd/host/lock.json").exists()}
+
     def test_1_unit_does_not_start(self):
-        """No trial sees that. The job fails on another member, then on its own, and leaves nothing locked."""
+        """No trial sees that. The job fails on another member, then on its own. Only that host may stay locked,
+        until the cause is mended."""
         backup, drop_in = self.backup(), "/etc/systemd/system/dh-etcd.service.d/broken.conf"
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
@@ -148,9 +152,9 @@ class BrokenMember(BadDayCase):
             self.assertEqual(job["state"], "failed")
             self.assertIn(f"{host.address}: start failed", job["text"])
             self.assertTrue(self.value(KEY, "dh2"))
-            self.wait("no host is locked",
-                      lambda: not any(h.path("/var/lib/dhetcd/host/lock.json").exists() for h in self.lab.hosts))
+            self.wait("the other hosts are unlocked", lambda host=host: self.locked_hosts() <= {host.name})
             self.sh(f"rm {drop_in}; systemctl daemon-reload; systemctl reset-failed; systemctl start dh-etcd", host)
+            self.wait("no host is locked", lambda: not self.locked_hosts())
             self.assert_restored(3)
 
     def test_2_left_out(self):
