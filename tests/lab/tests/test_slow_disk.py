@@ -7,9 +7,11 @@ from support import REFUSED, LabCase, address, states
 
 from dhlab import extras
 
+# etcd must stay its unit's main process, so strace detaches. dhetcdd's child must not be the one that is traced:
+# sd-event misses its end if the tracer has not released it yet.
 DELAYED = """#!/bin/sh
-case $1 in Survey | --config-file*) ;; *) exec {program} "$@" ;; esac
-exec strace -D -f -qq --seccomp-bpf -o /dev/null -e trace=fdatasync \\
+case $1 in Survey) detach= ;; --config-file*) detach=-D ;; *) exec {program} "$@" ;; esac
+exec strace $detach -f -qq --seccomp-bpf -o /dev/null -e trace=fdatasync \\
     -e inject=fdatasync:delay_exit={msec}000:when={when} {program} "$@"
 """
 ALLOW_TRACING = "[Service]\nSystemCallFilter=\nCapabilityBoundingSet=CAP_SYS_PTRACE\n"
