@@ -109,8 +109,8 @@ class OwnSettings(EditedHostCase):
 
     def test_2_settings(self):
         self.change("dh1", SET)
-        plan = self.dhetcd("plan", address(2))
-        self.assertIn("quota-backend-bytes", plan.stdout + plan.stderr)
+        plan = json.loads(self.dhetcd("plan", "--json=short", address(2)).stdout)
+        self.assertIn("quota-backend-bytes", " ".join(plan["remarks"]))
         self.add_and_check()
         new = self.lab.read("dh2", CONFIG)
         for line in ("quota-backend-bytes: 4294967296", "heartbeat-interval: 150", "election-timeout: 1500"):
