@@ -61,7 +61,7 @@ class Settings(SiteCase):
         self.sh("dh1", BY_HAND)
         self.lab.wait_healthy(1)
         key = self.lab.read("dh1", f"{LATEST}/ssl/jwt.key")
-        told = self.ends("plan", address(2))
+        told = self.ends("plan", "--json=short", address(2))
         for text in ("auth-token jwt,pub-key=sha256:", SUITE, "enable-pprof true"):
             self.assertIn(text, told)
 
