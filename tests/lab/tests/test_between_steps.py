@@ -89,6 +89,12 @@ class HostCalls(LabCase):
         self.assertEqual(self.call("Deliver", backup="dHdv", offset=4).stderr, "")
         self.assertEqual(self.lab.read("dh1", "/var/lib/dhetcd/host/0123abcd/package/etcd.snapshot"), "one two")
 
+    def test_connections_are_tried_for_release_1_0(self):
+        with self.firewall("dh1", 2381):
+            done = self.call("TryConnect", urls=[f"https://{address(1)}:{port}" for port in (2379, 2399, 2381)])
+        self.assertRegex(done.stdout, "results.*connected.*refused.*timed out")
+        self.assertIn("is not https://ADDRESS:PORT", self.call("TryConnect", urls=["nowhere"]).stderr)
+
     def test_standby_is_accepted_and_starts_nothing(self):
         self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
         self.assertEqual(self.call("Standby", step="start", method="Enable").stderr, "")

@@ -98,13 +98,17 @@ class GrowBesideARunningJob(TwoHostsCase):
         self.wait_at("run.lock.applied", "dh2")
         other = self.dhetcd("defrag", "--yes", "--force", "--no-block", host="dh2").stdout.split()[-1]
         self.wait("the hosts are locked", lambda: self.is_reached("dh2"), 60)
+        call = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host"]
+        self.lab.exec("dh3", [*call, "Lock", "s", json.dumps({"job": "0badcafe", "coordinator": address(9)})])
 
         job = self.dhetcd("grow", "--no-block", f"--installer-dir={INSTALLER}", address(3)).stdout.split()[-1]
         self.wait("it waits", lambda: f"is locked by job {other}" in self.told(job, "dh1"), 60)
-        self.assertEqual(self.lab.installer_runs(), 0)
-
         self.disarm("dh2")
         self.end(other, "dh2", SUCCEEDED)
+        self.wait("it waits for the new node", lambda: "is locked by job 0badcafe" in self.told(job, "dh1"), 60)
+        self.assertEqual(self.lab.installer_runs(), 0)
+
+        self.lab.exec("dh3", [*call, "Unlock", "s", "0badcafe"])
         self.end(job, "dh1", SUCCEEDED)
         self.assert_voters(3)
 
