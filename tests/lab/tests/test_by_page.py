@@ -50,7 +50,9 @@ SHAPES = {
 # No first cluster can be made with these, so they are set later, and the second only for the new node.
 LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2", ("writes", "elsewhere"): None}
 # The page cannot start etcd on root's directory, and dhetcd refuses a name that the clients do not expect.
-NOT_COMPARABLE = {("data_dir", "wrong-owner"), ("authority", "new")}
+# Neither addition runs the installer, or touches Deephaven's processes.
+NOT_COMPARABLE = {("data_dir", "wrong-owner"), ("authority", "new"), ("installer", "stops"), ("installer", "upgrades"),
+                  ("monit", "unit")}
 
 LARGER_PACKAGE = r"""
 sed -i "s/^ACCOUNTS='/&audit /" $GENERATOR
