@@ -273,6 +273,7 @@ class Recover(RecoverCase):
         # Not less than ARP's 3 s: else ssh says now that, now this.
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\nRetryBudgetSec=2\n[ssh]\nConnectTimeoutSec=5\n")
         self.lab.write("dh1", NOTIFY, "[Service]\nType=oneshot\nExecStart=sh -c 'dhetcd show --json=short %i >>/run/notified'\n")
+        self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm -f {NOTIFY}; systemctl daemon-reload"])
         self.set_timer("[Timer]\nOnCalendar=\nOnCalendar=*:*:0/3\nAccuracySec=100ms\n")
         time.sleep(7)  # the timer passes while nothing is open, and must not stop at that
         cut = At(self, point, lambda: self.lab.cut_power(host))
