@@ -106,6 +106,10 @@ static void test_export(void **state) {
         assert_int_equal(open_and_check("export.tar", "truncated"), -EBADMSG);
 }
 
+/* libarchive does not free a writer's buffer after a write has failed. These exist only with the leak sanitizer. */
+void __lsan_disable(void) __attribute__((weak));
+void __lsan_enable(void) __attribute__((weak));
+
 static void test_export_to_full_disk(void **state) {
         _cleanup_close_ int fd = open("/dev/full", O_WRONLY | O_CLOEXEC);
         _cleanup_(backup_freep) Backup *kept = NULL;
@@ -117,7 +121,11 @@ static void test_export_to_full_disk(void **state) {
                                                     "package", 7, "files", NULL),
                          0);
         assert_int_equal(backup_open(BACKUP_SNAPSHOT, &kept, NULL), 0);
+        if (__lsan_disable)
+                __lsan_disable();
         assert_int_equal(backup_export(kept, fd, &why), -ENOSPC);
+        if (__lsan_enable)
+                __lsan_enable();
         assert_non_null(strstr(text_of(why), strerror(ENOSPC)));
 }
 
