@@ -64,6 +64,7 @@ class Settings(SiteCase):
         told = self.ends("plan", "--json=short", address(2))
         for text in ("auth-token jwt,pub-key=sha256:", SUITE, "enable-pprof true"):
             self.assertIn(text, told)
+        told += self.ends("plan", address(2))
 
         before, list_before = states(self.lab), members(self.lab)
         self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
