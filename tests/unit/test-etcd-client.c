@@ -193,6 +193,19 @@ static void test_calls(EtcdClient *root) {
         CHECK(connection_to(first.port) == port);
 }
 
+static void test_peer_port(EtcdClient *root) {
+        const EtcdOptions options = { .ca_file = ca_file, .cert_file = ca_file, .key_file = key_file, .cancel_fd = -1 };
+        _cleanup_(etcd_client_freep) EtcdClient *peer = NULL;
+        EtcdStatus s = {};
+
+        printf("the peer port\n");
+        CHECK_CALL(etcd_client_new(&options, &peer, &why), 0);
+        CHECK_CALL(status_of(root, first.endpoint, &s, &why), 0);
+        CHECK_CALL(etcd_end_election_timeout(peer, first.peer_url, s.cluster_id, s.member_id, PATIENCE, &why), 0);
+        CHECK_CALL(etcd_end_election_timeout(peer, first.peer_url, ~s.cluster_id, s.member_id, PATIENCE, &why),
+                   -EACCES);
+}
+
 static void test_members(EtcdClient *root) {
         _cleanup_(etcd_members_freep) EtcdMembers *m = NULL;
         uint64_t id = 0, other;
@@ -586,6 +599,7 @@ int main(void) {
         test_auth_off(nobody, root);
         test_auth_on(nobody, root);
         test_calls(root);
+        test_peer_port(root);
         test_members(root);
         test_learner(root);
         test_two_voters(root);

@@ -13,7 +13,7 @@ static char *const addresses[] = { "10.0.0.1", "10.0.0.2", "10.0.0.3" };
  *
  * Hosts: m member, l leaves, - no part; as a capital, the host is lost.
  * Flags: f founds, o open, b back, i imported, x of another installation, a adopts, h has heard of the first host,
- * v is a handover, ! abandons, a digit ends that job.
+ * v is a handover, n has new member IDs, ! abandons, a digit ends that job.
  * After !, each + is an entry that the abandoned side was seen to have; without any, all are given up.
  * With ~ the last one that was seen is of a third history. */
 static void append_beside(History *h, const char *word, const History *other) {
@@ -45,7 +45,7 @@ static void append_beside(History *h, const char *word, const History *other) {
                 if (word[i + 1] != '-')
                         hosts[n++] = (RosterHost){ .address = addresses[i],
                                                    .number = member,
-                                                   .member_id = 0xa1 + i,
+                                                   .member_id = (strchr(flags, 'n') ? 0xb1 : 0xa1) + i,
                                                    .member = member,
                                                    .leaves = !member,
                                                    .lost = strchr("ML", word[i + 1]) };
@@ -178,6 +178,18 @@ static void test_added_again_by_hand(void **state) {
         assert_string_equal(third->left_by, "00000003");
         assert_true(third->left_out);
         assert_int_equal(third->missed, 3);
+}
+
+/* The third host has not been heard of since it was left out, so only its member ID shows that it was added again. */
+static void test_left_out_twice(void **state) {
+        _cleanup_(history_done) History same = make("1mmm 2mmLf 3mmLf"), other = make("1mmm 2mmLf 3mmLfn");
+        const EntryHost *old = entry_find_host(&same.last, addresses[2]);
+        const EntryHost *added = entry_find_host(&other.last, addresses[2]);
+
+        assert_string_equal(old->left_by, "00000002");
+        assert_int_equal(old->identity.member_id, 0xa3);
+        assert_string_equal(added->left_by, "00000003");
+        assert_int_equal(added->identity.member_id, 0xb3);
 }
 
 static void test_missed_although_heard_of(void **state) {
@@ -366,6 +378,7 @@ int main(void) {
                 cmocka_unit_test(test_any_damage),
                 cmocka_unit_test(test_format_2),
                 cmocka_unit_test(test_import_of_notes),
+                cmocka_unit_test(test_left_out_twice),
                 cmocka_unit_test(test_missed_although_heard_of),
                 cmocka_unit_test(test_added_again_by_hand),
         };

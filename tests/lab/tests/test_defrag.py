@@ -6,6 +6,7 @@ import os
 import unittest
 
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from dhlab import odd
 from dhlab.client import Client
 
 MIB = 1 << 20
@@ -149,6 +150,24 @@ class DefragAlone(DefragCase):
         writer.check()
         self.assertEqual(self.dhetcd("cluster").returncode, SUCCEEDED)
         self.assertLess(self.sizes()[address(1)], 4 * MIB)
+
+
+class DefragAlarm(DefragCase):
+    seconds, independent = 25, True
+    lab_options = {"hosts": 3, "members": 3, "keys": 30}
+
+    def test_of_a_member_that_does_not_answer(self):
+        """Nobody knows whether that member's database is still full."""
+        odd.Scene(self.lab, self.lab.hosts, self.lab.host("dh3")).raise_alarm(odd.NOSPACE)
+        self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
+        self.wait("the others have a leader", lambda: self.cluster()["working_voters"] == 2, 30)
+        self.assertIn(f"{address(3)} raised the alarm, and does not answer", self.defrag(expect=FAILED)[0])
+        self.assertTrue(self.cluster()["alarms"])
+
+        self.lab.exec("dh3", ["systemctl", "start", "dh-etcd"])
+        self.wait("it is back", lambda: self.cluster()["working_voters"] == 3, 30)
+        self.assertIn("The alarm NOSPACE is cleared", self.defrag()[0])
+        self.lab.etcdctl("dh3", "put", "/after", "the alarm")
 
 
 class DefragFive(DefragCase):

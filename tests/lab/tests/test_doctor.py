@@ -415,6 +415,31 @@ class DoctorAlone(DoctorCase):
                 self.examine(expect=SUCCEEDED)
 
 
+class UnusualHosts(DoctorCase):
+    seconds, independent = 10, True
+    lab_options = {"hosts": 2, "members": 1, "keys": 30, "switches": {"root_client": "all"}}
+
+    def test_more_client_folders_than_are_tested(self):
+        self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm -r {CLIENT}/team-*"])
+        self.lab.exec("dh1", ["sh", "-ec", f"cd {CLIENT}; for n in $(seq 64); do cp -a schema-ro team-$n; done"])
+        self.assertIn("only the first 64 folders are tested", self.examine()["not-checked"]["evidence"])
+
+    def test_host_with_clients_only(self):
+        """Without an answer and without a config.yaml, the root client's endpoints stand for the members."""
+        self.lab.exec("dh1", ["systemctl", "stop", "dh-etcd"])
+        self.addCleanup(self.lab.exec, "dh1", ["systemctl", "start", "dh-etcd"])
+        done = self.dhetcd("cluster", "--json=short", host="dh2")
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertEqual([(m["address"], m["answers"]) for m in json.loads(done.stdout)["members"]], [(address(1), False)])
+
+    def test_host_without_the_root_client(self):
+        self.lab.exec("dh2", ["mv", f"{CLIENT}/root", "/root/client"])
+        self.addCleanup(self.lab.exec, "dh2", ["mv", "/root/client", f"{CLIENT}/root"])
+        done = self.dhetcd("cluster", host="dh2")
+        self.assertEqual((done.returncode, done.stdout), (REFUSED, ""))
+        self.assertIn(f"{CLIENT}/root", done.stderr)
+
+
 class DoctorBlind(DoctorCase):
     """A host that cannot be seen any more when all of it is examined once more."""
 

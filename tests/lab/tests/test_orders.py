@@ -192,6 +192,21 @@ class Copies(Told, SequenceCase):
         by_hand.clone(self.lab, "dh1", "dh3")
         self.assert_apart("dh3", ("dh1", "dh2"))
 
+    def test_a_copy_is_added_by_hand(self):
+        """It brings the history of the cluster that it was on its own, which is longer than the members'."""
+        by_hand.clone(self.lab, "dh1", "dh4")
+        for _ in range(2):
+            self.do("defrag", "--yes", "--force", host="dh4")
+        jobs = [self.do("defrag", "--yes", "--force")]
+        by_hand.add_by_docs(self.lab, "dh1", "dh4")
+        self.put("dh1", "original")
+
+        jobs.append(self.do("defrag", "--yes", "--force"))
+        for host in ("dh1", "dh4"):
+            self.assertEqual([change["job"] for change in self.history(host) if change["kind"] == "defrag"], jobs)
+        self.assert_voters(4)
+        self.assertEqual((self.get("dh4"), self.findings("cluster-split")), ("original", []))
+
     def test_a_copy_gets_the_data_by_a_restore(self):
         """As dhetcd-history(7) describes it."""
         self.put("dh1", "exported")

@@ -7,7 +7,7 @@ import unittest
 from history_case import KEY, SequenceCase
 from support import BUSY, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, members, states
 
-from dhlab import by_hand
+from dhlab import by_hand, odd
 
 PACKAGE = "/etc/sysconfig/deephaven/etcd/dh_etcd_config.tgz"
 
@@ -326,6 +326,17 @@ class RemoveOnOddHosts(SequenceCase):
         self.assertIn(f"{PACKAGE} still names the former members", self.lab.journal("dh2", "-p", "warning"))
         self.assertEqual(self.lab.host("dh2").path(PACKAGE).read_bytes(), broken)
         self.lab.check_packages("dh1")
+
+    def test_a_leader_that_cannot_be_asked_to_hand_over(self):
+        odd.leader_expired(odd.Scene(self.lab, self.lab.hosts[:3], self.lab.host("dh3")))
+        self.assertRegex(self.said("remove", "--yes", address(3), expect=ROLLED_BACK),
+                         f"{address(3)} stays the leader.*systemctl stop dh-etcd")
+        self.assertEqual(len(members(self.lab)), 3)
+
+        self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
+        self.put("dh1", "under another leader")
+        self.said("remove", "--yes", address(3))
+        self.assert_voters(2)
 
     def test_only_a_host_outside_the_cluster_has_a_key(self):
         by_hand.install_clients(self.lab, "dh1", "dh4")

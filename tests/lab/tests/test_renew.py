@@ -213,6 +213,15 @@ class RenewShapes(Renewing, OwnLabCase):
         self.assert_renewed(before)
         self.assertEqual(self.findings(), [])
 
+    def test_damage_that_no_start_has_shown(self):
+        self.up(3, 3)
+        self.sh("dh3", "systemctl stop dh-etcd; dd if=/dev/urandom bs=4096 count=2 conv=notrunc "
+                       "of=$(echo /var/lib/etcd/dh/*/member/snap/db)")
+        self.reissue("dh3", "peer", ["-not_before", "20200101000000Z", "-not_after", "20210101000000Z"])
+        before, started = self.own_certificates(), self.etcd_started("dh1")
+        self.assertRegex(self.renew(expect=ROLLED_BACK)[0], "Its data is damaged.*systemctl start --no-block dh-etcd")
+        self.assertEqual((self.own_certificates(), self.etcd_started("dh1")), (before, started))
+
     def test_certificate_is_its_own_trust(self):
         self.up(2, 2, tls="one-cert")
         for host in ("dh1", "dh2"):

@@ -11,6 +11,7 @@ from upgrade import failing
 from dhlab import by_hand, fingerprint
 
 CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
+CONFIG = "/etc/etcd/dh/latest/config.yaml"
 CTL = "/usr/illumon/latest/bin/etcdctl.sh"
 TEXTFILES = "/var/lib/prometheus/node-exporter"
 KEY = "/schema/key-000000"
@@ -236,6 +237,57 @@ class VerifiedEarlier(RestoreCase):
         backup = self.verified()
         self.lab.etcdctl("dh1", "auth", "enable")
         self.assertIn("It is switched on", self.restore(backup))
+        self.assert_restored(1)
+
+
+class RestoreTrial(RestoreCase):
+    """What the trial of a member finds, it finds while the cluster is untouched."""
+
+    seconds, independent = 25, True
+    lab_options = {"hosts": 1, "members": 1, "keys": 300}
+
+    def assert_refused(self, backup):
+        """Returns the job."""
+        started = self.etcd_started("dh1")
+        self.restore(backup, expect=REFUSED)
+        self.assertEqual((self.etcd_started("dh1"), self.value("/since")), (started, "the backup"))
+        return json.loads(self.run_dhetcd("show", "--json=short", self.newest_job()["job"]))
+
+    def backup_and_write(self):
+        backup = self.backup()
+        self.lab.etcdctl("dh1", "put", "/since", "the backup")
+        self.addCleanup(self.lab.etcdctl, "dh1", "del", "/since")
+        return backup
+
+    def test_backup_exceeds_the_quota(self):
+        backup = self.backup_and_write()
+        self.lab.exec("dh1", ["tee", "--append", CONFIG], input="quota-backend-bytes: 4096\n")
+        job = self.assert_refused(backup)
+        self.assertIn("Raise the quota", job["text"])
+
+        self.lab.exec("dh1", ["sh", "-ec", job["next"][0]["command"]])
+        self.restore(backup)
+        self.assert_restored(1)
+        self.lab.etcdctl("dh1", "put", "/after", "the restore")
+        self.lab.exec("dh1", ["sh", "-ec", f"sed -i /^quota-backend-bytes/d {CONFIG}; systemctl restart dh-etcd"])
+
+    def test_name_that_is_not_utf_8(self):
+        jobs = len(self.job_files("dh1"))
+        script = r"touch $'/root/\xe4'; dhetcd restore --yes $'/root/\xe4'"
+        done = self.lab.exec("dh1", ["bash", "-c", script], check=False)
+        self.assertEqual((done.returncode, len(self.job_files("dh1"))), (REFUSED, jobs))
+        self.assertIn("multibyte", done.stderr)
+
+    def test_etcd_is_killed(self):
+        """As by the kernel on a host that is short of memory. That shows no fault of the member or the backup."""
+        backup = self.backup_and_write()
+        self.lab.exec("dh1", ["mv", "/usr/bin/etcd", "/usr/bin/etcd.real"])
+        self.lab.write("dh1", "/usr/bin/etcd", '#!/bin/sh\n[ "$1" != --config-file ] || kill -KILL $$\n'
+                       'exec /usr/bin/etcd.real "$@"\n', 0o755)
+        self.assertIn("the trial of its etcd has no result", self.assert_refused(backup)["text"])
+
+        self.lab.exec("dh1", ["mv", "/usr/bin/etcd.real", "/usr/bin/etcd"])
+        self.restore(backup)
         self.assert_restored(1)
 
 

@@ -13,6 +13,7 @@ from dhlab import clients, run, switches
 SYSCONFIG = "/etc/sysconfig/deephaven/etcd"
 CLIENTS = f"{SYSCONFIG}/client"
 SSL = "/etc/etcd/dh/latest/ssl"
+GENERATOR = "/usr/illumon/latest/install/etcd/config_generator.sh"
 
 
 def certificates(text):
@@ -169,6 +170,36 @@ class SiteFiles(OwnLabCase):
         self.assertIn("that no member trusts", self.add(address(2), expect=ROLLED_BACK))
         self.assertEqual(self.etcd_started("dh1"), started)
 
+    def test_generator_keeps_its_keys_elsewhere(self):
+        """Only the client folders show the CA of the client port. It counts if it has signed a member's certificate."""
+        self.up(2, 1, tls="two-cas", ca="same")
+        cacert = f"{CLIENTS}/schema/cacert"
+        self.sh("dh1", f"""mv {SYSCONFIG}/ca /etc/keys; cp -a /etc/keys /root/keys; cp {cacert} /root/cacert
+            sed -i -e '/^install .* "$DH_CONFIG.ca/d' -e 's|$DH_CONFIG/ca|/etc/keys|' {GENERATOR}
+            cd /etc/keys
+            openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=other -keyout client-ca.key -out client-ca.crt
+            cat client-ca.crt >>{cacert}""")
+        self.assertIn("that no member trusts", self.add(address(2), expect=ROLLED_BACK))
+
+        self.sh("dh1", f"cp /root/keys/* /etc/keys; cat /root/cacert >{cacert}")
+        self.add(address(2))
+        self.assert_all_work()
+
+    def test_cacert_that_needs_no_edit(self):
+        """A link to root's file refuses no job that keeps the CA. One to a file that its owner can change does."""
+        self.up(2, 1, ca="same")
+        cacert = f"{CLIENTS}/schema/cacert"
+        self.sh("dh1", f"""install -D -o irisadmin -m 0644 {cacert} /etc/site/cacert
+            ln -sf /etc/site/cacert {cacert}; chown -h irisadmin {cacert}""")
+        self.assertIn(f"{cacert} points outside", self.add(address(2), expect=REFUSED))
+
+        self.sh("dh1", "chown root /etc/site/cacert")
+        before = self.lab.read("dh1", cacert)
+        self.add(address(2))
+        self.assert_all_work()
+        self.assertEqual(self.sh("dh1", f"readlink {cacert}"), "/etc/site/cacert\n")
+        self.assertEqual(self.lab.read("dh1", cacert), before)
+
     def test_company_ca(self):
         """The member's CA is only in the clients' folders, beside a certificate of their owner. Neither is passed on,
         until root names the CA. The job runs on a host without a member."""
@@ -213,7 +244,7 @@ class RunningTrust(OwnLabCase):
         """The generator's CA was added to the member's file by hand. Only a handshake tells if etcd has read it."""
         self.up(3, 1, ca="new")
         self.sh("dh1", f"""cp -p {SYSCONFIG}/dh_etcd_config.tgz /root
-            /usr/illumon/latest/install/etcd/config_generator.sh --self-signed --servers {address(1)}
+            {GENERATOR} --self-signed --servers {address(1)}
             cp -p /root/dh_etcd_config.tgz {SYSCONFIG}; cat {SYSCONFIG}/ca/ca.crt >>{SSL}/ca.crt""")
         self.lab.set_switch("dh1", ca="same")
         self.assertIn("a running member refuses", self.add(address(2)))

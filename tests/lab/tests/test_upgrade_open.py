@@ -1,16 +1,19 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Jobs that 1.1.0 or 1.2.0 left open, just before and just after their point of no return, are ended by this version.
-dh2 keeps the release throughout."""
+"""Jobs end well that are open while some hosts have an earlier release."""
 
 import unittest
 
+from history_case import HISTORY, LOCK, HistoryCase
 from kinds import KindCase
-from upgrade import UpgradeCase
+from support import address
+from upgrade import SHAPE, VERSION, UpgradeCase, holding
 
 from dhlab import releases
 
 
 class OpenJobs(KindCase, UpgradeCase):
+    """Each is left open just before and just after its point of no return. dh2 keeps the release throughout."""
+
     release = "1.1.0"
     packages = (release, "present")
 
@@ -66,6 +69,78 @@ class OpenMaintenance120(OpenJobs):
     release = "1.2.0"
     packages = (release, "present")
     seconds, kinds, lab_options = 60, OpenMaintenance.kinds, OpenMaintenance.lab_options
+
+
+class TakenOverBy110(HistoryCase, UpgradeCase):
+    """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
+
+    seconds, independent, release = 90, True, "1.1.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 4, "members": 3, "keys": 100, "dhetcd": False, "switches": {"ca": "same"}}
+
+    def test_the_host_follows(self):
+        self.wait_at("run.promote.after-commit")
+        job = self.ask("add", "--no-block", address(4))["job"]
+        self.wait("the node votes", self.is_reached, 300)
+        self.lab.exec("dh1", ["systemctl", "kill", "--kill-whom=main", "--signal=STOP", f"dhetcd-job-{job}"])
+        self.upgrade("dh1")
+        self.disarm()
+        self.off("dh1")
+        self.ok("recover", "--takeover", job, host="dh2")
+
+        self.on("dh1")
+        self.ok("watch", job)
+        self.assertIn(f"Host {address(2)} took job {job} over", str(self.journal(job)))
+        self.assert_voters(4)
+        self.assert_configs(4)
+        self.lab.check_clients(complete=True)
+        self.assertFalse(self.lab.host("dh1").path(LOCK).exists())
+
+
+class LockedWith110(HistoryCase, UpgradeCase):
+    """A host with 1.1.0 misses the end of its removal, and cannot catch up by itself."""
+
+    seconds, independent, release = 70, True, "1.1.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 3, "members": 3, "keys": 100, "dhetcd": False, "switches": {"ca": "same"}}
+
+    def test_it_is_reported_until_it_is_upgraded(self):
+        with holding(self.lab, "dh3", "*-remove-stop-*") as is_held:
+            job = self.ask("remove", "--yes", "--no-block", address(3))["job"]
+            self.wait("its etcd is to be stopped", is_held)
+            self.off("dh3")
+        self.ok("watch", job)
+        self.upgrade("dh1", "dh2")
+        self.wait("dh1 has a history", self.lab.host("dh1").path(HISTORY).exists)
+
+        self.on("dh3")
+        self.lab.exec("dh1", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
+        self.wait("dh1 reports it",
+                  lambda: f"Install dhetcd {VERSION} there" in self.lab.journal("dh1", "-p", "warning"))
+        self.upgrade("dh3")
+        self.lab.exec("dh1", ["dhetcd", "recover", "--all"])
+        self.wait_retired("dh3")
+
+
+class UpgradeInRescue(UpgradeCase):
+    """The worker of 1.0.0 goes on, and has this version's daemon restore the snapshot."""
+
+    seconds, independent = 50, True
+    lab_options = {"hosts": 2, "members": 2, "keys": 100, **SHAPE}
+
+    def test_from_a_snapshot(self):
+        self.key("/when", "backed up")
+        backup = self.ask("backup")["job"]
+        self.key("/when", "later")
+        self.lab.cut_power("dh2")
+        with holding(self.lab, "dh1", "*-PrepareDataDirectory.*") as is_held:
+            job = self.ask("rescue", "--yes-i-lose-quorum", "--no-block", f"--from-snapshot={backup}")["job"]
+            self.wait("the data is to be moved aside", is_held)
+            self.upgrade("dh1")
+
+        self.lab.exec("dh1", ["dhetcd", "watch", job], timeout=300)
+        self.assert_voters(1)
+        self.assertEqual(self.key("/when"), "backed up")
 
 
 if __name__ == "__main__":

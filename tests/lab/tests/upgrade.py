@@ -33,6 +33,17 @@ def failing(lab, host, pattern):
     lab.exec(host, ["systemctl", "daemon-reload"])
 
 
+@contextlib.contextmanager
+def holding(lab, host, pattern):
+    """As failing(), but the calls wait. Gives a function that tells whether one does."""
+    lab.write(host, "/etc/hold", "")
+    lab.write(host, FAILING, f"[Service]\nExecStartPre=/bin/sh -c "
+                             f"'case %n in {pattern}) while [ -e /etc/hold ]; do sleep 1; done;; esac'\n")
+    lab.exec(host, ["systemctl", "daemon-reload"])
+    yield lambda: lab.exec(host, ["systemctl", "list-units", "--no-legend", f"dhetcd-host-{pattern}"]).stdout
+    lab.host(host).path("/etc/hold").unlink()
+
+
 class UpgradeCase(LabCase):
     """Each test begins with `release` on every host."""
 
