@@ -12,6 +12,7 @@ STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", 
 COMMAND = r"(dhetcd (?:recover|remove|rescue)(?: (?:--[a-z][-a-z]*(?:=[0-9.]+[0-9])?|[0-9a-f]{8}\b|[0-9.]+[0-9]))+)"
 FOR_GOOD = re.compile(f"permanently lost(?:, run on [0-9.]+)?: {COMMAND}|{COMMAND} # if that host is permanently lost")
 ADVICE = re.compile(COMMAND)
+JOB_SECONDS = 500  # a busy machine needs 200 s for the job, which then waits StepTimeoutSec= for the lost host
 
 
 def each_phase(*hosts, steps=STEPS):
@@ -42,7 +43,7 @@ class LostCase(RealHostCase):
         """The job's host may be the lost one: the operator then sits at another member."""
         at = "dh2" if host == "dh1" else "dh1"
         lost = self.fault(step, lambda: self.lab.cut_power(host))
-        done = self.dhetcd("add", *map(address, self.nodes))
+        done = self.dhetcd("add", *map(address, self.nodes), timeout=JOB_SECONDS)
         lost.done()
         if host != "dh1":
             self.assertIn(done.returncode, (SUCCEEDED, REFUSED, ROLLED_BACK, STUCK), done.stdout + done.stderr)
