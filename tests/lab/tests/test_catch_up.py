@@ -126,6 +126,23 @@ class LockedHost(SequenceCase):
         self.said("watch", removal)
         self.assert_members("dh1", "dh2")
 
+    def test_a_member_that_cannot_finish_ends_a_split(self):
+        folder = "/etc/systemd/system/dhetcd-host-.service.d"
+        self.add_and_lose("forward.finish.after-intent", f"""mkdir {folder}; cat >{folder}/fail.conf <<'END'
+[Service]
+ExecStartPre=/bin/sh -c 'case %n in *-Configure.*) exit 1;; esac'
+END""", REFUSED)
+        self.wait_failure()
+        self.split()
+
+        self.said("abandon", "--yes", address(1), expect=REFUSED, host="dh3")
+        advice = json.loads(self.said("show", "--json=short", self.newest_job("dh3")["job"], host="dh3"))["next"][0]
+        self.assertIn("Unlock", advice["command"])
+        by_hand.sh(self.lab, "dh3", advice["command"])
+        self.do("abandon", "--yes", address(1), host="dh3")
+        self.wait_retired("dh1")
+        self.assertEqual(self.get("dh1"), "precious")
+
     def test_a_member_that_cannot_finish_is_removed(self):
         self.let_its_finish_fail()
         self.do("remove", "--yes", address(3))

@@ -35,6 +35,22 @@ class Daemon(LabCase):
         self.assertEqual(self.job(backup["job"])["state"], "succeeded")
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
 
+    def test_a_state_that_cannot_be_saved_is_saved_later(self):
+        hold = "/run/systemd/system/dhetcd-job-.service.d/hold.conf"
+        self.lab.write("dh1", hold, "[Service]\nExecStartPre=/bin/sh -c 'until [ -e /etc/go ]; do sleep 1; done'\n")
+        self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm {hold} /etc/go; systemctl daemon-reload"])
+        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
+        job = self.dhetcd("backup", "--no-block").stdout.strip()
+        self.wait("the job runs", lambda: self.job(job)["state"] == "running")
+
+        record = f"/var/lib/dhetcd/jobs/{job}/job.json"
+        self.lab.exec("dh1", ["sh", "-ec", f"mount --bind {record} {record}; touch /etc/go"])
+        self.wait("the daemon has warned", lambda: f"'succeeded' of job {job} could not be saved" in self.lab.journal(
+            "dh1", f"--priority={WARNING}"))
+        self.assertEqual(self.job(job)["state"], "running")
+        self.lab.exec("dh1", ["umount", record])
+        self.wait("the state is saved", lambda: self.job(job)["state"] == "succeeded", 30)
+
     def test_its_version_is_a_property(self):
         version = self.dhetcd("--version").stdout.split()[1]
         asked = ["busctl", "get-property", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager", "Version"]

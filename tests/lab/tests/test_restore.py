@@ -202,6 +202,24 @@ class Restore(RestoreCase):
         self.assert_restored(3)
 
 
+class RestoreFenced(RestoreCase):
+    seconds, independent = 25, True
+    lab_options = {"hosts": 1, "members": 1, "keys": 30, "meson_options": ["-Dfailpoints=true"]}
+
+    def test_a_host_undoes_nothing_after_the_decision(self):
+        backup = self.backup()
+        self.wait_at("run.restore-decide.after-commit")
+        job = self.restore("--no-block", backup).strip()
+        self.wait("the job has decided", self.is_reached)
+        old_data = self.kept("dh1", job)
+        self.assertEqual(len(old_data), 1)
+
+        request = json.dumps({"job": job, "step": "undo", "by": address(1)})
+        undo = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Host", "Undo", "s", request]
+        self.assertIn("is past its point of no return", self.lab.exec("dh1", undo, check=False).stderr)
+        self.assertEqual(self.kept("dh1", job), old_data)
+
+
 class VerifiedEarlier(RestoreCase):
     """A verification is not repeated while its result holds."""
 

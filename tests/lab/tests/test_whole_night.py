@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
+from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, At, LabCase, address, members, states
 from test_install import CNF, DIR, INSTALLED, cnf
 from test_schedule import clock
 
@@ -172,6 +172,31 @@ class BeforeTheInstaller(NightCase):
                        "[Service]\nCapabilityBoundingSet=~CAP_DAC_OVERRIDE CAP_DAC_READ_SEARCH\n")
         self.typed("systemctl daemon-reload")
         self.assertIn("Installation complete", self.said("install", f"--installer-dir={there}"))
+
+
+class TakenOverAfterPromotion(NightCase):
+    seconds = 90
+    lab_options = {"hosts": 4, "members": 3, "keys": 30, "meson_options": ["-Dfailpoints=true"],
+                   "switches": {"ca": "same"}}
+
+    def test_the_installation_stays_unfinished(self):
+        """Another host finishes the addition. Neither host runs the installer again, or calls the job a success."""
+        cut = At(self, "run.promote.after-commit", lambda: self.lab.cut_power("dh1"))
+        job = self.said("grow", AT, "--no-block", address(4)).split()[0]
+        cut.join(400)
+        cut.done()
+        done = self.dhetcd("recover", "--takeover", job, host="dh2")
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn("the installer did not finish", self.job(job, "dh2")["text"])
+
+        self.lab.boot("dh1")
+        shown = self.ended()
+        self.assertEqual((shown["state"], self.lab.installer_runs()), ("failed", 1))
+        self.assertIn("the installer did not finish", shown["text"])
+        self.assert_voters(4)
+        self.assertIn("installation-unfinished", self.finding_ids())
+        self.typed(shown["unfinished_installation"]["finish"])
+        self.assertNotIn("installation-unfinished", self.finding_ids())
 
 
 class ProcessesAtNight(NightCase):
