@@ -94,6 +94,8 @@ login shell before the connection is established is ignored.
 	ended more than *KeepDays=* days (1 to 36500) before the two newest jobs. Refused or canceled jobs therefore never displace a
 	successful one that could still be rolled back. Stuck jobs are kept. Defaults: 20 and 90.
 
+	A notification needs the job's record. So with *KeepJobs=1*, the first of two jobs that are refused within a moment may not be reported.
+
 	A host applies its own values to its records and snapshots of other hosts' jobs.
 
 *KeepBackups=*
