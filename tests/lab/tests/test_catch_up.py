@@ -7,6 +7,7 @@ import unittest
 
 from history_case import BUILD, LOCK, SequenceCase
 from support import REFUSED, ROLLED_BACK, At, LabCase, address
+from upgrade import before_start
 
 from dhlab import by_hand, paths, run
 
@@ -127,11 +128,9 @@ class LockedHost(SequenceCase):
         self.assert_members("dh1", "dh2")
 
     def test_a_member_that_cannot_finish_ends_a_split(self):
-        folder = "/etc/systemd/system/dhetcd-host-.service.d"
-        self.add_and_lose("forward.finish.after-intent", f"""mkdir {folder}; cat >{folder}/fail.conf <<'END'
-[Service]
-ExecStartPre=/bin/sh -c 'case %n in *-Configure.*) exit 1;; esac'
-END""", REFUSED)
+        script = "install -D -m 0644 /root/fail.conf /etc/systemd/system/dhetcd-host-.service.d/fail.conf"
+        self.lab.write("dh3", "/root/fail.conf", before_start("*-Configure.*", "exit 1"))
+        self.add_and_lose("forward.finish.after-intent", script, REFUSED)
         self.wait_failure()
         self.split()
 

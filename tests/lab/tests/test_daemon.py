@@ -7,6 +7,7 @@ import time
 import unittest
 
 from support import CONF, REFUSED, STOP_DAEMON, SUCCEEDED, WARNING, LabCase
+from upgrade import holding
 
 
 class Daemon(LabCase):
@@ -36,15 +37,12 @@ class Daemon(LabCase):
         self.assertEqual(self.lab.exec("dh1", ["systemctl", "show", "--value", "-pNRestarts", "dhetcdd"]).stdout, "0\n")
 
     def test_a_state_that_cannot_be_saved_is_saved_later(self):
-        hold = "/run/systemd/system/dhetcd-job-.service.d/hold.conf"
-        self.lab.write("dh1", hold, "[Service]\nExecStartPre=/bin/sh -c 'until [ -e /etc/go ]; do sleep 1; done'\n")
-        self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm {hold} /etc/go; systemctl daemon-reload"])
-        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
-        job = self.dhetcd("backup", "--no-block").stdout.strip()
-        self.wait("the job runs", lambda: self.job(job)["state"] == "running")
+        with holding(self.lab, "dh1", "*", prefix="dhetcd-job-"):
+            job = self.dhetcd("backup", "--no-block").stdout.strip()
+            self.wait("the job runs", lambda: self.job(job)["state"] == "running")
+            record = f"/var/lib/dhetcd/jobs/{job}/job.json"
+            self.lab.exec("dh1", ["mount", "--bind", record, record])
 
-        record = f"/var/lib/dhetcd/jobs/{job}/job.json"
-        self.lab.exec("dh1", ["sh", "-ec", f"mount --bind {record} {record}; touch /etc/go"])
         self.wait("the daemon has warned", lambda: f"'succeeded' of job {job} could not be saved" in self.lab.journal(
             "dh1", f"--priority={WARNING}"))
         self.assertEqual(self.job(job)["state"], "running")

@@ -18,10 +18,15 @@ BUSCTL = ["busctl", "--json=short", "--timeout=180", "call", "org.dhetcd1", "/or
 SHAPE = {"dhetcd": False, "switches": {"ca": "same", "client_files": "old"}}  # that the earlier releases know
 
 
+def before_start(pattern, command):
+    """Returns a drop-in that runs the command first in each unit whose name matches."""
+    return f"[Service]\nExecStartPre=/bin/sh -c 'case %n in {pattern}) {command};; esac'\n"
+
+
 @contextlib.contextmanager
 def failing(lab, host, pattern):
     """The calls that change the host fail where their unit, dhetcd-host-JOB-STEP-METHOD, matches; jobs give up soon."""
-    lab.write(host, FAILING, f"[Service]\nExecStartPre=/bin/sh -c 'case %n in {pattern}) exit 1;; esac'\n")
+    lab.write(host, FAILING, before_start(pattern, "exit 1"))
     lab.exec(host, ["systemctl", "daemon-reload"])
     # A retry by the timer would end the stuck job before the test does.
     lab.write("dh1", NO_RETRY, "[Unit]\nConditionPathExists=/never\n")
@@ -34,13 +39,13 @@ def failing(lab, host, pattern):
 
 
 @contextlib.contextmanager
-def holding(lab, host, pattern):
-    """As failing(), but the calls wait. Gives a function that tells whether one does."""
+def holding(lab, host, pattern, prefix="dhetcd-host-"):
+    """The units PREFIX + PATTERN wait before they start. Gives a function that tells whether one does."""
     lab.write(host, "/etc/hold", "")
-    lab.write(host, FAILING, f"[Service]\nExecStartPre=/bin/sh -c "
-                             f"'case %n in {pattern}) while [ -e /etc/hold ]; do sleep 1; done;; esac'\n")
+    lab.write(host, f"/run/systemd/system/{prefix}.service.d/90-hold.conf",
+              before_start(pattern, "while [ -e /etc/hold ]; do sleep 1; done"))
     lab.exec(host, ["systemctl", "daemon-reload"])
-    yield lambda: lab.exec(host, ["systemctl", "list-units", "--no-legend", f"dhetcd-host-{pattern}"]).stdout
+    yield lambda: lab.exec(host, ["systemctl", "list-units", "--no-legend", prefix + pattern]).stdout
     lab.host(host).path("/etc/hold").unlink()
 
 
