@@ -74,11 +74,11 @@ precedence over an abbreviation.
 ## Changing the members
 
 *plan* [_VERB_] _ARGUMENT_..., *check* [_VERB_] _ARGUMENT_...
-	Show what _VERB_ would do with the same options: every step with its hosts and its rollback, the restarts, the expected time and
+	Show what _VERB_ would do with the same options: every step with its hosts, the restarts, the expected time and
 	outage, and the known defects of this etcd. _VERB_ is *remove*, *replace*, *defrag*, *renew*, *restore*, *prune-data* or *abandon*;
 	without it, the plan is that of *add*. "perhaps" marks what depends on the vendor's generator. The outage is an upper bound; see
-	OUTAGES in *dhetcd-steps*(7). Nothing is changed. The exit code is 1 if the job would be refused, and 75 if another job is
-	the cause.
+	OUTAGES in *dhetcd-steps*(7). *--json* adds each step's rollback. Nothing is changed. The exit code is 1 if the job would
+	be refused, and 75 if another job is the cause.
 
 *rehearse* _NODE_...
 	Try *add* without changing or restarting a member; see REHEARSING in *dhetcd-steps*(7). The exit code is the one expected of the

@@ -22,7 +22,8 @@ static const Column columns[] = {
         { "TIME", "time", .right = true },
         { "OUTAGE", "outage", .right = true, .colour = COLOUR_RED },
         { "RESTARTS", "restarts", .colour = COLOUR_YELLOW },
-        { "HOSTS", "hosts" },
+        { "HOSTS", "hosts", .spare = true },
+        { "DESCRIPTION", "title" },
 };
 
 /* How many hosts there are at most in one step. */
@@ -56,46 +57,23 @@ static json_t *step_to_row(const ForecastStep *s, size_t n_hosts) {
         json_t *time = s->skipped ? json_string("skipped") : json_sprintf("%us", s->seconds);
         json_t *hosts = strv_length(s->hosts) == n_hosts ? json_string("all") : json_from_strv(s->hosts);
 
-        return json_pack("{sI ss? so so so so}", "index", (json_int_t) s->index, "step", s->step, "time", time,
-                         "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts);
+        return json_pack("{sI ss? so so so so ss?}", "index", (json_int_t) s->index, "step", s->step, "time", time,
+                         "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts, "title",
+                         s->title);
 }
 
-/* Text is wrapped at words. */
-static void print_wrapped(const char *label, const char *text) {
-        size_t width = terminal_width(STDOUT_FILENO), column = 6 + text_width(label);
+/* A reason that several steps share is printed for the first of them. */
+static void print_reasons(const Forecast *forecast) {
+        _cleanup_strv_ char **printed = NULL;
 
-        width = width >= 40 ? width : 100;
-        printf("      %s%s%s", colour_on(1, COLOUR_GREY), label, colour_off(1));
-        while (*text) {
-                _cleanup_free_ char *word = strndup(text, strcspn(text, " "));
-                size_t w = text_width(word ?: "");
-
-                if (column + 1 + w > width) {
-                        fputs("\n        ", stdout);
-                        column = 8;
-                }
-                putchar(' ');
-                print_clean(stdout, word ?: "");
-                column += 1 + w;
-                text += strcspn(text, " ");
-                text += strspn(text, " ");
-        }
-        putchar('\n');
-}
-
-/* What is done for each node is shown for the first. */
-static void print_step_details(const Forecast *forecast, const char *first_node) {
         FOREACH_ITEM (s, forecast, steps) {
-                const char *why = s->why, *rollback = s->rollback, *node = s->node;
-
-                if (node && !streq(node, first_node))
+                if (!s->why || strv_contains(printed, s->why))
                         continue;
-                printf("%4u  %s%s%s (%s)\n", s->index, colour_on(1, COLOUR_BOLD), s->title ?: "?", colour_off(1),
-                       s->step ?: "?");
-                if (why)
-                        print_wrapped("-", why);
-                if (rollback)
-                        print_wrapped("Rollback:", rollback);
+
+                printf("%sStep %u: ", printed ? "" : "\n", s->index);
+                print_clean(stdout, s->why);
+                putchar('\n');
+                (void) (strv_append(&printed, s->why) < 0);
         }
 }
 
@@ -128,7 +106,6 @@ static void print_totals(const Forecast *forecast) {
 }
 
 static int print_planned_steps(const PlanAnswer *v) {
-        const char *first_node = v->nodes[0];
         const Forecast *forecast = v->forecast;
         _cleanup_json_ json_t *rows = json_array();
         int k;
@@ -137,8 +114,7 @@ static int print_planned_steps(const PlanAnswer *v) {
                 if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
                         return client_fail(-ENOMEM);
         k = table_show(columns, ELEMENTSOF(columns), rows);
-        putchar('\n');
-        print_step_details(forecast, first_node);
+        print_reasons(forecast);
         print_totals(forecast);
         return k;
 }

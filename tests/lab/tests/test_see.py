@@ -198,7 +198,8 @@ class See(LabCase):
         steps = [s["step"] for s in plan["steps"]]
         self.assertEqual((steps[0], steps[-1]), ("preflight", "unlock"))
         for step in plan["steps"]:
-            self.assertIn(f"({step['step']})", text)
+            self.assertRegex(text, rf"(?m)^ *{step['index']} +{step['step']} .* {re.escape(step['title'])}$")
+            self.assertEqual(text.count(f"  {step['title']}\n"), 1)
         self.assertEqual(plan["members_after"], 3)
         self.assertEqual([s["step"] for s in plan["steps"] if s["restarts"] and not s["perhaps"]], [])
         self.assertEqual(plan["outage_seconds"], 0)
@@ -278,7 +279,7 @@ class See(LabCase):
         self.look("schedule", "--no-check", address(3), "--on=2098-01-01")
         self.assert_table(["ID", "NAME", "ROLE", "DB SIZE", "INDEX", "LAG", "HEALTH"], ["ADDRESS", "VERSION", "IN USE"], "cluster")
         for options in ([], ["--restart=always"]):
-            self.assert_table(["#", "STEP", "TIME", "OUTAGE", "RESTARTS"], ["HOSTS"], *options, "plan", address(3))
+            self.assert_table(["#", "STEP", "TIME", "OUTAGE", "RESTARTS", "DESCRIPTION"], ["HOSTS"], *options, "plan", address(3))
         self.assert_table(["NEXT", "ON", "UNTIL", "NODES"], [], "schedule")
         self.assert_table(["NEXT", "ON", "UNTIL", "NODES"], [], "list")
         self.look("unschedule", address(3))
