@@ -160,15 +160,12 @@ static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **p
 }
 
 void forecast_warn_of_leases(Work *w, bool pause) {
-        if (!pause && w->renews_without_token)
-                return;
-
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                   "A restart of etcd can cost a running client its lease%s%s%s. A dispatcher of Deephaven that loses "
-                   "its lease ends all its workers",
-                   pause ? " if that runs out before the client has reconnected" : "",
-                   pause && !w->renews_without_token ? ", or" : "",
-                   w->renews_without_token ? "" : " if the client only renews it, and so does not log in again");
+        work_event(
+                w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                "A restart of etcd can cost a running client its lease if %s%s. A dispatcher of Deephaven that loses "
+                "its lease ends all its workers",
+                pause ? "that runs out before the client has reconnected" : "the client knows no other member",
+                w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
 }
 
 static void announce_restarts(Work *w, const Forecast *forecast) {

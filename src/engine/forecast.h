@@ -19,7 +19,7 @@ unsigned forecast_request_timeout(const Work *w);
 unsigned forecast_stop_seconds(const Work *w);
 unsigned forecast_pause_seconds(const Work *w);
 
-/* Says what a restart can cost Deephaven, if anything. With `pause` the cluster takes no writes meanwhile. */
+/* Says what a restart can cost Deephaven. With `pause` the cluster takes no writes meanwhile. */
 void forecast_warn_of_leases(Work *w, bool pause);
 
 /* Returns how long one member's restart takes, until it has rejoined. */
