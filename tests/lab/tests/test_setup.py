@@ -143,11 +143,13 @@ class FiveCommands(SetupCase):
         job = self.newest_job()["job"]
         self.assertIn(job, self.type(f"{shell} {listing}"))
         said = self.type(f"{shell} {journal}".replace("=JOB", f"={job}"))
+        self.assertIn("--no-pager", journal)  # a pager would cut each line before the name of who asked
         for words in ("alice", f"Job {job} is done"):
             self.assertIn(words, said)
         self.assertNotIn("Failed to start", said)
         last_line = re.search(r"should end with:\n\n```\n(.*)", self.page)[1]
         self.assertIn(last_line, self.type(f"{shell} {cluster}").strip().splitlines()[-1])
+        self.assertIn("Nothing is wrong", self.type(f"{shell} dhetcd doctor"))
         said = self.type(f"sudo dhetcd show {job}")
         self.assertIn("succeeded", said)
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
