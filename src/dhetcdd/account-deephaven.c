@@ -94,25 +94,21 @@ static int add_service(JobView *view, const char *label, const ProcessNote *proc
 }
 
 static int add_services_of_host(JobView *view, size_t condition, const Services *s) {
-        _cleanup_free_ char *list = NULL, *status = NULL, *word_list = NULL, *loop = NULL;
-        _cleanup_free_ char *call =
-                monit_command(s->items->account, condition == 0 ? "start" : "status", /* name= */ NULL);
-        _cleanup_strv_ char **names = NULL, **words = NULL, **statuses = NULL;
+        _cleanup_free_ char *list = NULL, *status = NULL, *loop = NULL;
+        _cleanup_strv_ char **names = NULL, **known = NULL, **statuses = NULL;
 
         FOREACH_ITEM (process, s, items) {
                 if (strv_append(&names, process->name ?: "?") < 0 ||
                     strv_append_once(&statuses, process->status ?: "?") < 0)
                         return -ENOMEM;
-                if (process_name_is_valid(process->name) && !process->unknown &&
-                    strv_append(&words, PROCESS_WORD(process->name)) < 0)
+                if (process->name && !process->unknown && strv_append(&known, process->name) < 0)
                         return -ENOMEM;
         }
 
         list = strv_join(names, ", ");
         status = strv_join(statuses, "; ");
-        word_list = strv_join(words, " ");
-        if (words && word_list && call)
-                loop = format("for name in %s; do %s \"$name\"; done", word_list, call);
+        if (known)
+                loop = monit_command_for_each(s->items->account, condition == 0 ? "start" : "status", known);
         return add_service(view, conditions[condition].label,
                            &(ProcessNote){ s->items->host, list, status, loop ?: s->items->command });
 }

@@ -119,7 +119,7 @@ static int by_age(const void *a, const void *b) {
         return (x->usec > y->usec) - (x->usec < y->usec);
 }
 
-static int find_folders(HostFacts *facts, const char *also_in) {
+int set_aside_find(HostFacts *facts, bool with_displaced) {
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_strv_ char **in_use = NULL;
         DataPlace vendors = {}, own = {};
@@ -139,7 +139,7 @@ static int find_folders(HostFacts *facts, const char *also_in) {
 
         (void) (data_place_find(DH_ETCD_DATA_PARENT, &vendors, NULL) < 0);
         (void) (data_place_find_own(&own, NULL) < 0);
-        const char *const directories[] = { vendors.path, own.parent, own.path, also_in };
+        const char *const directories[] = { vendors.path, own.parent, own.path, with_displaced ? DISPLACED_DIR : "" };
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 if (!*directories[i] || (i > 0 && streq(directories[i], vendors.path)))
                         continue;
@@ -151,14 +151,6 @@ static int find_folders(HostFacts *facts, const char *also_in) {
 
         qsort(facts->set_aside, facts->n_set_aside, sizeof(AsideFacts), by_age);
         return 0;
-}
-
-int set_aside_find(HostFacts *facts) {
-        return find_folders(facts, "");
-}
-
-int set_aside_find_with_displaced(HostFacts *facts) {
-        return find_folders(facts, DISPLACED_DIR);
 }
 
 int set_aside_remove(const AsideFacts *folder, Error **reterr) {

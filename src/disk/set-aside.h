@@ -6,10 +6,7 @@
 
 #include "protocol/host-facts.h"
 
-/* Sets the fact "set_aside", the oldest folder first. */
-int set_aside_find(HostFacts *facts) _must_check_;
-
-/* The list also gets each job's folder of displaced files, which "dhetcd prune-data" deletes too. */
-int set_aside_find_with_displaced(HostFacts *facts) _must_check_;
+/* Sets the fact "set_aside", the oldest folder first. `with_displaced` adds each job's folder of displaced files. */
+int set_aside_find(HostFacts *facts, bool with_displaced) _must_check_;
 
 int set_aside_remove(const AsideFacts *folder, Error **reterr) _must_check_;

@@ -45,23 +45,27 @@ static void warn_of_version(Work *w, const ClusterStatus *cluster) {
                         return version_hazards(member->figures->version, w->reporter.warnings, w->reporter.remarks);
 }
 
-/* Only the hosts themselves can tell whether two members are really apart. */
-static int ask_hosts_about_peers(Work *w, View *v, Error **reterr) {
-        int r;
-
-        r = view_gather_installation(w, v, reterr);
-        if (r < 0)
-                return r;
-
-        return view_gather_survey(w, 0, v);
-}
-
 /* In trouble the answer must not wait for a host. */
 static bool may_have_clients_behind(View *v) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (!member_works(m))
                         return false;
         return access(DH_MONIT, F_OK) == 0 && inspect_member_ages(v);
+}
+
+/* Only the hosts can tell whether two members are really apart, and when Deephaven's processes began. */
+static int ask_hosts_if_needed(Work *w, View *v, Error **reterr) {
+        bool apart = !w->request->nodes && view_has_voters_apart(v);
+        int r;
+
+        if (!apart && (w->shows_plan || !may_have_clients_behind(v)))
+                return 0;
+
+        r = view_gather_installation(w, v, reterr);
+        if (r < 0)
+                return r;
+
+        return apart ? view_gather_survey(w, 0, v) : view_gather_deephaven(w, v);
 }
 
 static int cluster_status(Work *w, ClusterStatus *ret, Error **reterr) {
@@ -77,19 +81,9 @@ static int cluster_status(Work *w, ClusterStatus *ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!w->request->nodes && view_has_voters_apart(&v)) {
-                r = ask_hosts_about_peers(w, &v, reterr);
-                if (r < 0)
-                        return r;
-        } else if (!w->shows_plan && may_have_clients_behind(&v)) {
-                r = view_gather_installation(w, &v, reterr);
-                if (r < 0)
-                        return r;
-
-                r = view_gather_deephaven(w, &v);
-                if (r < 0)
-                        return r;
-        }
+        r = ask_hosts_if_needed(w, &v, reterr);
+        if (r < 0)
+                return r;
 
         return view_cluster_status(&v, ret);
 }

@@ -11,10 +11,7 @@ static unsigned version_number(const char *version) {
 #define V(major, minor, patch) (((major) *1000U + (minor)) * 1000U + (patch))
 
 bool version_same_minor(const char *a, const char *b) {
-        const char *dot = strchr(a, '.');
-        size_t n = dot ? (size_t) (dot + 1 - a) + strcspn(dot + 1, ".") : strlen(a);
-
-        return strncmp(a, b, n) == 0 && (b[n] == '.' || b[n] == '\0');
+        return version_number(a) > 0 && version_number(a) / V(0, 1, 0) == version_number(b) / V(0, 1, 0);
 }
 
 bool version_stops_at_once(const char *version) {

@@ -103,20 +103,8 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
 
 /* "restart all" keeps the vendor's order, but would also start a service that a person has stopped. */
 char *restart_command(const DeephavenFacts *node, char *const *names) {
-        _cleanup_free_ char *call = monit_command(node->admin, "restart", /* name= */ NULL), *list = NULL;
-        _cleanup_strv_ char **words = NULL;
-        bool all = true;
-
         FOREACH_ITEM (process, node, processes)
                 if (process->stopped || (process_is_client(process) && !strv_contains(names, process->name)))
-                        all = false;
-        if (all)
-                return monit_command(node->admin, "restart all", /* name= */ NULL);
-
-        STRV_FOREACH (name, names)
-                if (process_name_is_valid(*name) && strv_append(&words, PROCESS_WORD(*name)) < 0)
-                        return NULL;
-
-        list = strv_join(words, " ");
-        return call && list ? format("for name in %s; do %s \"$name\"; done", list, call) : NULL;
+                        return monit_command_for_each(node->admin, "restart", names);
+        return monit_command(node->admin, "restart all", /* name= */ NULL);
 }

@@ -56,18 +56,14 @@ static int describe_member(const View *v, const ViewMember *m, Pool **pool, Memb
 }
 
 static int list_clients_behind(const View *v, Pool **pool, ClusterStatus *status) {
-        size_t n = v->n_hosts + v->n_further_nodes;
-
-        status->clients_behind = pool_calloc(pool, n, sizeof(ClientsBehind));
+        status->clients_behind = pool_calloc(pool, v->n_hosts + v->n_further_nodes, sizeof(ClientsBehind));
         if (!status->clients_behind)
                 return -ENOMEM;
 
-        for (size_t i = 0; i < n; i++) {
-                const DeephavenFacts *node =
-                        i < v->n_hosts ? &v->hosts[i].deephaven : v->further_nodes + i - v->n_hosts;
-                int r;
+        for (size_t i = 0; view_node(v, i); i++) {
+                int r = node_clients_behind(v, view_node(v, i), pool,
+                                            status->clients_behind + status->n_clients_behind);
 
-                r = node_clients_behind(v, node, pool, status->clients_behind + status->n_clients_behind);
                 if (r < 0)
                         return r;
                 status->n_clients_behind += (size_t) r;

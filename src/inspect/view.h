@@ -234,6 +234,13 @@ const ViewHost *view_client_verifier(const View *v, const ViewHost *h);
 
 const ViewHost *view_newest_backup(const View *v); /* the examined host that has it; NULL: none has one */
 
+/* Returns Deephaven's facts of a host of the view, or after those of a further node; NULL after the last one. */
+static inline const DeephavenFacts *view_node(const View *v, size_t i) {
+        if (i < v->n_hosts)
+                return &v->hosts[i].deephaven;
+        return i - v->n_hosts < v->n_further_nodes ? v->further_nodes + i - v->n_hosts : NULL;
+}
+
 static inline bool view_loses_serving_member(const View *v) {
         const ViewMember *m = v->job.leaving ? view_member_by_id(v, v->job.leaving) : NULL;
 

@@ -47,7 +47,7 @@ const DeephavenProcess *deephaven_find_process(const DeephavenFacts *facts, cons
 
 bool processes_are_alive(const DeephavenFacts *facts) {
         FOREACH_ITEM (process, facts, processes)
-                if (!process->unreported && !process->other_type && process_is_alive(process))
+                if (process_is_client(process))
                         return true;
         return false;
 }
@@ -73,6 +73,9 @@ bool process_name_is_valid(const char *name) {
                !strstr(words, " down ");
 }
 
+/* Returns a name as one word of a shell command. The result is valid until the block ends. */
+#define PROCESS_WORD(name) (monit_word_is_plain(name) ? (name) : SHELL_QUOTED(name))
+
 char *monit_command(const char *admin, const char *verb, const char *name) {
         _cleanup_free_ char *words = process_name_is_valid(name) ? format("%s %s", verb, PROCESS_WORD(name))
                                                                  : strdup(name ? "summary" : verb);
@@ -82,4 +85,18 @@ char *monit_command(const char *admin, const char *verb, const char *name) {
         if (!monit_word_is_plain(admin))
                 return format(DH_MONIT " %s", words);
         return format("sudo -u %s " DH_MONIT " %s", admin, words);
+}
+
+char *monit_command_for_each(const char *admin, const char *verb, char *const *names) {
+        _cleanup_free_ char *call = monit_command(admin, verb, /* name= */ NULL), *list = NULL;
+        _cleanup_strv_ char **words = NULL;
+
+        STRV_FOREACH (name, names)
+                if (process_name_is_valid(*name) && strv_append(&words, PROCESS_WORD(*name)) < 0)
+                        return NULL;
+        if (!words)
+                return monit_command(admin, "summary", /* name= */ NULL);
+
+        list = strv_join(words, " ");
+        return call && list ? format("for name in %s; do %s \"$name\"; done", list, call) : NULL;
 }

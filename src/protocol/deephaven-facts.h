@@ -65,10 +65,11 @@ void process_set_ended(DeephavenProcess *process, const char *status);
 /* Returns whether a name can be an argument of dh_monit that means one service. */
 bool process_name_is_valid(const char *name);
 
-/* Returns a name as one word of a shell command. The result is valid until the block ends. */
-#define PROCESS_WORD(name) (monit_word_is_plain(name) ? (name) : SHELL_QUOTED(name))
 bool monit_word_is_plain(const char *word);
 
 /* Returns "sudo -u ADMIN dh_monit VERB NAME". `admin` and `name` may be NULL. A name that dh_monit could mistake gives
  * the command that lists all services. Caller frees; NULL on OOM. */
 char *monit_command(const char *admin, const char *verb, const char *name);
+
+/* The same for several services, as a loop of the shell. */
+char *monit_command_for_each(const char *admin, const char *verb, char *const *names);

@@ -127,7 +127,7 @@ int removal_list_copies(void) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r = 0;
 
-        RET_GATHER(r, set_aside_find(&facts));
+        RET_GATHER(r, set_aside_find(&facts, /* with_displaced= */ false));
         FOREACH_ITEM (folder, &facts, set_aside)
                 printf("%s (set aside by job %s)\n", folder->path, folder->job);
 

@@ -46,8 +46,11 @@ void etcd_note_trouble(Work *w) {
         while (trouble.state && !streq(trouble.state, ETCD_UNKNOWN) && now_boot() < deadline &&
                work_sleep(w, VERIFY_INTERVAL) >= 0);
 
+        if (!trouble.state && !earlier)
+                return;
+
         /* The installer's host may be outside the cluster, and have no root client. */
-        if (trouble.state ? streq(trouble.state, ETCD_UNKNOWN) && (earlier || !txn_is_back(w->transaction)) : !earlier)
+        if (streq(trouble.state, ETCD_UNKNOWN) && (earlier || !txn_is_back(w->transaction)))
                 return;
 
         trouble.members = pool_calloc(&v.pool, v.cluster.n_members, sizeof(ProcessNote));

@@ -63,8 +63,6 @@ static void ask_kernel(DeephavenFacts *facts) {
         uint64_t changed = clients_changed_at();
 
         FOREACH_ITEM (process, facts, processes) {
-                uint64_t began;
-
                 if (process->pid == 0)
                         continue;
 
@@ -73,10 +71,9 @@ static void ask_kernel(DeephavenFacts *facts) {
                         continue;
                 }
 
-                began = process_began_at(process->pid);
-                process->began_usec = began;
-                process->dated = began > 0;
-                process->outdated = began > 0 && began < changed;
+                process->began_usec = process_began_at(process->pid);
+                process->dated = process->began_usec > 0;
+                process->outdated = process->dated && process->began_usec < changed;
         }
 }
 

@@ -605,7 +605,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         ret->outline = pool_take_json(&ret->pool, host_outline());
         ret->cluster_id = cluster_id(&ret->pool);
         add_config(ret, &unit);
-        (void) (set_aside_find_with_displaced(ret) < 0);
+        (void) (set_aside_find(ret, /* with_displaced= */ true) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
         add_unit(ret, &unit);
         add_account(ret, &unit);

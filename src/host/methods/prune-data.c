@@ -13,7 +13,7 @@ int prune_data_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         int r;
 
-        r = set_aside_find_with_displaced(&facts);
+        r = set_aside_find(&facts, /* with_displaced= */ true);
         if (r < 0)
                 return fail(reterr, r, "the data that was set aside cannot be listed: %s", strerror(-r));
 

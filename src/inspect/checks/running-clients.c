@@ -5,15 +5,6 @@
 #include "inspect/running-clients.h"
 #include "subjects.h"
 
-typedef void NodeCheck(Examiner *e, const DeephavenFacts *node);
-
-static void check_nodes(Examiner *e, NodeCheck *check) {
-        FOREACH_VIEW_HOST (h, e->view)
-                check(e, &h->deephaven);
-        FOREACH_ITEM (node, e->view, further_nodes)
-                check(e, node);
-}
-
 static void report_behind(Examiner *e, const DeephavenFacts *node) {
         _cleanup_free_ char *names = NULL, *members = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -31,7 +22,8 @@ static void report_behind(Examiner *e, const DeephavenFacts *node) {
 }
 
 void check_clients_behind(Examiner *e) {
-        check_nodes(e, report_behind);
+        for (size_t i = 0; view_node(e->view, i); i++)
+                report_behind(e, view_node(e->view, i));
 }
 
 static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
@@ -57,20 +49,15 @@ static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge kn
                         refuses ? " # or add --force, and restart them afterwards" : "");
 }
 
-static void report_certain(Examiner *e, const DeephavenFacts *node) {
-        report_cut_off(e, node, KNOWS_NOT);
-}
-
-static void report_possible(Examiner *e, const DeephavenFacts *node) {
-        report_cut_off(e, node, MAY_KNOW);
-}
-
 /* The row that refuses is silent with --force, and the row that warns takes its place. */
 void check_clients_cut_off(Examiner *e) {
         bool refuses = e->check->at[e->moment] == EFFECT_REFUSE;
 
-        if (view_loses_serving_member(e->view) && refuses != e->view->job.force)
-                check_nodes(e, report_certain);
+        if (!view_loses_serving_member(e->view) || refuses == e->view->job.force)
+                return;
+
+        for (size_t i = 0; view_node(e->view, i); i++)
+                report_cut_off(e, view_node(e->view, i), KNOWS_NOT);
 }
 
 static bool has_unasked_node(const View *v) {
@@ -90,7 +77,8 @@ void check_clients_at_risk(Examiner *e) {
         if (!view_loses_serving_member(v))
                 return;
 
-        check_nodes(e, report_possible);
+        for (size_t i = 0; view_node(v, i); i++)
+                report_cut_off(e, view_node(v, i), MAY_KNOW);
         if (!has_unasked_node(v) || process_knows_remaining(v, &(DeephavenFacts){}, &(DeephavenProcess){}) == KNOWS)
                 return;
 
