@@ -250,8 +250,8 @@ each 10 MiB of the database. It assumes that clients hold watches: except from 3
 timeouts for them, and takes no new call meanwhile. A Java client may take some seconds longer to reconnect.
 
 A restart can cost a client its lease, and a dispatcher of Deephaven then ends all its workers. The plan and the job say which client is at risk: in a
-pause every one, and otherwise one that knows no other member. From 3.4.42, 3.5.28 and 3.6.9 on, etcd also refuses to renew a lease with a token that the member has forgotten, and
-jetcd logs in again only after another kind of call.
+pause every one, and otherwise one that knows no other member. From 3.4.42, 3.5.28 and 3.6.9 on, etcd also refuses to renew a lease with a token
+that the member has forgotten, and jetcd logs in again only after another kind of call.
 
 # THE INSTALLED ETCD
 
