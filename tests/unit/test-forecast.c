@@ -141,12 +141,12 @@ static void test_what_a_restart_can_cost(void **state) {
                 const char *kind;
                 unsigned members;
                 const char *version;
-                bool by_pause, by_token;
+                bool by_pause, by_endpoint, by_token;
         } table[] = {
-                { "add", 1, "3.5.16", true, false },     { "add", 1, "3.5.28", true, true },
-                { "defrag", 3, "3.5.27", false, false }, { "defrag", 3, "3.5.28", false, true },
-                { "renew", 3, "3.6.8", false, false },   { "renew", 3, "3.7.5", false, true },
-                { "remove", 3, "3.7.5", false, false },
+                { "add", 1, "3.5.16", true, false, false },    { "add", 1, "3.5.28", true, false, true },
+                { "defrag", 3, "3.5.27", false, true, false }, { "defrag", 3, "3.5.28", false, true, true },
+                { "renew", 3, "3.6.8", false, true, false },   { "renew", 3, "3.7.5", false, true, true },
+                { "remove", 3, "3.7.5", false, false, false },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {
@@ -157,8 +157,9 @@ static void test_what_a_restart_can_cost(void **state) {
                 assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
                 note = json_string_value(json_array_get(w->reporter.warnings, 0)) ?: "";
                 assert_int_equal(!!strstr(note, "runs out"), table[i].by_pause);
+                assert_int_equal(!!strstr(note, "knows no other member"), table[i].by_endpoint);
                 assert_int_equal(!!strstr(note, "only renews"), table[i].by_token);
-                assert_int_equal(!!strstr(note, "ends all its workers"), table[i].by_pause || table[i].by_token);
+                assert_int_equal(!!strstr(note, "ends all its workers"), table[i].by_pause || table[i].by_endpoint);
         }
 }
 

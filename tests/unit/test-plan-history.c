@@ -168,6 +168,14 @@ static void test_steps_of_1_4_0(void **state) {
         assert_order_is_kept(&grow);
 }
 
+/* The other plans of 1.5.0 are those of 1.4.0. */
+static void test_steps_of_1_5_0(void **state) {
+        static const Released grow = { &kind_grow,
+                                       "examine first-backup prepare-installer install " ADDITION " install-again" };
+
+        assert_order_is_kept(&grow);
+}
+
 /* A step that is taken for another one would report that one's progress. */
 static void test_steps_are_told_apart(void **state) {
         FOREACH_JOB_KIND (kind) {
@@ -184,9 +192,10 @@ static void test_steps_are_told_apart(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_steps_of_1_0_0), cmocka_unit_test(test_steps_of_1_1_0),
-                cmocka_unit_test(test_steps_of_1_2_0), cmocka_unit_test(test_steps_of_1_3_0),
-                cmocka_unit_test(test_steps_of_1_4_0), cmocka_unit_test(test_steps_are_told_apart),
+                cmocka_unit_test(test_steps_of_1_0_0),       cmocka_unit_test(test_steps_of_1_1_0),
+                cmocka_unit_test(test_steps_of_1_2_0),       cmocka_unit_test(test_steps_of_1_3_0),
+                cmocka_unit_test(test_steps_of_1_4_0),       cmocka_unit_test(test_steps_of_1_5_0),
+                cmocka_unit_test(test_steps_are_told_apart),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
