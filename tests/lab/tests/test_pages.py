@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The commands of the manual, as they are printed, on hosts that have only the package's file and no ssh keys."""
+"""The commands of the manual, as they are printed, on hosts that have only the package's file and no ssh keys of dhetcd."""
 
 import itertools
 import json
@@ -67,7 +67,9 @@ class Pages(PagesCase):
         deb = releases.present_package()
         version = run.run(["dpkg-deb", "-f", deb, "Version"]).stdout.strip()
         for host in self.lab.hosts:
-            host.exec(["rm", "-r", "/etc/dhetcd", "/root/.ssh", "/etc/ssh/ssh_known_hosts"])
+            host.exec(["rm", "-r", "/etc/dhetcd"])
+            # The installer's ssh works, by the hosts' names. dhetcd uses their addresses, and knows no key.
+            host.exec(["sed", "-i", "s/,[0-9.]* / /", "/etc/ssh/ssh_known_hosts"])
             shutil.copy(deb, host.path("/root") / f"dhetcd_{version}_amd64.deb")
         for path in ("/opt/deephaven/installer/cluster.cnf", "/etc/sysconfig/deephaven/cluster.cnf"):
             self.lab.write("dh1", path, provision.cluster_cnf(self.lab.hosts[:1], generated=True))

@@ -408,6 +408,7 @@ class LeavingHosts(SetupCase):
 
     def test_remove_and_replace(self):
         # Root's own ssh has no key at first. The members are left out, so dh1 goes on with the login that they accept.
+        self.sh("dh1", "rm /root/.ssh/config")
         done = self.dhetcd("setup", "--yes")
         self.assertEqual(done.returncode, REFUSED)
         self.assertIn("It keeps its earlier login", done.stderr)

@@ -34,6 +34,8 @@ class StoppingCase(KindCase):
         for name, dependencies in SITE.items():
             self.lab.write(host, f"{UNITS}/{name}.service",
                            f"[Unit]\n{dependencies}\n[Service]\nExecStart=/bin/sleep infinity\n")
+        # Without a quorum etcd is not ready, and systemd drops the units' queued starts when etcd's start times out.
+        self.lab.write(host, f"{UNITS}/dh-etcd.service.d/site.conf", "[Service]\nTimeoutStartSec=15min\n")
         self.systemctl(host, "daemon-reload")
         self.systemctl(host, "start", *RUNNING)
 

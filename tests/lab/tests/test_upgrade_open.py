@@ -8,8 +8,6 @@ from kinds import KindCase
 from support import address
 from upgrade import SHAPE, VERSION, UpgradeCase, holding
 
-from dhlab import releases
-
 
 class OpenJobs(KindCase, UpgradeCase):
     """Each is left open just before and just after its point of no return. dh2 keeps the release throughout."""
@@ -37,7 +35,7 @@ class OpenJobs(KindCase, UpgradeCase):
     def downgrade(self, host):
         """1.1.0 has no dhetcd-history.service. One that ran while its file went away would leave its folder behind."""
         host.exec(["systemctl", "mask", "--runtime", "--now", "dhetcd-history"])
-        releases.install(host, self.old)
+        super().downgrade(host)
         host.exec(["systemctl", "unmask", "--runtime", "dhetcd-history"])
 
     def check(self, name):

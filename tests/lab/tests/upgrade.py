@@ -65,7 +65,10 @@ class UpgradeCase(LabCase):
         cls.new_lab()
 
     def setUp(self):
-        self.lab.all(lambda host: releases.install(host, self.old))
+        self.lab.all(self.downgrade)
+
+    def downgrade(self, host):
+        releases.install(host, self.old)
 
     def upgrade(self, *hosts):
         for host in hosts or [h.name for h in self.lab.hosts]:
