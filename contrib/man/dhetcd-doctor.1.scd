@@ -69,7 +69,7 @@ host's findings with the same ID.
 	A member does not start, and its journal reports a damaged database or WAL.
 
 *data-set-aside*
-	A note: a job has moved data aside or displaced files, which *dhetcd prune-data* deletes.
+	A note: a job has moved data aside, or has displaced at least 1 MiB of files, which *dhetcd prune-data* deletes.
 
 *room-low*
 	A member's disk lacks the space for its WAL files (seven of 64 MiB, and at least two more than it has) and for the database to grow by a
@@ -211,7 +211,8 @@ host's findings with the same ID.
 The remaining checks run only if the backup's or the doctor's timer is enabled.
 
 *backup-unverified*, *backup-not-copied*
-	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for.
+	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for. After an
+	addition of a node with _dhetcd-backup.timer_, both wait for the next nightly backup, for at most 26 hours.
 
 *single-job-host*
 	No other member can log in to all hosts, so none could take a job over.

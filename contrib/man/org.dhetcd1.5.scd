@@ -56,8 +56,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 *Probe*() → (_s_ json)
 	Returns the members and their status as *cluster*, or *error* if this host has no root client. The result also has *cluster_id*,
 	*fault_tolerance* (of the voters that are connected to each other), *foreign_endpoints* (at which another cluster answers) and *login_refused*.
-	*clients_behind*, if present, has for each *host* the running *processes* that began before the *unknown_members* were added, and the
-	*command* that restarts them.
+	*clients_behind*, if present, has for each *host* the running *processes* that began before the *unknown_members* were added, a
+	*text* that says so, and the *command* that restarts them.
 	A member that answers has *certificate_expires_usec*, or null.
 
 *Resolve*(_s_ name, _b_ member) → (_s_ json)

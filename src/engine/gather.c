@@ -228,11 +228,10 @@ static int examine_hosts(Work *w, View *v) {
 
 int view_gather_deephaven(Work *w, View *v) {
         const SshOptions ssh = work_ssh_options(w);
-        _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
         int r;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
+        r = work_inspected_hosts(w, HOSTS_PRESENT, &v->pool, &hosts);
         if (r < 0)
                 return r;
 

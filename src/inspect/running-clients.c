@@ -82,7 +82,7 @@ Knowledge process_knows_remaining(const View *v, const DeephavenFacts *node, con
 
 int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) {
         _cleanup_strv_ char **names = NULL, **lacked = NULL;
-        _cleanup_free_ char *command = NULL;
+        _cleanup_free_ char *processes = NULL, *members = NULL;
 
         FOREACH_ITEM (process, node, processes)
                 FOREACH_VIEW_MEMBER (m, v) {
@@ -95,10 +95,13 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
         if (!names)
                 return 0;
 
-        command = restart_command(node, names);
-        *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, names), pool_texts(pool, lacked),
-                                pool_text(pool, command) };
-        return ret->processes && ret->unknown_members && ret->command ? 1 : -ENOMEM;
+        processes = strv_join(names, ", ");
+        members = strv_join(lacked, ", ");
+        *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, names), pool_texts(pool, lacked) };
+        ret->text = pool_format(pool, "%s began before the addition of %s, and cannot fail over there",
+                                processes ?: "?", members ?: "?");
+        ret->command = pool_take(pool, restart_command(node, names));
+        return ret->processes && ret->unknown_members && ret->text && ret->command ? 1 : -ENOMEM;
 }
 
 /* "restart all" keeps the vendor's order, but would also start a service that a person has stopped. */

@@ -26,7 +26,8 @@ DEFINE_RECORD(MemberStatus, member_status,
         FIELD(error, .empty = EMPTY_NULL),
         FIELD_RECORD(figures, member_figures, .flat = true));
 
-DEFINE_RECORD(ClientsBehind, clients_behind, FIELD(host), FIELD(processes), FIELD(unknown_members), FIELD(command));
+DEFINE_RECORD(ClientsBehind, clients_behind, FIELD(host), FIELD(processes), FIELD(unknown_members), FIELD(text),
+        FIELD(command));
 
 DEFINE_RECORD(ClusterStatus, cluster_status,
         FIELD_LIST(members, member_status),

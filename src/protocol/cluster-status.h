@@ -29,7 +29,7 @@ DECLARE_RECORD_PART(MemberStatus, member_status);
 typedef struct ClientsBehind {
         const char *host;
         char *const *processes, *const *unknown_members;
-        const char *command;
+        const char *text, *command;
 } ClientsBehind;
 DECLARE_RECORD_PART(ClientsBehind, clients_behind);
 

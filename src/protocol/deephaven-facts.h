@@ -64,8 +64,7 @@ void process_set_ended(DeephavenProcess *process, const char *status);
 
 /* Returns whether a name can be an argument of dh_monit that means one service. */
 bool process_name_is_valid(const char *name);
-
-bool monit_word_is_plain(const char *word);
+bool monit_word_is_plain(const char *word); /* it needs no quoting */
 
 /* Returns "sudo -u ADMIN dh_monit VERB NAME". `admin` and `name` may be NULL. A name that dh_monit could mistake gives
  * the command that lists all services. Caller frees; NULL on OOM. */

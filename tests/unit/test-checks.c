@@ -4,6 +4,7 @@
 
 #include "issue-certificate.h"
 #include "test-util.h"
+#include "protocol/displaced.h"
 #include "view-fixture.h"
 #include "basic/advice.h"
 
@@ -1225,6 +1226,38 @@ static void test_running_clients(void **state) {
         assert_refusal(0, note, "x began before the addition of 10.0.0.2");
 }
 
+static void test_first_night_after_an_addition(void **state) {
+        static const struct {
+                unsigned hours_ago;
+                const char *backup, *words;
+        } rows[] = { { 1, "{'nightly':true}", NULL },
+                     { 27, "{'nightly':true}", "passed a verification" },
+                     { 1, "{}", "passed a verification" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *joined =
+                        format("%" PRIu64, (uint64_t) (NOW - rows[i].hours_ago * 3600 * USEC_PER_SEC));
+                const Change set[CHANGES_MAX] = { { F "nights", "{'doctor_timer':true}" },
+                                                  { F "backup", rows[i].backup },
+                                                  { M "joined", joined },
+                                                  { M "by_job", "true" } };
+                _cleanup_free_ char *said = messages_of("backup-unverified", MOMENT_DOCTOR, set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
+static void test_few_displaced_files_take_no_room(void **state) {
+        const Change set[CHANGES_MAX] = {
+                { F "set_aside", "[{'path':'" DISPLACED_DIR "/0badcafe','job':'0badcafe','bytes':4096},"
+                                 "{'path':'" DISPLACED_DIR "/0badf00d','job':'0badf00d','bytes':3145728}]" }
+        };
+        _cleanup_free_ char *said = messages_of("data-set-aside", MOMENT_DOCTOR, set);
+
+        assert_non_null(strstr(said, "0badf00d"));
+        assert_null(strstr(said, "0badcafe"));
+}
+
 static void test_next_boot(void **state) {
         static const struct {
                 const char *words;
@@ -1544,6 +1577,8 @@ int main(void) {
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_running_clients),
+                cmocka_unit_test(test_first_night_after_an_addition),
+                cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_commands_of_a_finding),
                 cmocka_unit_test(test_baseline),

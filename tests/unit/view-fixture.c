@@ -163,6 +163,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
         (void) (host_facts_read(json_object_get(entry, "facts"), &h->facts, NULL) < 0);
         (void) (survey_answer_read(json_object_get(entry, "survey"), &h->survey, NULL) < 0);
         (void) (deephaven_facts_read(json_object_get(entry, "deephaven"), &h->deephaven, NULL) < 0);
+        h->deephaven.host = h->address;
         h->survey_error = read_error(entry, "survey_error");
         if (json_get_string(entry, "logs"))
                 assert_int_equal(strv_append(&h->journal, json_get_string(entry, "logs")), 0);

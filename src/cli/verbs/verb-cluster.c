@@ -74,11 +74,8 @@ static void print_foreign_endpoints(const ClusterStatus *cluster) {
 
 static void print_clients_behind(const ClusterStatus *cluster) {
         FOREACH_ITEM (behind, cluster, clients_behind) {
-                _cleanup_free_ char *names = strv_join(behind->processes, ", ");
-                _cleanup_free_ char *members = strv_join(behind->unknown_members, ", ");
-                _cleanup_free_ char *text =
-                        format("On %s, %s began before the addition of %s, and cannot fail over there. Restart: %s",
-                               behind->host ?: "?", names ?: "?", members ?: "?", behind->command ?: "?");
+                _cleanup_free_ char *text = format("On %s, %s. Restart: %s", behind->host ?: "?", behind->text ?: "?",
+                                                   behind->command ?: "?");
 
                 print_clean(stdout, text ?: "?");
                 putchar('\n');

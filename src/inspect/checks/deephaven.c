@@ -33,7 +33,7 @@ static bool may_be_intended(const View *v, const DeephavenFacts *node, const Dee
                (process->stopped && processes_are_alive(node) && !an_installation_is_unfinished(v));
 }
 
-static void report_processes(Examiner *e, const char *address, const DeephavenFacts *node, bool intended) {
+static void report_processes(Examiner *e, const DeephavenFacts *node, bool intended) {
         FOREACH_ITEM (process, node, processes) {
                 _cleanup_free_ char *command = NULL;
                 Finding *f;
@@ -42,37 +42,35 @@ static void report_processes(Examiner *e, const char *address, const DeephavenFa
                         continue;
 
                 command = monit_command(node->admin, process_is_alive(process) ? "status" : "start", process->name);
-                f = finding_add(e, address, process->name, "monit does not report %s as running, but as \"%s\"",
+                f = finding_add(e, node->host, process->name, "monit does not report %s as running, but as \"%s\"",
                                 process->name, SHORT(process->status));
-                finding_command(f, address, "%s%s", command ?: DH_MONIT " summary",
+                finding_command(f, node->host, "%s%s", command ?: DH_MONIT " summary",
                                 process->stopped ? " # unless it was stopped on purpose" : "");
         }
 }
 
 /* A node without dhetcd is usual. It matters while an installer may have left its processes stopped. */
-static void report_unknown(Examiner *e, const char *address, const DeephavenFacts *node, bool usual) {
+static void report_unknown(Examiner *e, const DeephavenFacts *node, bool usual) {
         _cleanup_free_ char *command = monit_command(node->admin, "summary", /* name= */ NULL);
         Finding *f;
 
         if ((!node->error && !node->outside) || usual != (node->outside && !an_installation_is_unfinished(e->view)))
                 return;
 
-        f = finding_add(e, address, "Deephaven's processes", "Deephaven's processes could not be checked: %s",
+        f = finding_add(e, node->host, "Deephaven's processes", "Deephaven's processes could not be checked: %s",
                         node->error ?: "dhetcd is not set up on this node of cluster.cnf");
-        finding_command(f, address, "%s", command ?: DH_MONIT " summary");
+        finding_command(f, node->host, "%s", command ?: DH_MONIT " summary");
 }
 
 /* Each of the two checks has a row for its warnings, and one for its notes. */
-static void report_nodes(Examiner *e, void (*report)(Examiner *, const char *, const DeephavenFacts *, bool)) {
+static void report_nodes(Examiner *e, void (*report)(Examiner *, const DeephavenFacts *, bool)) {
         bool as_note = streq(e->check->severity, "note");
 
         if (a_job_explains_all(e->view))
                 return;
 
-        FOREACH_VIEW_HOST (h, e->view)
-                report(e, h->address, &h->deephaven, as_note);
-        FOREACH_ITEM (node, e->view, further_nodes)
-                report(e, node->host, node, as_note);
+        for (size_t i = 0; view_node(e->view, i); i++)
+                report(e, view_node(e->view, i), as_note);
 }
 
 void check_processes(Examiner *e) {

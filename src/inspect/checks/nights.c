@@ -11,6 +11,7 @@
 
 #define JOURNALD_DROP_INS "/etc/systemd/journald.conf.d"
 #define HOUR (3600 * USEC_PER_SEC)
+#define NEXT_NIGHT_MAX (26 * HOUR)
 #define UNVERIFIED_MAX (50 * HOUR) /* two nights */
 
 /* A host that reports no facts about its backups may still have the backups. */
@@ -33,13 +34,25 @@ static const ViewHost *holder_of_last_night(const View *v) {
         return holder;
 }
 
+/* After an addition, the new member's timer is about to verify a backup, and to copy it. */
+static bool awaits_next_night(const View *v) {
+        const ViewHost *holder = holder_of_last_night(v);
+        uint64_t night = holder ? (uint64_t) holder->facts.nights->last_night->usec : 0;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (m->joined.by_job && m->joined.usec > night && m->joined.usec + NEXT_NIGHT_MAX > v->now &&
+                    view_facts(v, m->address) && view_facts(v, m->address)->backup.nightly)
+                        return true;
+        return false;
+}
+
 void check_backup_verified(Examiner *e) {
         const ViewHost *newest = view_newest_backup(e->view);
         uint64_t verified = 0;
         bool nightly = false;
         Finding *f;
 
-        if (!view_has_timers(e->view))
+        if (!view_has_timers(e->view) || awaits_next_night(e->view))
                 return;
         FOREACH_VIEW_HOST (h, e->view) {
                 nightly = nightly || h->facts.backup.nightly;
@@ -64,7 +77,7 @@ void check_backup_copies(Examiner *e) {
         const BackupDescription *night;
         Finding *f;
 
-        if (!holder || !view_has_timers(e->view) || !all_hosts_tell(e->view) ||
+        if (!holder || !view_has_timers(e->view) || !all_hosts_tell(e->view) || awaits_next_night(e->view) ||
             holder->facts.nights->copies_wanted == 0)
                 return;
 

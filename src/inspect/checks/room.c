@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "basic/advice.h"
+#include "protocol/displaced.h"
 #include "subjects.h"
 
 #define MIB ((uint64_t) 1 << 20)
@@ -78,8 +79,9 @@ void check_set_aside(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (folder, &h->facts, set_aside) {
                 _cleanup_free_ char *text = aside_to_text(folder);
 
-                finding_command(finding_add(e, h->address, folder->path, "%s", text ?: folder->path), NULL,
-                                "dhetcd prune-data # once it is no longer needed");
+                if (folder->bytes >= MIB || !path_is_below(folder->path, DISPLACED_DIR))
+                        finding_command(finding_add(e, h->address, folder->path, "%s", text ?: folder->path), NULL,
+                                        "dhetcd prune-data # once it is no longer needed");
         }
 }
 

@@ -5,25 +5,14 @@
 #include "inspect/running-clients.h"
 #include "subjects.h"
 
-static void report_behind(Examiner *e, const DeephavenFacts *node) {
-        _cleanup_free_ char *names = NULL, *members = NULL;
+void check_clients_behind(Examiner *e) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         ClientsBehind behind;
-        Finding *f;
 
-        if (node_clients_behind(e->view, node, &pool, &behind) <= 0)
-                return;
-
-        names = strv_join(behind.processes, ", ");
-        members = strv_join(behind.unknown_members, ", ");
-        f = finding_add(e, node->host, NULL, "%s began before the addition of %s, and cannot fail over there",
-                        names ?: "?", members ?: "?");
-        finding_command(f, node->host, "%s # at your next maintenance", behind.command);
-}
-
-void check_clients_behind(Examiner *e) {
         for (size_t i = 0; view_node(e->view, i); i++)
-                report_behind(e, view_node(e->view, i));
+                if (node_clients_behind(e->view, view_node(e->view, i), &pool, &behind) > 0)
+                        finding_command(finding_add(e, view_node(e->view, i)->host, NULL, "%s", behind.text),
+                                        view_node(e->view, i)->host, "%s # at your next maintenance", behind.command);
 }
 
 static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
@@ -61,11 +50,8 @@ void check_clients_cut_off(Examiner *e) {
 }
 
 static bool has_unasked_node(const View *v) {
-        FOREACH_VIEW_HOST (h, v)
-                if (!h->deephaven.answered && h->role != ROLE_JOINING)
-                        return true;
-        FOREACH_ITEM (node, v, further_nodes)
-                if (!node->answered)
+        for (size_t i = 0; view_node(v, i); i++)
+                if (!view_node(v, i)->answered && (i >= v->n_hosts || v->hosts[i].role != ROLE_JOINING))
                         return true;
         return false;
 }
