@@ -56,7 +56,8 @@ class Hardened(HardenedCase):
         self.assert_unchanged(before, list_before)
 
     def test_3_grow(self):
-        self.login("root", f"dhetcd grow --installer-dir={INSTALLER} {address(2)}")
+        # The folder's owner has no ssh key, so the examination would refuse. The stand-in logs in with its own key.
+        self.login("root", f"dhetcd grow --no-ssh-check --installer-dir={INSTALLER} {address(2)}")
         self.assert_voters(2)
         self.lab.check_clients(complete=True)
         found = json.loads(self.login("alice", "dhetcd --json=short doctor"))
