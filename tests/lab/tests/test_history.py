@@ -15,7 +15,7 @@ class Sequences(SequenceCase):
     def test_a_removed_host_stops_nobody(self):
         self.catch_mail("dh1", "dh2")
         key = self.lab.read("dh1", KEY)
-        self.lab.exec("dh1", ["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_*"])
+        self.lab.exec("dh1", ["sh", "-c", "rm -f /etc/dhetcd/ssh/id_* /root/.ssh/id_* /root/.ssh/config"])
         self.off("dh2", "dh3")
         self.assertIn("no member can log in", self.said("rescue", "--yes-i-lose-quorum"))
         rescue = self.newest_job()["job"]
