@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The commands of the manual, as they are printed, on hosts that have only the package's file and no ssh keys of dhetcd."""
+"""The commands of the manual, as they are printed, on hosts that have only the package's file and no key of dhetcd."""
 
 import itertools
 import json
