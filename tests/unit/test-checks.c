@@ -1247,6 +1247,42 @@ static void test_first_night_after_an_addition(void **state) {
         }
 }
 
+#define LAST_NIGHT "'last_night':{'job':'0badcafe','reason':'nightly','usec':5}"
+
+/* The first member has made the last nightly backup, and the third has joined since. */
+static void test_an_addition_hides_no_earlier_fault(void **state) {
+        static const struct {
+                const char *second, *id;
+                bool found;
+        } rows[] = { { "{'verified_usec':5," LAST_NIGHT "}", "backup-not-copied", false },
+                     { "{'verified_usec':5," LAST_NIGHT "}", "backup-unverified", false },
+                     { "{'verified_usec':5}", "backup-not-copied", true },
+                     { "{" LAST_NIGHT "}", "backup-unverified", true } };
+        _cleanup_free_ char *joined = format("%" PRIu64, (uint64_t) (NOW - 3600 * USEC_PER_SEC));
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                const Change set[CHANGES_MAX] = {
+                        { "hosts.0.facts.nights", "{'doctor_timer':true,'copies_wanted':2," LAST_NIGHT "}" },
+                        { F "nights", rows[i].second },
+                        { NEW "nights", "{}" },
+                        { NEW "backup", "{'nightly':true}" },
+                        { "members.2.joined", joined },
+                        { "members.2.by_job", "true" },
+                };
+                _cleanup_json_ json_t *facts = fixture_healthy();
+                _cleanup_(findings_done) Findings findings = {};
+                bool found = false;
+
+                fixture_add_node(facts, /* started= */ true);
+                apply(facts, set);
+                run(facts, MOMENT_DOCTOR, NULL, &findings);
+                for (const Finding *f = findings.first; f; f = f->next)
+                        found = found || streq(f->check->id, rows[i].id);
+                if (found != rows[i].found)
+                        fail_msg("row %zu", i);
+        }
+}
+
 static void test_few_displaced_files_take_no_room(void **state) {
         const Change set[CHANGES_MAX] = {
                 { F "set_aside", "[{'path':'" DISPLACED_DIR "/0badcafe','job':'0badcafe','bytes':4096},"
@@ -1578,6 +1614,7 @@ int main(void) {
                 cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_running_clients),
                 cmocka_unit_test(test_first_night_after_an_addition),
+                cmocka_unit_test(test_an_addition_hides_no_earlier_fault),
                 cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_commands_of_a_finding),

@@ -34,16 +34,16 @@ static const ViewHost *holder_of_last_night(const View *v) {
         return holder;
 }
 
-/* After an addition, the new member's timer is about to verify a backup, and to copy it. */
-static bool awaits_next_night(const View *v) {
+/* Counts the members that a job has added since the last nightly backup, and whose timer is about to make the next. */
+static unsigned count_new_members(const View *v) {
         const ViewHost *holder = holder_of_last_night(v);
         uint64_t night = holder ? (uint64_t) holder->facts.nights->last_night->usec : 0;
+        unsigned n = 0;
 
         FOREACH_VIEW_MEMBER (m, v)
-                if (m->joined.by_job && m->joined.usec > night && m->joined.usec + NEXT_NIGHT_MAX > v->now &&
-                    view_facts(v, m->address) && view_facts(v, m->address)->backup.nightly)
-                        return true;
-        return false;
+                n += m->joined.by_job && m->joined.usec > night && m->joined.usec + NEXT_NIGHT_MAX > v->now &&
+                     view_facts(v, m->address) && view_facts(v, m->address)->backup.nightly;
+        return n;
 }
 
 void check_backup_verified(Examiner *e) {
@@ -52,7 +52,7 @@ void check_backup_verified(Examiner *e) {
         bool nightly = false;
         Finding *f;
 
-        if (!view_has_timers(e->view) || awaits_next_night(e->view))
+        if (!view_has_timers(e->view) || (!holder_of_last_night(e->view) && count_new_members(e->view) > 0))
                 return;
         FOREACH_VIEW_HOST (h, e->view) {
                 nightly = nightly || h->facts.backup.nightly;
@@ -73,11 +73,11 @@ void check_backup_verified(Examiner *e) {
 
 void check_backup_copies(Examiner *e) {
         const ViewHost *holder = holder_of_last_night(e->view) ?: view_newest_backup(e->view);
-        unsigned copies = 0, others = 0, wanted;
+        unsigned copies = 0, others = 0, new_members = count_new_members(e->view), wanted;
         const BackupDescription *night;
         Finding *f;
 
-        if (!holder || !view_has_timers(e->view) || !all_hosts_tell(e->view) || awaits_next_night(e->view) ||
+        if (!holder || !view_has_timers(e->view) || !all_hosts_tell(e->view) ||
             holder->facts.nights->copies_wanted == 0)
                 return;
 
@@ -91,6 +91,8 @@ void check_backup_copies(Examiner *e) {
 
         wanted = holder->facts.nights->copies_wanted < others ? holder->facts.nights->copies_wanted : others;
         if (copies > 0 && copies >= wanted)
+                return;
+        if (new_members > 0 && (!night || copies + new_members >= others)) /* No older member lacks its copy. */
                 return;
         if (copies > 0) {
                 f = finding_add(e, NULL, NULL, "backup %s has %u of the %u copies that Copies= asks for",

@@ -7,12 +7,13 @@
 
 void check_clients_behind(Examiner *e) {
         _cleanup_(pool_freep) Pool *pool = NULL;
+        const DeephavenFacts *node;
         ClientsBehind behind;
 
-        for (size_t i = 0; view_node(e->view, i); i++)
-                if (node_clients_behind(e->view, view_node(e->view, i), &pool, &behind) > 0)
-                        finding_command(finding_add(e, view_node(e->view, i)->host, NULL, "%s", behind.text),
-                                        view_node(e->view, i)->host, "%s # at your next maintenance", behind.command);
+        for (size_t i = 0; (node = view_node(e->view, i)); i++)
+                if (node_clients_behind(e->view, node, &pool, &behind) > 0)
+                        finding_command(finding_add(e, node->host, NULL, "%s", behind.text), node->host,
+                                        "%s # at your next maintenance", behind.command);
 }
 
 static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
