@@ -24,7 +24,7 @@ ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compar
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
              "host.DeliverBackup.", "host.TryMember.", "host.PruneData.",
-             "host.NoteHistory.", "host.RevokeKey.",
+             "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
 
@@ -45,6 +45,7 @@ WAYS = {
     "host.Describe": EARLY, "host.AdminUser": EARLY._replace(roles=("job", "new")), "host.Survey": EARLY, "host.Lock": EARLY,
     "host.Snapshot": EARLY, "host.ReadHistory": EARLY, "host.WriteHistory": Way(ends=("succeeded",)),
     "host.Unlock": Way(ends=("succeeded",)),
+    "host.Deliver": Way(), "host.Configure": Way(), "host.Changes": Way(),
     "host.Settings": Way(roles=("job",)),
     "host.Generate": Way(roles=("job",)),
     "host.Unpack": Way(roles=("new",)),
@@ -64,7 +65,7 @@ WAYS = {
 
 
 def way(point):
-    return WAYS.get(point) or WAYS.get(point.rsplit(".", 1)[0], Way())
+    return WAYS.get(point) or WAYS[point.rsplit(".", 1)[0]]
 
 
 def split(lab, case):
@@ -136,7 +137,11 @@ class Daemon:
 
     @staticmethod
     def declared(lab):
-        return [p for p in listed(lab) if not p.startswith(ELSEWHERE)]
+        """A new method fails every run until somebody has said whether an addition calls it, not only a run that draws it."""
+        found = [p for p in listed(lab) if not p.startswith(ELSEWHERE)]
+        unknown = sorted({p.rsplit(".", 1)[0] for p in found} - WAYS.keys())
+        oracle.need(not unknown, f"matrix/daemon.py has neither in WAYS nor in ELSEWHERE: {', '.join(unknown)}")
+        return found
 
     @staticmethod
     def roles(point):
