@@ -33,8 +33,9 @@ class OpenJobs(KindCase, UpgradeCase):
         return job
 
     def downgrade(self, host):
-        """1.1.0 has no dhetcd-history.service. One that ran while its file went away would leave its folder behind."""
+        """1.1.0 has no dhetcd-history.service. systemd leaves the folder of a unit that ends masked or gone."""
         host.exec(["systemctl", "mask", "--runtime", "--now", "dhetcd-history"])
+        host.exec(["rm", "-rf", "/run/dhetcd-history"])
         super().downgrade(host)
         host.exec(["systemctl", "unmask", "--runtime", "dhetcd-history"])
 
