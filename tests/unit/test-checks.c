@@ -1252,19 +1252,20 @@ static void test_first_night_after_an_addition(void **state) {
 /* The first member has made the last nightly backup, and the third has joined since. */
 static void test_an_addition_hides_no_earlier_fault(void **state) {
         static const struct {
-                const char *second, *id;
+                const char *second, *added, *id;
                 bool found;
-        } rows[] = { { "{'verified_usec':5," LAST_NIGHT "}", "backup-not-copied", false },
-                     { "{'verified_usec':5," LAST_NIGHT "}", "backup-unverified", false },
-                     { "{'verified_usec':5}", "backup-not-copied", true },
-                     { "{" LAST_NIGHT "}", "backup-unverified", true } };
+        } rows[] = { { "{'verified_usec':5," LAST_NIGHT "}", "{}", "backup-not-copied", false },
+                     { "{'verified_usec':5," LAST_NIGHT "}", "{}", "backup-unverified", false },
+                     { "{'verified_usec':5}", "{}", "backup-not-copied", true },
+                     { "{'verified_usec':5}", "{" LAST_NIGHT "}", "backup-not-copied", true },
+                     { "{" LAST_NIGHT "}", "{}", "backup-unverified", true } };
         _cleanup_free_ char *joined = format("%" PRIu64, (uint64_t) (NOW - 3600 * USEC_PER_SEC));
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 const Change set[CHANGES_MAX] = {
                         { "hosts.0.facts.nights", "{'doctor_timer':true,'copies_wanted':2," LAST_NIGHT "}" },
                         { F "nights", rows[i].second },
-                        { NEW "nights", "{}" },
+                        { NEW "nights", rows[i].added },
                         { NEW "backup", "{'nightly':true}" },
                         { "members.2.joined", joined },
                         { "members.2.by_job", "true" },

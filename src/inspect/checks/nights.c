@@ -34,31 +34,30 @@ static const ViewHost *holder_of_last_night(const View *v) {
         return holder;
 }
 
-/* Counts the members that a job has added since the last nightly backup, and whose timer is about to make the next. */
-static unsigned count_new_members(const View *v) {
+/* A job has made the host a member since the last nightly backup, and its timer is about to make the next. */
+static bool is_new_member(const View *v, const ViewHost *h) {
         const ViewHost *holder = holder_of_last_night(v);
+        const ViewMember *m = view_member_at(v, h->address);
         uint64_t night = holder ? (uint64_t) holder->facts.nights->last_night->usec : 0;
-        unsigned n = 0;
 
-        FOREACH_VIEW_MEMBER (m, v)
-                n += m->joined.by_job && m->joined.usec > night && m->joined.usec + NEXT_NIGHT_MAX > v->now &&
-                     view_facts(v, m->address) && view_facts(v, m->address)->backup.nightly;
-        return n;
+        return m && m->joined.by_job && m->joined.usec > night && m->joined.usec + NEXT_NIGHT_MAX > v->now &&
+               h->facts.backup.nightly;
 }
 
 void check_backup_verified(Examiner *e) {
         const ViewHost *newest = view_newest_backup(e->view);
         uint64_t verified = 0;
-        bool nightly = false;
+        bool nightly = false, grown = false;
         Finding *f;
 
-        if (!view_has_timers(e->view) || (!holder_of_last_night(e->view) && count_new_members(e->view) > 0))
-                return;
         FOREACH_VIEW_HOST (h, e->view) {
                 nightly = nightly || h->facts.backup.nightly;
+                grown = grown || is_new_member(e->view, h);
                 if (h->facts.nights && h->facts.nights->verified_usec > verified)
                         verified = h->facts.nights->verified_usec;
         }
+        if (!view_has_timers(e->view) || (grown && !holder_of_last_night(e->view)))
+                return;
 
         if (verified == 0)
                 f = finding_add(e, NULL, NULL, "no host that answers has a backup that has passed a verification");
@@ -73,7 +72,7 @@ void check_backup_verified(Examiner *e) {
 
 void check_backup_copies(Examiner *e) {
         const ViewHost *holder = holder_of_last_night(e->view) ?: view_newest_backup(e->view);
-        unsigned copies = 0, others = 0, new_members = count_new_members(e->view), wanted;
+        unsigned copies = 0, others = 0, new_members = 0, wanted;
         const BackupDescription *night;
         Finding *f;
 
@@ -84,8 +83,10 @@ void check_backup_copies(Examiner *e) {
         night = holder->facts.nights->last_night;
         FOREACH_VIEW_HOST (h, e->view) {
                 const BackupDescription *own = h->facts.nights->last_night;
+                bool has_night = night && own && streq(own->job, night->job);
 
-                copies += night && h != holder && own && streq(own->job, night->job);
+                copies += h != holder && has_night;
+                new_members += !has_night && is_new_member(e->view, h);
                 others += h != holder && view_member_at(e->view, h->address);
         }
 
@@ -127,15 +128,13 @@ void check_keys_fell(Examiner *e) {
 
 void check_backup_complete(Examiner *e) {
         const ViewHost *holder = holder_of_last_night(e->view);
-        const char *job;
         Finding *f;
 
         if (!holder || !holder->facts.nights->data_only)
                 return;
 
-        job = shell_word(holder->facts.nights->last_night->job, "?");
         f = finding_add(e, NULL, NULL, "backup %s has etcd's data only, so it cannot be restored on reinstalled hosts",
-                        job);
+                        shell_word(holder->facts.nights->last_night->job, "?"));
         finding_command(f, NULL, "dhetcd backup --nightly # it says why the configuration is not saved");
 }
 
