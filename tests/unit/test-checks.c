@@ -1254,10 +1254,12 @@ static void test_an_addition_hides_no_earlier_fault(void **state) {
         static const struct {
                 const char *second, *added, *id;
                 bool found;
+                const char *former; /* the nights of a fourth host, which is no member */
         } rows[] = { { "{'verified_usec':5," LAST_NIGHT "}", "{}", "backup-not-copied", false },
                      { "{'verified_usec':5," LAST_NIGHT "}", "{}", "backup-unverified", false },
                      { "{'verified_usec':5}", "{}", "backup-not-copied", true },
                      { "{'verified_usec':5}", "{" LAST_NIGHT "}", "backup-not-copied", true },
+                     { "{'verified_usec':5}", "{}", "backup-not-copied", true, "{" LAST_NIGHT "}" },
                      { "{" LAST_NIGHT "}", "{}", "backup-unverified", true } };
         _cleanup_free_ char *joined = format("%" PRIu64, (uint64_t) (NOW - 3600 * USEC_PER_SEC));
 
@@ -1276,6 +1278,11 @@ static void test_an_addition_hides_no_earlier_fault(void **state) {
 
                 fixture_add_node(facts, /* started= */ true);
                 apply(facts, set);
+                if (rows[i].former) {
+                        fixture_add_node(facts, /* started= */ false);
+                        fixture_set(facts, "hosts.3.address", "'10.0.0.4'");
+                        fixture_set(facts, "hosts.3.facts.nights", rows[i].former);
+                }
                 run(facts, MOMENT_DOCTOR, NULL, &findings);
                 for (const Finding *f = findings.first; f; f = f->next)
                         found = found || streq(f->check->id, rows[i].id);

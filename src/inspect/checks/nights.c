@@ -72,7 +72,7 @@ void check_backup_verified(Examiner *e) {
 
 void check_backup_copies(Examiner *e) {
         const ViewHost *holder = holder_of_last_night(e->view) ?: view_newest_backup(e->view);
-        unsigned copies = 0, others = 0, new_members = 0, wanted;
+        unsigned copies = 0, others = 0, lacking = 0, new_members = 0, wanted;
         const BackupDescription *night;
         Finding *f;
 
@@ -86,6 +86,7 @@ void check_backup_copies(Examiner *e) {
                 bool has_night = night && own && streq(own->job, night->job);
 
                 copies += h != holder && has_night;
+                lacking += !has_night && view_member_at(e->view, h->address);
                 new_members += !has_night && is_new_member(e->view, h);
                 others += h != holder && view_member_at(e->view, h->address);
         }
@@ -93,7 +94,7 @@ void check_backup_copies(Examiner *e) {
         wanted = holder->facts.nights->copies_wanted < others ? holder->facts.nights->copies_wanted : others;
         if (copies > 0 && copies >= wanted)
                 return;
-        if (new_members > 0 && (!night || copies + new_members >= others)) /* No older member lacks its copy. */
+        if (new_members > 0 && (!night || lacking == new_members)) /* No older member lacks its copy. */
                 return;
         if (copies > 0) {
                 f = finding_add(e, NULL, NULL, "backup %s has %u of the %u copies that Copies= asks for",
