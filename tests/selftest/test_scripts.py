@@ -3,6 +3,7 @@
 
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
@@ -72,14 +73,20 @@ class Run(TreeCase):
 
     def setUp(self):
         super().setUp()
-        self.copy("tests/run")
         self.copy("tests/seed")
         self.write("contrib/install-deps", "#!/bin/sh\n")
         self.write("tests/lab/lab", "#!/bin/sh\n")
+        self.write("tests/lab/can-run", "#!/bin/sh\n")
+        self.needs("")
         for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/crash-matrix", "lab/states"):
             self.program(name)
         for check in (TREE / "tests/check").iterdir():
             self.program(f"check/{check.name}")
+
+    def needs(self, entries):
+        """Replaces the table of needs, so that no test depends on this machine's packages."""
+        script = (TREE / "tests/run").read_text()
+        self.write("tests/run", re.sub(r"(?s)NEEDS=\(.*?\n\)", f"NEEDS=({entries})", script, count=1))
 
     def program(self, name, more=""):
         self.write(f"tests/{name}", f'#!/bin/sh\necho {name} "$@" >>calls\n{more}\n')
@@ -177,7 +184,7 @@ class Run(TreeCase):
         self.assertEqual(said.splitlines()[-1], "0 passed, 0 failed, 2 skipped")
 
     def test_without_root(self):
-        self.write("contrib/install-deps", '#!/bin/sh\n[ "$1" = --missing ] && [ "$2" = check ] && echo spin\n')
+        self.needs("[tests/model/run]='sh absent' [tests/fuzz/run]=sh")
         self.program("crash/run", "echo 'skipped: not root'; exit 77")
         as_nobody = []
         if os.geteuid() == 0:
@@ -185,8 +192,41 @@ class Run(TreeCase):
             as_nobody = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "env", f"HOME={self.tree}"]
         said = self.call(*as_nobody, "tests/run", "--seed=7", "model", "fuzz", "crash")
         self.assertEqual(self.calls(), ["fuzz/run --seed 7", "crash/run --seed 7"])
-        self.assertRegex(said, r"skipped .* model: .*\(only root can install spin\)")
+        self.assertRegex(said, r"skipped .* model: .*\(missing: absent\)")
         self.assertRegex(said, r"skipped .* crash: .*\(not root\)")
+
+    def become(self, release):
+        """The real install-deps reads this os-release, and only notes what it would install."""
+        self.write("os-release", release)
+        script = (TREE / "contrib/install-deps").read_text().replace("/etc/os-release", "os-release")
+        self.write("contrib/install-deps", script.replace("\nnames=$(not_installed",
+                                                          '\necho "${wanted[*]}" >>installed; exit\n#'))
+
+    def test_ubuntu(self):
+        self.become('ID=ubuntu\nVERSION_ID="24.04"\n')
+        names = self.call("contrib/install-deps", "--list", "build", "check", "model", "crash", "lab").split()
+        self.assertLess({"libclang-rt-18-dev", "clang-format-14", "mmdebstrap", "gpg"}, set(names))
+        self.assertIn(" 0 failed, 0 skipped", self.whole_run("--seed=5"))
+        self.assertEqual((self.tree / "installed").exists(), os.geteuid() == 0)
+
+    def test_other_systems(self):
+        self.copy("tests/lab/demo")
+        self.needs("[tests/model/run]='absent absent.pc'")
+        for release in ("ID=arch\n", "ID=ubuntu\nVERSION_ID=22.04\n", "ID=rocky\nPLATFORM_ID=platform:el9\n"):
+            self.become(release)
+            self.assertRegex(self.whole_run("--seed=5"), r"skipped .* model: .*\(missing: absent absent.pc\)")
+            self.assertIn("check/size", self.calls())
+            self.assertRegex(self.call("tests/lab/demo", status=77), "this system .*24.04.*\nNothing was installed")
+            self.assertFalse((self.tree / "installed").exists())
+
+    def test_nothing_is_installed_for_a_lab_that_cannot_run(self):
+        self.copy("tests/lab/demo")
+        self.become("ID=debian\nVERSION_ID=12\n")
+        self.write("tests/lab/can-run", "#!/bin/sh\necho 'no cgroup'; exit 77\n")
+        self.write("installed", "")
+        self.assertIn("demo: no cgroup", self.call("tests/lab/demo", status=77))
+        self.assertRegex(self.whole_run("--seed=5"), r"skipped .* lab \(no cgroup\)")
+        self.assertNotIn("systemd-container", (self.tree / "installed").read_text())
 
     def test_bad_arguments(self):
         for argv in (["--seed"], ["--seed", "x"], ["--jobs=0"], ["labs"], ["unit sanitize"]):
