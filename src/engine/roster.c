@@ -71,6 +71,8 @@ static bool is_in_set(const Host *h, HostSet set) {
                 return !host_is_lost(h) && host_is_member(h);
         case HOSTS_VOTERS:
                 return !host_is_lost(h) && host_votes(h);
+        case HOSTS_TRIED:
+                return h->joins > 0 && !h->untried;
         case HOSTS_NEW:
                 return h->joins > 0;
         }

@@ -37,6 +37,7 @@ typedef struct Host {
         HostReach reach;
         HostHold hold;
         const char *unready;          /* why a new node needs the installer first, static; NULL: it does not */
+        bool untried;                 /* a rehearsal runs no script on this new node, which is not ready */
         bool diverged;                /* its member's data differs from that of the majority */
         bool member_down;             /* its member gave no answer, and the job does not ask it again */
         bool failed;                  /* a call has failed in this attempt of the step */
@@ -100,6 +101,7 @@ typedef enum HostSet {
         HOSTS_MEMBERS, /* host_is_member(), but the lost ones */
         HOSTS_VOTERS,  /* host_votes(), but the lost ones */
         HOSTS_NEW,     /* the nodes that the job adds, lost or not */
+        HOSTS_TRIED,   /* the same, but those that a rehearsal leaves untried */
 } HostSet;
 
 /* Returns the next host of the set after `previous`, or its first after NULL; NULL at the end. */

@@ -13,6 +13,7 @@ int deliver_package(Work *w, Host *h, Error **reterr) _must_check_;
 typedef struct Lacking {
         Certificates peers, users;
         Certificates unproven; /* in the member's file, but no peer needs them: its etcd may not have read them */
+        bool incomplete;       /* a rehearsal has not seen the certificate of every new node */
 } Lacking;
 
 void lacking_done(Lacking *l);

@@ -5,8 +5,10 @@
 
 #include "engine/steps/skeleton.h"
 #include "preflight.h"
+#include "shared-settings.h"
 #include "start.h"
 #include "trust-new-ca.h"
+#include "unpack-package.h"
 
 typedef struct AddOptions {
         const char *restart; /* NULL: as configured */

@@ -57,6 +57,11 @@ static int add_for_unpacked_node(const Work *w, Lacking *l, const MemberTls *mem
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;
 
+        if (node->untried) {
+                l->incomplete = true;
+                return 0;
+        }
+
         r = member_tls_parse(node->facts.tls, &tls, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", node->address);

@@ -21,8 +21,7 @@
 #include "engine/steps/nodes.h"
 #include "shared-settings.h"
 
-/* The generator numbers all nodes by their order, whatever numbers the members have. */
-static unsigned place_in_package(Work *w, const Host *node) {
+unsigned place_in_package(Work *w, const Host *node) {
         unsigned place = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -53,6 +52,9 @@ static int check_new(Work *w, Host *h, Error **reterr) {
         const HostFacts *facts = &h->facts;
         int r;
 
+        if (h->untried)
+                return 0;
+
         r = describe_host(w, h, reterr);
         if (r < 0)
                 return r;
@@ -75,6 +77,9 @@ static int check_new(Work *w, Host *h, Error **reterr) {
 static int prepare_host(Work *w, Host *h, void *shared, Error **reterr) {
         const PrepareDataDirectoryRequest request = { .move_aside = w->request->move_data_aside, .joins = true };
         int r;
+
+        if (h->untried)
+                return 0;
 
         r = deliver_package(w, h, reterr);
         if (r < 0)
