@@ -35,7 +35,7 @@ static bool listens(const View *v, const ViewHost *h) {
 static bool is_in_scratch_cluster(const View *v, const char *address) {
         const ViewHost *h = view_host(v, address);
 
-        return v->scratch && h && h->role == ROLE_JOINING;
+        return v->scratch && h && h->role == ROLE_JOINING && !has_not_started(v, h);
 }
 
 /* In a rehearsal no member is restarted, so none accepts a new CA yet. A member then tries the new node with the trust
