@@ -8,10 +8,12 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "disk/backup/backup-store.h"
+#include "protocol/deadlines.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-io.h"
 
-#define STOP_TIMEOUT_USEC (20 * 60 * USEC_PER_SEC) /* a whole rollback, with restarts of members, fits into it */
+/* The recovery runs within this time: a whole rollback with restarts of members, and then the wait for Deephaven. */
+#define STOP_TIMEOUT_USEC (25 * 60 * USEC_PER_SEC + PROCESSES_LIMIT)
 
 static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
 
