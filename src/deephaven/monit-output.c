@@ -67,11 +67,13 @@ static bool status_is_good(const char *status) {
 static int set_status(DeephavenFacts *facts, DeephavenProcess *process, const char *status) {
         bool starts = strstr(status, "start p") || strstr(status, " monitor p");
         bool stops = strstr(status, "stop p") || strstr(status, "unmonitor p");
+        bool waits = !process->no_daemon && strcasestr(status, "waiting"); /* monit says so of a dead process, too */
 
         process->status = pool_take(&facts->pool, text_limit(status, STATUS_SIZE_MAX, /* printable= */ true));
         process->stopped = stops || (strcasestr(status, "not monitored") && !starts);
-        process->running = !stops && status_is_good(status);
-        process->starting = !stops && (starts || strcasestr(status, "initializing"));
+        process->unchecked = !stops && !starts && waits;
+        process->running = !stops && !waits && status_is_good(status);
+        process->starting = !stops && (starts || waits || strcasestr(status, "initializing"));
         return process->status ? 0 : -ENOMEM;
 }
 
@@ -90,6 +92,7 @@ static int add_service(DeephavenFacts *facts, const char *type, const char *name
         **ret = (DeephavenProcess){
                 .name = pool_strdup(&facts->pool, SHORT(name)),
                 .other_type = !streq(type, "Process"),
+                .no_daemon = !streq(type, "Process") && !streq(type, "Program") && !streq(type, "Remote Host"),
                 .unreported = streq(type, "System") || strv_contains((char *const *) etcd, name),
         };
         return (*ret)->name ? set_status(facts, *ret, *status ? status : "unknown") : -ENOMEM;

@@ -7,6 +7,7 @@
 #include "account-deephaven.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
+#include "protocol/deephaven-facts.h"
 #include "command-purpose.h"
 #include "kinds/kinds.h"
 #include "protocol/next-command.h"
@@ -227,6 +228,16 @@ static int add_pause(JobView *view, const RestartNote *restart) {
                 (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?", restart->host ?: "?");
 }
 
+/* Returns whether the installer has restarted all of Deephaven since the job's last change of the client files. */
+static bool deephaven_began_anew(const JobView *view, const DeephavenNote *note) {
+        FOREACH_ITEM (process, note, outdated)
+                if (process_name_is_deephavens(process->name))
+                        return false;
+
+        return note->outdated_known && note->downtime.from_usec != note->downtime.until_usec &&
+               streq(view->record.state, "succeeded");
+}
+
 /* An installer that has stopped Deephaven before a pause has ended the leases already. */
 static int add_pauses(JobView *view) {
         const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
@@ -240,7 +251,7 @@ static int add_pauses(JobView *view) {
                         RET_GATHER(r, add_pause(view, restart));
                 risks_leases = risks_leases || (restart->outage && restart->from_usec < stopped);
         }
-        if (risks_leases && note->running + note->n_missing > 0)
+        if (risks_leases && note->running + note->n_missing > 0 && !deephaven_began_anew(view, note))
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL,
                                                 "In such a pause a running process can lose its lease; a dispatcher "
                                                 "then ends its workers."));

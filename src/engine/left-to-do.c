@@ -10,9 +10,11 @@
 #include "basic/advice.h"
 #include "cnf-status.h"
 #include "former-access.h"
+#include "inspect/running-clients.h"
 #include "notes.h"
 #include "outline.h"
 
+#define LATER_TASKS 4U /* former_access_end() needs room for its own */
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 
 typedef struct Site {
@@ -229,6 +231,13 @@ static void leave_differences(Work *w, Site *s) {
                           NULL);
 }
 
+static bool all_are_deephavens(const DeephavenNote *note) {
+        FOREACH_ITEM (process, note, outdated)
+                if (!process_name_is_deephavens(process->name))
+                        return false;
+        return true;
+}
+
 static void leave_restarts(const Work *w, Site *s) {
         const DeephavenNote *note = NOTES(w, job_notes).deephaven;
         _cleanup_free_ char *list = note ? process_notes_to_string(note->outdated, note->n_outdated) : NULL;
@@ -236,9 +245,10 @@ static void leave_restarts(const Work *w, Site *s) {
 
         if (list)
                 tasks_add(&s->left, "restart",
-                          format("These processes began before their client files changed. Restart them at your next "
+                          format("These processes began before their client files changed. Restart %s at your next "
                                  "maintenance, so that they see the new list of members: %s%s",
-                                 list, known ? "" : ". This list may be incomplete"),
+                                 all_are_deephavens(note) ? "them" : "those that use etcd", list,
+                                 known ? "" : ". This list may be incomplete"),
                           NULL);
         else if (!known)
                 tasks_add(&s->left, "restart",
@@ -247,17 +257,43 @@ static void leave_restarts(const Work *w, Site *s) {
                           NULL);
 }
 
+static void leave_restart_on(Site *s, const DeephavenFacts *host) {
+        _cleanup_strv_ char **names = NULL;
+
+        FOREACH_ITEM (process, host, processes)
+                if (!process->stopped && process_name_is_deephavens(process->name) &&
+                    strv_append(&names, process->name) < 0)
+                        return;
+
+        if (names && s->left.n < TASKS_MAX - LATER_TASKS)
+                tasks_add_on(&s->left, host->host, "restart", format("Restart the vendor's services on %s", host->host),
+                             restart_command(host, names));
+}
+
 static void leave_restart_of_all(const Work *w, Site *s) {
+        static const char why[] = "Deephaven's processes must be restarted on every host: their logins, watches and "
+                                  "cached data are from before the restore";
         const EngineNotes notes = NOTES(w, engine_notes);
+        bool all_is_safe = notes.n_deephaven_before > 0;
         const char *admin = NULL;
 
-        FOREACH_ITEM (host, &notes, deephaven_before)
+        FOREACH_ITEM (host, &notes, deephaven_before) {
                 admin = admin ?: host->admin;
+                all_is_safe = all_is_safe && restart_of_all_is_safe(host);
+        }
+        if (all_is_safe) {
+                tasks_add(&s->left, "restart", format("%s. On each, beginning with the infrastructure node, run", why),
+                          monit_command(admin, "restart all", /* name= */ NULL));
+                return;
+        }
 
         tasks_add(&s->left, "restart",
-                  strdup("Deephaven's processes must be restarted on every host: their logins, watches and cached data "
-                         "are from before the restore. On each, beginning with the infrastructure node, run"),
-                  monit_command(admin, "restart all", /* name= */ NULL));
+                  format("%s. Begin with the infrastructure node, and restart each by its name, since monit may also "
+                         "supervise etcd. To list them",
+                         why),
+                  monit_command(admin, "summary", /* name= */ NULL));
+        FOREACH_ITEM (host, &notes, deephaven_before)
+                leave_restart_on(s, host);
 }
 
 static void find_left(Work *w, Site *s, bool changed) {

@@ -86,7 +86,7 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
 
         FOREACH_ITEM (process, node, processes)
                 FOREACH_VIEW_MEMBER (m, v) {
-                        if (m->learner || !process_is_client(process) ||
+                        if (m->learner || !process_is_client(process) || !process_name_is_deephavens(process->name) ||
                             process_knows(v, node, process, m) != KNOWS_NOT)
                                 continue;
                         if (strv_append_once(&names, process->name) < 0 || strv_append_once(&lacked, m->address) < 0)
@@ -104,10 +104,29 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
         return ret->processes && ret->unknown_members && ret->text && ret->command ? 1 : -ENOMEM;
 }
 
-/* "restart all" keeps the vendor's order, but would also start a service that a person has stopped. */
-char *restart_command(const DeephavenFacts *node, char *const *names) {
+bool restart_of_all_is_safe(const DeephavenFacts *node) {
         FOREACH_ITEM (process, node, processes)
-                if (process->stopped || (process_is_client(process) && !strv_contains(names, process->name)))
-                        return monit_command_for_each(node->admin, "restart", names);
-        return monit_command(node->admin, "restart all", /* name= */ NULL);
+                if (!process->no_daemon && (process->stopped || !process_name_is_deephavens(process->name)))
+                        return false;
+        return node->answered;
+}
+
+static bool names_every_daemon(const DeephavenFacts *node, char *const *names) {
+        FOREACH_ITEM (process, node, processes)
+                if (!process->no_daemon && !strv_contains(names, process->name))
+                        return false;
+        return true;
+}
+
+char *restart_command(const DeephavenFacts *node, char *const *names) {
+        _cleanup_strv_ char **ordered = NULL;
+
+        if (restart_of_all_is_safe(node) && names_every_daemon(node, names))
+                return monit_command(node->admin, "restart all", /* name= */ NULL);
+
+        for (ProcessRank rank = 0; rank < _RANK_END; rank++)
+                STRV_FOREACH (name, names)
+                        if (process_rank(*name) == rank && strv_append(&ordered, *name) < 0)
+                                return NULL;
+        return monit_command_for_each(node->admin, "restart", ordered);
 }

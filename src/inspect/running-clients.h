@@ -17,5 +17,8 @@ Knowledge process_knows_remaining(const View *v, const DeephavenFacts *node, con
 /* Describes the processes of a node that are known to lack a voter. Returns 0 if there are none, else 1. */
 int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) _must_check_;
 
+/* "dh_monit restart all" would also restart etcd or sshd under monit, and start a service that a person has stopped. */
+bool restart_of_all_is_safe(const DeephavenFacts *node);
+
 /* Returns the command that restarts these processes of a node. Caller frees; NULL on OOM. */
 char *restart_command(const DeephavenFacts *node, char *const *names);

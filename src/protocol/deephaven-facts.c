@@ -15,8 +15,10 @@ DEFINE_RECORD(DeephavenProcess, deephaven_process,
         FIELD(running),
         FIELD(stopped, .empty = EMPTY_OMIT),
         FIELD(starting, .empty = EMPTY_OMIT),
+        FIELD(unchecked, .empty = EMPTY_OMIT),
         FIELD(active, .empty = EMPTY_OMIT),
         FIELD(other_type, .empty = EMPTY_OMIT),
+        FIELD(no_daemon, .empty = EMPTY_OMIT),
         FIELD(unreported, .empty = EMPTY_OMIT),
         FIELD(inherited, .empty = EMPTY_OMIT),
         FIELD(pid, .empty = EMPTY_OMIT),
@@ -45,6 +47,32 @@ const DeephavenProcess *deephaven_find_process(const DeephavenFacts *facts, cons
         return NULL;
 }
 
+/* The list is that of the vendor's operations guide. */
+bool process_name_is_deephavens(const char *name) {
+        static const char *const names[] = { "configuration_server",
+                                             "authentication_server",
+                                             "db_acl_write_server",
+                                             "iris_controller",
+                                             "db_query_server",
+                                             "db_merge_server",
+                                             "db_dis",
+                                             "db_ltds",
+                                             "db_tdcp",
+                                             "web_api_service",
+                                             "log_aggregator_service",
+
+                                             "tailer1",
+                                             NULL };
+
+        return name && strv_contains((char *const *) names, name);
+}
+
+ProcessRank process_rank(const char *name) {
+        if (streq(name, "configuration_server"))
+                return RANK_CONFIGURATION;
+        return streq(name, "authentication_server") ? RANK_AUTHENTICATION : RANK_OTHERS;
+}
+
 bool processes_are_alive(const DeephavenFacts *facts) {
         FOREACH_ITEM (process, facts, processes)
                 if (process_is_client(process))
@@ -54,6 +82,8 @@ bool processes_are_alive(const DeephavenFacts *facts) {
 
 void process_set_ended(DeephavenProcess *process, const char *status) {
         process->running = false;
+        process->starting = process->starting && !process->unchecked;
+        process->unchecked = false;
         process->pid = 0;
         process->status = status;
 }

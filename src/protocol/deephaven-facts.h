@@ -15,8 +15,10 @@ typedef struct DeephavenProcess {
         bool running;        /* monit has no complaint */
         bool stopped;        /* monit does not monitor the service, or was told to stop it */
         bool starting;       /* a start is pending, or monit has not checked the service since its start */
+        bool unchecked;      /* it counts as starting, since its first check is not due yet; that may take days */
         bool active;         /* the mode is known not to be passive, so monit may start the service by itself */
         bool other_type;     /* monit checks a port, a program or a file, and knows no process ID */
+        bool no_daemon;      /* of those, it is a file, a file system, an interface or the machine */
         bool unreported;     /* monit's entry for the machine, or etcd, which the checks of the members judge */
         unsigned pid;        /* 0: unknown */
         bool dated;          /* the time of its start is known */
@@ -53,11 +55,25 @@ static inline bool process_is_alive(const DeephavenProcess *process) {
         return !process->stopped && (process->running || process->starting || process->pid > 0);
 }
 
+/* "OK - restart pending" is a process that is about to end. */
+static inline bool process_is_up(const DeephavenProcess *process) {
+        return process->running && !process->starting;
+}
+
+/* Returns whether the name is that of one of the vendor's services. monit may also watch sshd, or a site's own. */
+bool process_name_is_deephavens(const char *name);
+
+/* Returns whether a service may be a running client of etcd. */
 static inline bool process_is_client(const DeephavenProcess *process) {
         return process_is_alive(process) && !process->other_type && !process->unreported;
 }
 
 bool processes_are_alive(const DeephavenFacts *facts); /* any of Deephaven's own, whatever monit's tests say */
+
+/* The order of a start, as the vendor's dh_monit has it: each rank needs those before it. */
+typedef enum ProcessRank { RANK_CONFIGURATION, RANK_AUTHENTICATION, RANK_OTHERS, _RANK_END } ProcessRank;
+
+ProcessRank process_rank(const char *name);
 
 /* monit reports its last cycle, which may be minutes old. This corrects a process that is known to have ended. */
 void process_set_ended(DeephavenProcess *process, const char *status);

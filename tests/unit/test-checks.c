@@ -1189,7 +1189,7 @@ static void test_living_member_is_not_replaced(void **state) {
 
 /* clang-format off */
 #define RUNS(began, more)                                                                                              \
-        { "hosts.0.deephaven", "{'host':'10.0.0.1','answered':true,'processes':[{'name':'x','status':'OK',"            \
+        { "hosts.0.deephaven", "{'host':'10.0.0.1','answered':true,'processes':[{'name':'db_dis','status':'OK',"       \
                                "'running':true,'outdated':true,'began_usec':" #began "}" more "]}" },                  \
         { "hosts.1.deephaven", "{'answered':true}" }
 #define ADDED { M "joined", "100" }, { M "by_job", "true" }
@@ -1203,7 +1203,13 @@ static void test_running_clients(void **state) {
         } rows[] = {
                 { "refused: 10.0.0.1: these processes know none", { RUNS(99, ""), ADDED, FIRST_LEAVES } },
                 { "dh_monit restart all", { RUNS(99, ""), ADDED, FIRST_LEAVES } },
-                { "for name in x; do",
+                { "for name in db_dis; do",
+                  { RUNS(99, ",{'name':'etcd','status':'OK','running':true,'unreported':true}"), ADDED,
+                    FIRST_LEAVES } },
+                { "warned: 10.0.0.1: these processes are not known to be Deephaven's",
+                  { RUNS(99000000, ",{'name':'sshd','status':'OK','running':true,'outdated':true,'began_usec':99}"),
+                    ADDED, FIRST_LEAVES } },
+                { "for name in db_dis; do",
                   { RUNS(99, ",{'name':'y','status':'Not monitored','stopped':true}"), ADDED, FIRST_LEAVES } },
                 { "warned: 10.0.0.1: these processes know none",
                   { RUNS(99, ""), ADDED, FIRST_LEAVES, { "force", "true" } } },
@@ -1223,7 +1229,7 @@ static void test_running_clients(void **state) {
         }
 
         note = messages_of("clients-behind", MOMENT_DOCTOR, (const Change[CHANGES_MAX]){ RUNS(99, ""), ADDED });
-        assert_refusal(0, note, "x began before the addition of 10.0.0.2");
+        assert_refusal(0, note, "db_dis began before the addition of 10.0.0.2");
 }
 
 static void test_first_night_after_an_addition(void **state) {

@@ -95,6 +95,7 @@ static void test_words_of_a_status(void **state) {
                 { "Not monitored - start pending", false, false, true },
                 { "Not monitored - start p...", false, false, true },
                 { "Not monitored - monitor pending", false, false, true },
+                { "Waiting", false, false, true },
                 { "Initializing", false, false, true },
                 { "Does not exist", false, false },
                 { "PID changed | Connection failed", false, false },
@@ -109,6 +110,14 @@ static void test_words_of_a_status(void **state) {
                 expect_process(&facts, "a", cases[i].running, cases[i].stopped, 0);
                 assert_int_equal(facts.processes[0].starting, cases[i].starting);
         }
+}
+
+static void test_waiting(void **state) {
+        _cleanup_(deephaven_facts_done) DeephavenFacts facts = {};
+
+        assert_int_equal(monit_output_parse(" a  Waiting  Program\n b  Waiting  Filesystem\n", &facts), 0);
+        assert_true(facts.processes[0].unchecked && !facts.processes[0].running);
+        assert_true(!facts.processes[1].unchecked && facts.processes[1].running);
 }
 
 static void test_no_answer(void **state) {
@@ -167,6 +176,7 @@ int main(void) {
                 cmocka_unit_test(test_status),
                 cmocka_unit_test(test_summaries),
                 cmocka_unit_test(test_words_of_a_status),
+                cmocka_unit_test(test_waiting),
                 cmocka_unit_test(test_no_answer),
                 cmocka_unit_test(test_too_many_services),
                 cmocka_unit_test(test_commands),

@@ -13,6 +13,8 @@
 #define RUNS(n) RUNS_AS(n, 7)
 #define STOPPED(n) { .name = (n), .status = "Not monitored", .stopped = true, .active = true }
 #define STARTS(n) { .name = (n), .status = "Initializing", .starting = true, .active = true }
+#define WAITS(n) { .name = (n), .status = "Waiting", .starting = true, .unchecked = true, .active = true }
+#define RESTARTS(n) { .name = (n), .status = "OK - restart pending", .running = true, .starting = true, .pid = 7 }
 #define BROKEN(n) { .name = (n), .status = "Execution failed", .active = true }
 #define ALERTS(n) { .name = (n), .status = "Connection failed", .active = true, .pid = 7 }
 #define PASSIVE(n) { .name = (n), .status = "OK", .running = true, .pid = 7 }
@@ -92,6 +94,8 @@ static void test_wanted_means_monitored(void **state) {
                 { BROKEN("x"), STOPPED("x"), "", "Failed before" },
                 { RUNS("x"), ALERTS("x"), "Deephaven: x failing", "Failing", true },
                 { RUNS("x"), STARTS("x"), "Deephaven: x still starting", "Still starting", true },
+                { RUNS("x"), RESTARTS("x"), "Deephaven: x still starting", "Still starting", true },
+                { WAITS("x"), WAITS("x"), "Deephaven may not be running", "May be down: x" },
                 { RUNS("x"), RUNS("other"), "Deephaven: x not running", "Not running", true },
                 { { "x", "Not monitored", .stopped = true, .inherited = true },
                   STOPPED("x"),
@@ -110,6 +114,30 @@ static void test_wanted_means_monitored(void **state) {
                                    cases[i].missing ? DEEPHAVEN_STOPPED : DEEPHAVEN_AS_BEFORE, cases[i].headline);
 
                 assert_non_null(strstr(text, cases[i].label));
+        }
+}
+
+static void test_waiting_is_no_news_without_installer(void **state) {
+        const DeephavenFacts facts = HOST("a", RUNS("x"), WAITS("y"));
+        const Comparison c = { &facts, &facts, 1 };
+        _cleanup_free_ char *text = account_of(&c, DEEPHAVEN_AS_BEFORE, "");
+
+        assert_string_equal(text, "Deephaven: the 1 process that ran before the job is running\n");
+        assert_int_equal(processes_patience(&c, 0, RANK_OTHERS), 0);
+}
+
+static void test_restart_by_installer_needs_no_date(void **state) {
+        const DeephavenFacts before = HOST("a", PASSIVE("x")), now = HOST("a", { "x", "OK", true, .pid = 8 });
+        const Comparison cases[] = { { &before, &now, 1, true, true },
+                                     { &before, &now, 1, true, false },
+                                     { &before, &before, 1, true, true } };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(pool_freep) Pool *pool = NULL;
+                DeephavenNote note;
+
+                assert_int_equal(processes_compare(cases + i, &pool, &note), 0);
+                assert_int_equal(note.outdated_known, i == 0);
         }
 }
 
@@ -388,6 +416,8 @@ int main(void) {
                 cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_many_services_share_a_line),
                 cmocka_unit_test(test_wanted_means_monitored),
+                cmocka_unit_test(test_waiting_is_no_news_without_installer),
+                cmocka_unit_test(test_restart_by_installer_needs_no_date),
                 cmocka_unit_test(test_inheritance),
                 cmocka_unit_test(test_silence),
                 cmocka_unit_test(test_unknown_leads_after_an_installer),

@@ -8,12 +8,6 @@
 #include "basic/string-util.h"
 #include "protocol/deadlines.h"
 
-ProcessRank process_rank(const char *name) {
-        if (streq(name, "configuration_server"))
-                return RANK_CONFIGURATION;
-        return streq(name, "authentication_server") ? RANK_AUTHENTICATION : RANK_OTHERS;
-}
-
 static bool may_have_deephaven(const DeephavenFacts *facts) {
         return facts->silent || facts->answered || facts->version || facts->error;
 }
@@ -40,8 +34,12 @@ static const char *condition_of(const Comparison *c, size_t host, const char *na
         bool was_wanted = before ? !before->stopped || before->inherited : may_have_run;
         bool has_failed = before && !before->running && !before->stopped && !(before->starting && c->installer_ran);
 
-        if ((now ?: before)->unreported || (now && now->running) || (!was_wanted && (!now || now->stopped)))
+        if ((now ?: before)->unreported || (now && process_is_up(now)) || (!was_wanted && (!now || now->stopped)))
                 return NULL;
+        if (now && now->unchecked && !c->installer_ran && before && before->unchecked)
+                return NULL;
+        if (now && now->unchecked && (c->installer_ran || !has_failed))
+                return SERVICE_UNKNOWN;
         if (now && now->starting && (c->installer_ran || !has_failed))
                 return SERVICE_STARTING;
         if (has_failed && (!process_is_alive(before) || (now && process_is_alive(now))))
@@ -56,6 +54,8 @@ static const char *condition_of(const Comparison *c, size_t host, const char *na
 static uint64_t patience_with(const DeephavenProcess *now, const char *condition) {
         if (!condition || streq(condition, SERVICE_AS_BEFORE))
                 return 0;
+        if (now->unchecked)
+                return PROCESSES_TIMEOUT;
         if (now->starting)
                 return PROCESSES_STALL;
         return now->stopped || (!now->active && now->pid == 0) ? PROCESSES_GRACE : PROCESSES_TIMEOUT;
@@ -88,8 +88,9 @@ unsigned processes_progress(const Comparison *c) {
 
         for (size_t i = 0; i < c->n; i++)
                 FOREACH_ITEM (process, c->now + i, processes)
-                        stages +=
-                                process->running ? 2 : process->pid > 0 || strcasestr(process->status, "initializing");
+                        stages += process_is_up(process)
+                                          ? 2
+                                          : process->pid > 0 || strcasestr(process->status, "initializing");
         return stages;
 }
 
@@ -146,16 +147,16 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
                 .name = service->name,
                 .account = facts->admin ?: c->before[host].admin,
                 .condition = condition_of(c, host, service->name),
-                .unknown = !facts->answered,
+                .unknown = !facts->answered || (now && now->unchecked),
         };
 
         if (!down.condition) {
-                note->running += ran && !before->other_type;
+                note->running += ran && !before->other_type && now && now->running;
                 return 0;
         }
 
         if (now) {
-                down.status = now->status;
+                down.status = now->unchecked ? "monit has not checked it since its start" : now->status;
                 down.command = monit_command(down.account, process_is_alive(now) ? "status" : "start", down.name);
         } else {
                 down.status = facts->answered ? "monit no longer lists it" : facts->error;
@@ -203,14 +204,26 @@ static int list_unchecked(const Comparison *c, size_t host, Pool **pool, Deephav
         return error && !unchecked.command ? -ENOMEM : 0;
 }
 
-static void list_outdated(const DeephavenFacts *now, DeephavenNote *note) {
+/* The installer's login tells no times. A complete installation has updated the files of the processes that it starts. */
+static bool began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now) {
+        const DeephavenProcess *before = deephaven_find_process(c->before + host, now->name);
+
+        if (!c->is_installed || !c->before[host].answered)
+                return false;
+        return !before || !process_is_alive(before) || (before->pid > 0 && now->pid > 0 && before->pid != now->pid);
+}
+
+static void list_outdated(const Comparison *c, size_t host, DeephavenNote *note) {
+        const DeephavenFacts *now = c->now + host;
+
         if (!now->answered)
                 note->outdated_known = false;
 
         FOREACH_ITEM (process, now, processes) {
                 if (process->other_type || process->unreported)
                         continue;
-                if (process->running && !process->dated)
+                if ((process->running || process->unchecked) && !process->dated &&
+                    !began_with_installer(c, host, process))
                         note->outdated_known = false;
                 if (process->outdated)
                         note->outdated[note->n_outdated++] = (ProcessNote){ .host = now->host, .name = process->name };
@@ -224,7 +237,7 @@ static bool configuration_server_is_down(const Comparison *c) {
                 FOREACH_ITEM (process, c->now + i, processes) {
                         if (process_rank(process->name) != RANK_CONFIGURATION)
                                 continue;
-                        if (process->running)
+                        if (process->running || process->unchecked)
                                 return false;
                         listed = true;
                 }
@@ -276,7 +289,7 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
                 if (r < 0)
                         return r;
 
-                list_outdated(c->now + i, ret);
+                list_outdated(c, i, ret);
         }
 
         ret->configuration_server_down = configuration_server_is_down(c);

@@ -14,11 +14,6 @@ typedef struct Comparison {
         bool is_installed;  /* it has also run to its end */
 } Comparison;
 
-/* The order of a start, as the vendor's dh_monit has it: each rank needs those before it. */
-typedef enum ProcessRank { RANK_CONFIGURATION, RANK_AUTHENTICATION, RANK_OTHERS, _RANK_END } ProcessRank;
-
-ProcessRank process_rank(const char *name);
-
 /* Marks the services of a host that were wanted before an unfinished installation, whose answers are `earlier`. */
 void processes_inherit(const DeephavenFacts *earlier, size_t n, DeephavenFacts *facts);
 

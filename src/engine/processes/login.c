@@ -43,16 +43,35 @@ int login_read_answer(const char *output, DeephavenFacts *facts) {
         return 0;
 }
 
+/* The login shell may be csh or fish, which share little more than the quoting with sh. Caller frees. */
+static char *command_for_any_shell(const char *script) {
+        char *command = malloc(sizeof("sh -c ''") + strlen(script) * strlen("'\\''")), *end;
+
+        if (!command)
+                return NULL;
+
+        end = stpcpy(command, "sh -c '");
+        for (const char *c = script; *c; c++) {
+                if (strchr("'!\\", *c))
+                        end = stpcpy(end, (char[]){ '\'', '\\', *c, '\'', '\0' });
+                else
+                        *end++ = *c;
+        }
+        memcpy(end, "'", sizeof("'"));
+        return command;
+}
+
 /* Returns the exit status, unless the node lacks the account. */
 static int run_as_admin(Work *w, const char *node, const char *admin, const char *commands, char **ret_output,
                         Error **reterr) {
-        _cleanup_free_ char *command = NULL;
+        _cleanup_free_ char *script = NULL, *command = NULL;
         int r;
 
         if (!monit_word_is_plain(admin))
                 return fail(reterr, -ENODATA, "the account for dh_monit could not be checked on the job's host");
 
-        command = format(BEGIN_AS_ADMIN "%s", admin, admin, commands);
+        script = format(BEGIN_AS_ADMIN "%s", admin, admin, commands);
+        command = script ? command_for_any_shell(script) : NULL;
         if (!command)
                 return -ENOMEM;
 

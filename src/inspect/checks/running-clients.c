@@ -16,27 +16,74 @@ void check_clients_behind(Examiner *e) {
                                         "%s # at your next maintenance", behind.command);
 }
 
-static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
-        _cleanup_free_ char *list = NULL, *command = NULL;
-        _cleanup_strv_ char **names = NULL;
+/* Returns the node that takes the place of the only voter, or NULL. No earlier restart tells a process of it. */
+static const ViewHost *only_successor(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (h->role == ROLE_JOINING && view_voters(v) == 1)
+                        return h;
+        return NULL;
+}
+
+static void advise_on_cut_off(Examiner *e, Finding *f, const DeephavenFacts *node, char *const *names) {
+        _cleanup_free_ char *command = restart_command(node, names);
         bool refuses = e->check->at[e->moment] == EFFECT_REFUSE;
+        const ViewHost *successor = only_successor(e->view);
+
+        if (!command)
+                e->out_of_memory = true;
+        else if (successor && refuses)
+                finding_command(f, NULL,
+                                "dhetcd add %s # then restart them, and remove the old member; or add --force, and "
+                                "restart them afterwards",
+                                successor->address);
+        else if (successor)
+                finding_command(f, node->host, "%s # after the job", command);
+        else
+                finding_command(f, node->host, "%s%s", command,
+                                refuses ? " # or add --force, and restart them afterwards" : "");
+}
+
+static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
+        _cleanup_free_ char *list = NULL;
+        _cleanup_strv_ char **names = NULL;
         Finding *f;
 
         FOREACH_ITEM (process, node, processes)
-                if (process_is_client(process) && process_knows_remaining(e->view, node, process) == knowledge &&
+                if (process_is_client(process) && process_name_is_deephavens(process->name) &&
+                    process_knows_remaining(e->view, node, process) == knowledge &&
                     strv_append(&names, process->name) < 0)
                         e->out_of_memory = true;
         if (!names)
                 return;
 
         list = strv_join(names, ", ");
-        command = restart_command(node, names);
         f = finding_add(e, node->host, NULL, "these processes %s cut off from etcd until they are restarted: %s",
                         knowledge == KNOWS_NOT ? "know none of the remaining members, and would be"
                                                : "may know none of the remaining members, and would then be",
                         list ?: "?");
-        finding_command(f, node->host, "%s%s", command ?: DH_MONIT " restart all",
-                        refuses ? " # or add --force, and restart them afterwards" : "");
+        advise_on_cut_off(e, f, node, names);
+}
+
+/* Nobody knows whether a site's own daemon uses etcd, so no restart of it is advised. */
+static void report_other_daemons(Examiner *e, const DeephavenFacts *node) {
+        _cleanup_free_ char *list = NULL, *command = NULL;
+        _cleanup_strv_ char **names = NULL;
+        Finding *f;
+
+        FOREACH_ITEM (process, node, processes)
+                if (process_is_client(process) && !process_name_is_deephavens(process->name) &&
+                    process_knows_remaining(e->view, node, process) != KNOWS && strv_append(&names, process->name) < 0)
+                        e->out_of_memory = true;
+        if (!names)
+                return;
+
+        list = strv_join(names, ", ");
+        command = monit_command(node->admin, "summary", /* name= */ NULL);
+        f = finding_add(e, node->host, "other daemons",
+                        "these processes are not known to be Deephaven's; one that uses etcd may be cut off until it "
+                        "is restarted: %s",
+                        list ?: "?");
+        finding_command(f, node->host, "%s", command ?: DH_MONIT " summary");
 }
 
 /* The row that refuses is silent with --force, and the row that warns takes its place. */
@@ -64,8 +111,10 @@ void check_clients_at_risk(Examiner *e) {
         if (!view_loses_serving_member(v))
                 return;
 
-        for (size_t i = 0; view_node(v, i); i++)
+        for (size_t i = 0; view_node(v, i); i++) {
                 report_cut_off(e, view_node(v, i), MAY_KNOW);
+                report_other_daemons(e, view_node(v, i));
+        }
         if (!has_unasked_node(v) || process_knows_remaining(v, &(DeephavenFacts){}, &(DeephavenProcess){}) == KNOWS)
                 return;
 

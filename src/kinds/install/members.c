@@ -8,6 +8,7 @@
 #include "examination.h"
 #include "inspect/hazards.h"
 
+#define START "systemctl start " DH_ETCD_UNIT
 #define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
 
 /* Returns whether the configuration, the data and the unit's program are those of the same member. */
@@ -22,45 +23,54 @@ static bool is_as_before(const HostFacts *before, const HostFacts *now) {
                streq(before->unit.program, now->unit.program) && streq(before->unit.user, now->unit.user);
 }
 
-/* Returns why the member stays stopped, or NULL. `member` has its status from before the installer, or is NULL. */
-static const char *put_back_member(Work *w, const ProcessHost *host, const HostFacts *before,
-                                   const ViewMember *member) {
+/* Why a member stays stopped. The command starts it only if the job has found nothing against that. */
+typedef struct Obstacle {
+        const char *why, *command;
+} Obstacle;
+
+/* Returns an empty Obstacle if there is none. `member` has its status from before the installer, or is NULL. */
+static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member) {
         const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = before->unit.program };
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts now = {};
 
         if (!streq(before->unit.active_state, "active") || host_describe(host->client, CALL_TIMEOUT, &now, NULL) < 0)
-                return NULL;
+                return (Obstacle){};
         if (now.unit.job || (!streq(now.unit.active_state, "inactive") && !streq(now.unit.active_state, "failed")))
-                return NULL;
+                return (Obstacle){};
 
-        if (work_is_stopped(w))
-                return NOT_STARTED "the job was canceled";
         if (now.lock.job || now.unit.blocked)
-                return NOT_STARTED "another job has locked its host";
+                return (Obstacle){ NOT_STARTED "another job has locked its host", "dhetcd doctor" };
         if (!is_as_before(before, &now))
-                return NOT_STARTED "its configuration or its data has changed";
+                return (Obstacle){ NOT_STARTED
+                                   "its configuration or its data has changed, so a start could found another cluster",
+                                   "cat " DH_ETCD_CONFIG " # if that and its data-dir are right: " START };
         if (!member_works(member) || host_survey(host->client, /* job= */ NULL, &request, &installed, NULL) < 0 ||
             !installed.etcd.version || !version_same_minor(member->status.version, installed.etcd.version))
-                return NOT_STARTED "its program is not known to be the same minor version of etcd";
+                return (Obstacle){ NOT_STARTED "its program is not known to be the same minor version of etcd, and "
+                                               "another one may convert its data for good",
+                                   "systemctl cat " DH_ETCD_UNIT
+                                   " # if its program has the version that you want: " START };
+        if (work_is_stopped(w))
+                return (Obstacle){ NOT_STARTED "the job was canceled", START };
 
         work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, NULL,
                    "Starting " DH_ETCD_UNIT " on %s, which ran before the installer", host->address);
         if (host_start_processes(host->client, w->job, &(StartProcessesRequest){ .member = true }, NULL) < 0)
-                return NOT_STARTED "its host has refused that";
-        return NULL;
+                return (Obstacle){ NOT_STARTED "its host has refused that", "dhetcd doctor" };
+        return (Obstacle){};
 }
 
 static void put_back_members(Work *w, ProcessHosts *hosts, HostFacts *before, const View *v) {
         EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&hosts->pool, hosts->n, sizeof(ProcessNote)) };
 
         for (size_t i = 0; i < hosts->n; i++) {
-                const char *why = put_back_member(w, hosts->items + i, before + i,
-                                                  view_member_by_id(v, before[i].identity.member_id));
+                const Obstacle obstacle = put_back_member(w, hosts->items + i, before + i,
+                                                          view_member_by_id(v, before[i].identity.member_id));
 
-                if (why && trouble.members)
+                if (obstacle.why && trouble.members)
                         trouble.members[trouble.n_members++] =
-                                (ProcessNote){ hosts->items[i].address, "etcd", why, "systemctl start " DH_ETCD_UNIT };
+                                (ProcessNote){ hosts->items[i].address, "etcd", obstacle.why, obstacle.command };
                 host_facts_done(before + i);
         }
         if (trouble.n_members > 0)
