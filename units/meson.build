@@ -71,6 +71,7 @@ foreach prefix_of_name, files : {
   'survey' : ['sandbox.conf', 'survey.conf'],
   'trial' : ['sandbox.conf', 'trial.conf'],
   'etcd' : ['sandbox.conf', 'etcd-user.conf'],
+  'close' : ['sandbox.conf', 'close.conf'],
   'exec' : ['vendor.conf'],
 }
   install_data(files, install_dir : units_dir / 'dhetcd-@0@-.service.d'.format(prefix_of_name))

@@ -27,6 +27,13 @@ void forecast_learn(Work *w, const View *v) {
                 without_token += version_renews_without_token(m->status.version);
         }
 
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                const ViewMember *m = h->client ? view_member_at(v, h->address) : NULL;
+
+                if (m)
+                        host_client_set_stops_at_once(h->client, version_stops_at_once(m->status.version));
+        }
+
         w->db_size = view_db_size(v);
         w->elects_early = v->cluster.n_members == 1 && early_election_applies(w, v->cluster.members->status.version);
         w->stops_at_once = known > 0 && at_once == known;
@@ -43,7 +50,7 @@ unsigned forecast_request_timeout(const Work *w) {
 }
 
 /* A stopping member takes no new call while it waits for open watches. Every version waits where gRPC has a port of its
- * own. */
+ * own. The host usually ends that wait, but its kernel may refuse. */
 unsigned forecast_stop_seconds(const Work *w) {
         bool waits = !w->stops_at_once;
 

@@ -11,6 +11,7 @@
 #include "basic/string-util.h"
 #include "defrag-copy.h"
 #include "disk/own-address.h"
+#include "host/connections/closer.h"
 #include "host/methods/try-connect.h"
 #include "host/scripts/script.h"
 #include "protocol/method-files.h"
@@ -109,6 +110,9 @@ int main(int argc, char *argv[]) {
                 return script_exec(argv[2], argv + 3);
         if (argc >= 2 && streq(argv[1], "connect"))
                 return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 7 && streq(argv[1], "close"))
+                return closer_main(argv[2], argv[3],
+                                   &(EventContext){ .job = argv[4], .step = argv[5], .host = argv[6] });
         if (argc == 5 && streq(argv[1], "defrag"))
                 return defrag_copy_main(argv[2], argv[3], argv[4]);
         if (argc == 4 && streq(argv[1], "put-back"))
@@ -117,6 +121,7 @@ int main(int argc, char *argv[]) {
                 fprintf(stderr, "Usage: dhetcd-host METHOD [JOB STEP]\n"
                                 "       dhetcd-host exec DEVICE SCRIPT [ARGUMENT]...\n"
                                 "       dhetcd-host connect [https://ADDRESS:PORT]...\n"
+                                "       dhetcd-host close UID URLS JOB STEP HOST\n"
                                 "       dhetcd-host defrag check|run DATA-DIR PROGRAM\n"
                                 "       dhetcd-host put-back JOB STEP\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");

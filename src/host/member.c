@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/fs.h"
 #include "disk/lock-file.h"
+#include "host/connections/closer-unit.h"
 #include "host/scripts/join-failure.h"
 #include "stop-calls.h"
 #include "systemd/journal.h"
@@ -111,6 +112,21 @@ static int start_dependents(const Call *c, Error **reterr) {
 
 /* ---- stopping ---- */
 
+/* Runs StopUnit or RestartUnit, and ends etcd's wait for its clients' open watches. */
+static int run_stopping_verb(const Call *c, const char *method, uint64_t deadline, Error **reterr) {
+        bool closing = closer_unit_start(c);
+        int r;
+
+        /* Somebody's request to start the unit cancels a stop, even though that start will fail. */
+        do
+                r = unit_run_verb(c->bus, method, DH_ETCD_UNIT, time_left(deadline), reterr);
+        while (r == -ECANCELED && streq(method, "StopUnit") && now_boot() < deadline);
+
+        if (closing)
+                closer_unit_stop(c);
+        return r;
+}
+
 static int reload_if_stale(const Call *c, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
@@ -159,10 +175,7 @@ int member_stop(const Call *c, BlockScope scope, Error **reterr) {
         if (r < 0)
                 return r;
 
-        /* Somebody's request to start the unit cancels the stop, even though that start will fail. */
-        do
-                r = unit_run_verb(c->bus, "StopUnit", DH_ETCD_UNIT, time_left(deadline), &why);
-        while (r == -ECANCELED && now_boot() < deadline);
+        r = run_stopping_verb(c, "StopUnit", deadline, &why);
         if (r < 0 && r != -ENOENT)
                 return fail_with_lines("stop", begun, r, why, reterr);
 
@@ -207,7 +220,10 @@ static int start_etcd(const Call *c, Start how, Error **reterr) {
                 return r;
 
         unit_reset_failed(c->bus, DH_ETCD_UNIT); /* blocked attempts may have used up the start limit */
-        r = unit_run_verb(c->bus, how == START_AGAIN ? "RestartUnit" : "StartUnit", DH_ETCD_UNIT, timeout, &why);
+        if (how == START_AGAIN)
+                r = run_stopping_verb(c, "RestartUnit", now_boot() + timeout, &why);
+        else
+                r = unit_run_verb(c->bus, "StartUnit", DH_ETCD_UNIT, timeout, &why);
         if (r < 0 && how == START_UNTIL_RUNNING && is_starting(c))
                 return 0;
         if (r < 0)

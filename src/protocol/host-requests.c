@@ -15,6 +15,7 @@ DEFINE_RECORD(HostCall, host_call,
         FIELD(by),
         FIELD(entry),
         FIELD(timeout, .empty = EMPTY_OMIT),
+        FIELD(stops_at_once, .empty = EMPTY_OMIT),
         FIELD(part.offset, .empty = EMPTY_OMIT),
         FIELD(part.total, .empty = EMPTY_OMIT),
         FIELD_RECORD(admin, admin_user_answer),
@@ -213,6 +214,7 @@ json_t *host_request_identity(const json_t *request) {
         (void) json_object_del(copy, "by");
         (void) json_object_del(copy, "entry");
         (void) json_object_del(copy, "timeout");
+        (void) json_object_del(copy, "stops_at_once");
         return copy;
 }
 

@@ -23,9 +23,10 @@
 
 typedef struct HostCall {
         const char *job, *step;
-        const char *by;    /* the address of the job's host */
-        const char *entry; /* the ID of the last entry of the history that the job builds on */
-        uint64_t timeout;  /* microseconds for the call's scripts and units; 0: the default */
+        const char *by;     /* the address of the job's host */
+        const char *entry;  /* the ID of the last entry of the history that the job builds on */
+        uint64_t timeout;   /* microseconds for the call's scripts and units; 0: the default */
+        bool stops_at_once; /* the host's etcd is known not to wait for open watches */
         struct {
                 uint64_t offset;
                 uint64_t total; /* the size of a file that is sent */

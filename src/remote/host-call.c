@@ -30,7 +30,7 @@
 
 struct HostClient {
         char *address;
-        bool local, without_hints;
+        bool local, without_hints, stops_at_once;
         char **command;            /* the command line of ssh; NULL for the local bus */
         char *coordinator;         /* the host that drives the job, as named in each call; or NULL */
         char entry[ENTRY_ID_SIZE]; /* the history entry that each call names, or "" */
@@ -106,6 +106,10 @@ const char *host_client_coordinator(const HostClient *h) {
 
 void host_client_set_entry(HostClient *h, const char *id) {
         (void) snprintf(h->entry, sizeof(h->entry), "%s", id ?: "");
+}
+
+void host_client_set_stops_at_once(HostClient *h, bool b) {
+        h->stops_at_once = b;
 }
 
 static int connect_host(HostClient *h) {
@@ -519,8 +523,12 @@ int host_client_call_bytes(HostClient *h, const char *method, json_t *request, H
         _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!request ||
-            host_call_add(request, &(HostCall){ .by = h->coordinator, .entry = *h->entry ? h->entry : NULL }) < 0)
+        const HostCall call = {
+                .by = h->coordinator,
+                .entry = *h->entry ? h->entry : NULL,
+                .stops_at_once = h->stops_at_once,
+        };
+        if (!request || host_call_add(request, &call) < 0)
                 return -ENOMEM;
         text = json_to_text(request, JSON_COMPACT);
         if (!text)

@@ -61,6 +61,8 @@ int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_ch
 const char *host_client_coordinator(const HostClient *h);
 /* Sets the entry of the history on which the calls build, or NULL. They fail with -ESTALE on a host that is further. */
 void host_client_set_entry(HostClient *h, const char *id);
+/* Tells the host with each call that its etcd does not wait for open watches, and needs no help to stop. */
+void host_client_set_stops_at_once(HostClient *h, bool b);
 
 /* Each call is the method of that name. host-requests.h has the arguments, and host-answers.h the answers. */
 

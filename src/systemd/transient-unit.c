@@ -218,7 +218,7 @@ int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message *
         int r;
 
         assert(u && u->name && u->argv);
-        assert(!u->type || streq(u->type, "oneshot"));
+        assert(!u->type || streq(u->type, "oneshot") || streq(u->type, "notify"));
         assert(u->success_status == 0 || u->stop_timeout > 0);
 
         r = sd_bus_message_new_method_call(bus, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,

@@ -106,9 +106,9 @@ typedef enum Rank {
 } Rank;
 
 static bool runs_our_program(const char *unit) {
-        static const char *const prefixes[] = { "dhetcd-connect-", "dhetcd-etcd-",  "dhetcd-host-",
-                                                "dhetcd-job-",     "dhetcd-probe-", "dhetcd-survey-",
-                                                "dhetcd-users-",   "dhetcd-proof-", "dhetcd-watch-" };
+        static const char *const prefixes[] = { "dhetcd-connect-", "dhetcd-etcd-",   "dhetcd-host-",  "dhetcd-job-",
+                                                "dhetcd-probe-",   "dhetcd-survey-", "dhetcd-users-", "dhetcd-proof-",
+                                                "dhetcd-watch-",   "dhetcd-close-" };
 
         for (size_t i = 0; i < ELEMENTSOF(prefixes); i++)
                 if (strncmp(unit, prefixes[i], strlen(prefixes[i])) == 0)

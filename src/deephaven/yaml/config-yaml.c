@@ -26,6 +26,7 @@ static const StringField config_strings[] = {
         { "initial-cluster-token", offsetof(ConfigYaml, initial_cluster_token) },
         { "listen-peer-urls", offsetof(ConfigYaml, listen_peer_urls) },
         { "listen-client-urls", offsetof(ConfigYaml, listen_client_urls) },
+        { "listen-client-http-urls", offsetof(ConfigYaml, listen_client_http_urls) },
         { "initial-advertise-peer-urls", offsetof(ConfigYaml, initial_advertise_peer_urls) },
         { "advertise-client-urls", offsetof(ConfigYaml, advertise_client_urls) },
 };

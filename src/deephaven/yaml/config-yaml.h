@@ -21,6 +21,7 @@ typedef struct ConfigYaml {
         char *name, *data_dir, *wal_dir;
         char *initial_cluster, *initial_cluster_state, *initial_cluster_token;
         char *listen_peer_urls, *listen_client_urls, *initial_advertise_peer_urls, *advertise_client_urls;
+        char *listen_client_http_urls;
         ConfigTls client, peer;     /* client-transport-security, peer-transport-security */
         bool strict_reconfig_check; /* true where absent: etcd's default */
         bool force_new_cluster;

@@ -90,6 +90,17 @@ class Channel:
     def call(self, method, message=b"", token=None, timeout=5):
         """The answer's message; Refused, or another OSError when the connection is lost."""
         deadline = time.monotonic() + timeout
+        self.send(method, message, token, deadline)
+        return self.answer(deadline)
+
+    def watch(self, key: str, token: str, timeout: float = 10) -> None:
+        """Returns once etcd has answered. The watch stays open as long as the connection."""
+        deadline = time.monotonic() + timeout
+        self.send("Watch/Watch", field(1, field(1, key)), token, deadline)
+        while (received := self.receive(deadline))[0] != DATA:
+            self.handle(*received)
+
+    def send(self, method: str, message: bytes, token: str, deadline: float) -> None:
         self.stream += 2
         headers = [(":method", "POST"), (":scheme", "https"), (":path", "/etcdserverpb." + method),
                    (":authority", self.address), ("content-type", "application/grpc"),
@@ -106,7 +117,6 @@ class Channel:
         self.sock.sendall(frame(HEADERS, END_HEADERS, self.stream, block) + b"".join(
             frame(DATA, END_STREAM if part is parts[-1] else 0, self.stream, part)
             for part in parts))
-        return self.answer(deadline)
 
     def answer(self, deadline):
         got, ended = b"", False

@@ -16,7 +16,7 @@ FAIL_WITH_JOB = ("dhetcd-add@", "dhetcd-scheduled@")  # These units have their j
 # As the kernel cuts their names.
 PROCESSES = ("ssh", "dhetcd-worker", "systemd-stdio-b")
 UNITS = ("dhetcd-job-", "dhetcd-exec-", "dhetcd-host-", "dhetcd-probe-", "dhetcd-install-", "dhetcd-installer-",
-         "dhetcd-etcd-", "dhetcd-proof-", "dhetcd-trial-")
+         "dhetcd-etcd-", "dhetcd-close-", "dhetcd-proof-", "dhetcd-trial-")
 
 
 def lines(lab, host, argv):

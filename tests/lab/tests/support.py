@@ -355,7 +355,7 @@ class LabCase(unittest.TestCase):
         for host in self.lab.hosts:
             units = self.lab.exec(host.name, ["systemctl", "list-units", "--plain", "--no-legend", "--all",
                                               "dhetcd-job-*", "dhetcd-exec-*", "dhetcd-host-*", "dhetcd-etcd-*",
-                                              "dhetcd-survey-????????-*"]).stdout
+                                              "dhetcd-close-*", "dhetcd-survey-????????-*"]).stdout
             self.assertEqual(units.strip(), "", host.name)
             failed = self.lab.exec(host.name, ["systemctl", "--failed", "--plain", "--no-legend"]).stdout
             self.assertEqual([f for f in failed.splitlines() if "dhetcd-add@" not in f], [], host.name)

@@ -205,7 +205,7 @@ class Exposure(AccountCase):
     """Every transient unit that runs our own code is in a sandbox."""
 
     seconds = 60
-    lab_options = {"hosts": 2, "members": 1}
+    lab_options = {"hosts": 2, "members": 1, "etcd_version": "3.5.30"}
 
     def test_all_kinds(self):
         """Those too that live for a moment; "FillDataDirectory" is in AccountsRescue."""
@@ -217,7 +217,8 @@ class Exposure(AccountCase):
             self.lab.break_script("dh2", "enable_dh_etcd_systemd", "fail")
             self.add(address(2), expect=ROLLED_BACK)
             self.lab.fix("dh2")
-        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-survey-", "dhetcd-etcd-")
+        self.check_exposure(units, "dhetcd-job-", "dhetcd-probe-", "dhetcd-users-", "dhetcd-survey-", "dhetcd-etcd-",
+                            "dhetcd-close-")
         self.check_exposure(there, "dhetcd-users-", "dhetcd-survey-")
 
 

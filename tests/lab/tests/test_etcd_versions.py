@@ -36,19 +36,26 @@ class Newest37(Newest35):
 
 
 class OpenWatch(RealHostCase):
-    """3.5.30 waits 7 s for a watch when it stops."""
+    """3.5.30 waits 7 s for a watch when it stops, unless its host may close the connection."""
 
     seconds = 50
     lab_options = {"hosts": 3, "members": 1, "keys": 100, "etcd_version": "3.5.30"}
 
     def test_the_plan_foresees_the_pause_and_its_cost(self):
         hold_watch(self.lab.host("dh1"))
+        self.lab.write("dh1", "/run/systemd/system/dhetcd-close-connections.service.d/zz.conf",
+                       "[Service]\nCapabilityBoundingSet=\n")
+        self.lab.exec("dh1", ["systemctl", "daemon-reload"])
         plan = json.loads(self.dhetcd("plan", "--json=short", address(2), address(3)).stdout)
         self.assertIn("ends all its workers", " ".join(plan["hazards"]))
         self.assertEqual(self.add(address(2), address(3)).count("can cost a running client its lease"), 1)
         pause = self.check_writes()["longest_gap"]
         self.assertGreater(pause, 7)
         self.assertLess(pause, sum(s["outage_seconds"] for s in plan["steps"]) + 3)  # the bound is a quiet machine's
+        said = [line["MESSAGE"] for line in self.journal(self.newest_job()["job"]) if "be closed" in line["MESSAGE"]]
+        self.assertEqual(len(said), 1, said)
+        self.assertIn("SOCK_DESTROY failed: Operation not permitted", said[0])
+        self.assert_nothing_left()
 
 
 class InstalledEtcd(RealHostCase):
