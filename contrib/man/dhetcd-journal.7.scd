@@ -167,7 +167,7 @@ A request of job JOB failed on this host.
 
 *ETCD_SLOW*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aac++
-etcd on HOST is slow to start.
+etcd on HOST is slow to start or stop.
 
 *WORKER_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad

@@ -57,6 +57,15 @@ indirectly. *dhetcd plan* names them. The host notes them in _/var/lib/dhetcd/ho
 that has not started after 3 seconds causes only a warning. An interrupted *Type=oneshot* service is not run again. On a removed member these units
 stay stopped, with a warning.
 
+A stopping etcd closes its client listeners one after another. At each it waits 5 seconds and two election timeouts for open watches, and then
+closes them. *dhetcd-close-connections.service* ends that wait in every stop and restart by a job: about a quarter of a second after a listener
+has closed, it resets that listener's connections through *sock_diag*(7). etcd is not killed. A call that is still under way ends with an
+unknown outcome. etcd 3.5.8 to 3.5.17 does not wait at a TLS port that also serves HTTP, and is left alone there.
+
+The unit closes only sockets of etcd's account at the addresses of _listen-client-urls_ and _listen-client-http-urls_. It needs *CAP_NET_ADMIN*,
+and a kernel with *CONFIG_INET_DIAG_DESTROY*. If it is refused or masked, the host logs *ETCD_SLOW*, and the job waits for etcd. The pause that
+*dhetcd plan* foresees includes that wait.
+
 # AFTER A CRASH
 
 No configuration file is ever half written, so nothing has to be repaired before etcd starts. If the worker dies, systemd starts the recovery, which
