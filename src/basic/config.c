@@ -78,6 +78,7 @@ static const Key keys[] = {
         { "scripts", "LoginEnvironment", KEY_BOOLEAN, offsetof(Config, script_login_environment), "yes" },
         { "scripts", "Environment", KEY_LIST, offsetof(Config, script_environment), .add = assignments_add },
         { "scripts", "Answer", KEY_LIST, offsetof(Config, script_answers), .add = answers_add },
+        { "install", "Directory", KEY_PATH, offsetof(Config, install_directory), NULL },
         { "install", "TimeoutSec", KEY_SECONDS, offsetof(Config, install_timeout_usec), "10800", 1, SECONDS_MAX },
         { "metrics", "TextfileDirectory", KEY_PATH, offsetof(Config, textfile_directory), CONFIG_TEXTFILE_DIRECTORY },
 };

@@ -45,6 +45,7 @@ typedef struct Config {
         bool early_election;
         uint64_t recover_budget_usec;  /* how long undo, or what follows the commit, is tried before a job is stuck */
         uint64_t retry_budget_usec;    /* the same, each time dhetcd-recover.timer tries again */
+        char *install_directory;       /* the installer's folder; NULL: the units run no installer */
         uint64_t install_timeout_usec; /* of the vendor's installer */
         unsigned keep_jobs;
         unsigned keep_days;

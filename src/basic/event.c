@@ -9,7 +9,7 @@
 
 #include "string-util.h"
 
-#define FIELDS_MAX 24U
+#define FIELDS_MAX 64U /* a job has up to two units for each of 16 nodes */
 
 bool event_is_warning(EventKind kind) {
         static const bool warnings[_EVENT_KIND_MAX] = {
@@ -85,6 +85,8 @@ static void fields_add_context(Fields *f, const EventContext *c) {
         fields_add_string(f, "DHETCD_CALLER_UNIT", c->caller_unit);
         if (c->error != 0)
                 fields_add(f, "ERRNO", "%d", c->error < 0 ? -c->error : c->error);
+        STRV_FOREACH (unit, c->job_units)
+                fields_add_string(f, "OBJECT_SYSTEMD_UNIT", *unit);
 }
 
 void log_event_args(EventKind kind, int priority, const EventContext *context, const char *format, va_list ap) {

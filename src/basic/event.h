@@ -108,6 +108,8 @@ typedef struct EventContext {
         const char *action;                                 /* DHETCD_ACTION: polkit's */
         const char *caller_uid, *caller_comm, *caller_unit; /* DHETCD_CALLER_UID, …_COMM, …_UNIT: who was denied it */
         int error;                                          /* ERRNO, positive or negative */
+
+        char *const *job_units; /* OBJECT_SYSTEMD_UNIT, once for each: "journalctl -u" shows the event under them */
 } EventContext;
 
 /* Writes one event. `priority` is LOG_*. Also to standard error when it is a terminal or when no journal is there.

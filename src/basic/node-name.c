@@ -39,6 +39,19 @@ bool node_name_is_valid(const char *text) {
         return !strchr(text, '.') || strspn(text, DIGITS ".") != n;
 }
 
+char *node_name_of_unit(const char *unit) {
+        const char *at = strchr(unit, '@'), *suffix = strrchr(unit, '.');
+        char *instance;
+
+        if (!at || !suffix || suffix <= at + 1)
+                return NULL;
+
+        instance = strndup(at + 1, (size_t) (suffix - at - 1));
+        if (instance)
+                node_name_from_instance(instance);
+        return instance;
+}
+
 void node_name_from_instance(char *instance) {
         char *to = instance;
 

@@ -14,3 +14,6 @@ bool node_name_is_valid(const char *text);
 
 /* Decodes the instance of a unit's name in place. systemd reads "-" as "/" there, and no node's name has a slash. */
 void node_name_from_instance(char *instance);
+
+/* Returns the node in a name such as dhetcd-add@dh2.timer, or NULL if the unit has no instance. Caller frees. */
+char *node_name_of_unit(const char *unit);

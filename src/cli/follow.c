@@ -5,7 +5,6 @@
 #include <signal.h>
 #include <systemd/sd-daemon.h>
 #include <systemd/sd-event.h>
-#include <systemd/sd-journal.h>
 
 #include "basic/advice.h"
 #include "basic/event.h"
@@ -124,7 +123,7 @@ static void print_journal_line(const JournalLine *l) {
         _cleanup_free_ char *when = time_to_string(l->usec, TIME_CLOCK);
 
         printf("%s%s%s ", colour_on(1, COLOUR_GREY), when ?: "", colour_off(1));
-        if (l->host && strncmp(l->message, l->host, strlen(l->host)) != 0)
+        if (l->host && !streq(l->host, l->node) && !strstr(l->message, l->host))
                 printf("%s: ", l->host);
         fputs(colour_on(1, line_colour(l)), stdout);
         print_clean(stdout, l->message);
@@ -177,19 +176,6 @@ static void print_before_end(Follow *f) {
         free(TAKE_PTR(f->account));
 }
 
-/* The unit's own journal gets the request, which names who asked, and the steps. The output of scripts stays in the
- * job's journal. */
-static void repeat_in_unit(const JournalLine *l) {
-        bool is_request = streq(l->message_id, event_message_id(EVENT_JOB_QUEUED));
-
-        if ((l->step_count == 0 && !is_request) || l->priority > LOG_INFO || l->of_systemd ||
-            streq(l->message_id, event_message_id(EVENT_SCRIPT_OUTPUT)) ||
-            streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)))
-                return;
-
-        say(l->message);
-}
-
 static void on_journal_line(void *userdata, const JournalLine *l) {
         static const EventKind ends[] = { EVENT_JOB_SUCCEEDED, EVENT_JOB_REFUSED,  EVENT_JOB_ROLLED_BACK,
                                           EVENT_JOB_STUCK,     EVENT_JOB_CANCELED, EVENT_JOB_RESCUED,
@@ -206,8 +192,6 @@ static void on_journal_line(void *userdata, const JournalLine *l) {
 
         if (streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)))
                 f->installer_step = l->step_index;
-        if (args.unit)
-                repeat_in_unit(l);
         if (f->live)
                 live_feed(f->live, l);
         if (f->live && end)
@@ -237,14 +221,14 @@ static void on_state(Follow *f, const char *state, const char *text) {
                         (void) sd_notifyf(0, "STATUS=%s", text);
                 if (f->live)
                         live_status(f->live, text);
-                if ((args.unit && streq(state, "queued")) || (shows_lines() && !f->any_line && !f->live))
+                if (shows_lines() && !f->any_line && !f->live)
                         say(text);
                 return;
         }
 
         f->end = strdup(state);
         f->leave_at = now_boot() + LAST_LINE_USEC;
-        if (!f->journal || (!shows_lines() && !args.unit))
+        if (!f->journal)
                 (void) sd_event_exit(f->event, 0);
         else /* the last line is usually there already */
                 (void) sd_event_source_set_time(f->tick, now_boot());
@@ -391,12 +375,37 @@ static void cancel(Follow *f) {
                 (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
 }
 
+/* Returns whether a cancellation may end the installer, or keep its last run from bringing Deephaven back. */
+static bool cancel_may_hit_installer(const Follow *f) {
+        _cleanup_(job_view_done) JobView job = {};
+        const JobStep *first_run;
+
+        if (!f->bus || client_get_job(f->bus, f->job, &job, NULL) != EXIT_DONE)
+                return true;
+
+        first_run = job_view_find_step(&job, "install");
+        return (first_run && streq(first_run->state, "running")) || job_view_find_step(&job, "finish");
+}
+
+static int leave_to_installer(Follow *f) {
+        _cleanup_free_ Error *text =
+                error_new("Job %s continues, because ending its installer could leave Deephaven stopped. %s", f->job,
+                          advise("To end it anyway", "dhetcd cancel %s", f->job));
+
+        say_error("%s\n", CAUSE(text, -ENOMEM));
+        (void) sd_notifyf(0, "STATUS=%s", error_text(text, -ENOMEM));
+        f->signal = SIGTERM;
+        return sd_event_exit(f->event, 0);
+}
+
 static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si, void *userdata) {
         Follow *f = userdata;
         bool asks_first = si->ssi_signo == SIGINT && isatty(STDIN_FILENO);
 
         if (si->ssi_signo == SIGTERM && !args.host && host_goes_down())
                 return leave_to_next_boot(f);
+        if (args.unit && args.installer_dir && cancel_may_hit_installer(f))
+                return leave_to_installer(f);
         f->interrupts++;
         f->drawn = 0; /* the live view stays on the screen, above the next message */
         if (f->mode != FOLLOW_OWN || (asks_first && f->interrupts > 2)) {
@@ -446,7 +455,7 @@ static char *describe_end(const Follow *f, const JobView *job, const char *end) 
         if (!out)
                 return NULL;
 
-        if (args.unit || !f->any_line)
+        if (!f->any_line)
                 job_left_to_do(job, write_field, out);
         fprintf(out, "%s%s\n", account ?: "", end);
         if (!job->record.revert)
@@ -465,27 +474,23 @@ static int print_end(Follow *f) {
 
         if (!end)
                 return client_fail(-ENOMEM);
-        if (args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : !args.unit && (f->end_shown || args.quiet))
+
+        text_make_printable(end);
+        if (args.unit)
+                (void) sd_notifyf(0, "STATUS=%s", end);
+        if (args.unit && f->mode == FOLLOW_OWN) /* The job logs under the unit that has asked for it. */
+                return state_exit_code(f->end);
+        if (args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : f->end_shown || args.quiet)
                 return state_exit_code(f->end);
 
         /* The loop has closed its connection at its end. */
         if (client_open(&bus) == EXIT_DONE)
                 (void) client_get_job(bus, f->job, &job, &v);
 
-        text_make_printable(end);
         text = describe_end(f, &job, end);
         if (args.json != JSON_OFF && v)
                 (void) print_json(v);
-        if (!args.unit) {
-                print_account(text ?: end);
-                return state_exit_code(f->end);
-        }
-
-        /* "systemctl status" shows ten entries of the journal, however many lines they have. On a terminal it cuts long
-         * entries, and has about 40 columns for a line, so the outcome gets a short entry of its own. */
-        log_event(EVENT_JOB_ACCOUNT, LOG_INFO, NULL, "%s", text ?: end);
-        (void) sd_journal_print(LOG_INFO, "Job %s: %s", f->job, f->end);
-        (void) sd_notifyf(0, "STATUS=%s", end);
+        print_account(text ?: end);
         return state_exit_code(f->end);
 }
 
@@ -503,8 +508,7 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         if (args.host && shows_lines())
                 say_error("dhetcd: Only the job's state is shown. %s\n",
                           advise("For its progress, run", "ssh -t %s dhetcd watch %s", args.host, job));
-        if (!args.host && args.json == JSON_OFF && !args.quiet &&
-            journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
+        if (!args.host && shows_lines() && journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
                 fprintf(stderr, "dhetcd: The journal cannot be read; only the job's state is shown.\n");
         f.live = f.journal && wants_live() ? live_new(job) : NULL;
         r = sd_event_add_time(f.event, &f.tick, CLOCK_BOOTTIME, 0, USEC_PER_MSEC, on_tick, &f);

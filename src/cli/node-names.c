@@ -97,6 +97,14 @@ static int resolve(char **word, bool member) {
         return EXIT_DONE;
 }
 
+bool node_name_has_address(const char *name, const char *address) {
+        char *word = (char *) name;
+        bool same = resolve(&word, /* member= */ false) == EXIT_DONE && streq(word, address);
+
+        free(TAKE_PTR(args.bad_name));
+        return same;
+}
+
 /* The first of the nodes of a job that removes is a member. It may be named again, to be replaced in place. */
 static int resolve_nodes(char **nodes, bool removes) {
         const char *first = nodes[0];
@@ -121,7 +129,7 @@ int resolve_node_arguments(char **argv) {
 
         if (args.without)
                 return resolve((char **) &args.without, /* member= */ true);
-        if (args.unit && streq(argv[0], "add") && !args.scheduled) {
+        if (args.unit && streq(argv[0], "add")) {
                 node_name_from_instance(argv[1]);
                 if (address_check(argv[1]) < 0)
                         request_set("instance", json_string(argv[1]));

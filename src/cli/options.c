@@ -71,7 +71,7 @@ static const Option own_options[] = {
           .text = &args.fingerprint },
         { "remove", "setup trust", NULL, "Revoke the access of a host (setup), or forget its host keys (trust)",
           .set = &args.remove },
-        { "installer-dir", "cnf", "DIR", "The folder of the installer", .text = &args.installer_dir,
+        { "installer-dir", "cnf setup", "DIR", "The folder of the installer", .text = &args.installer_dir,
           .offer = offer_folders, .kinds = KINDS_WITH_OPTION },
         { "file", "cnf", "FILE", "Use this file instead of /etc/sysconfig/deephaven/cluster.cnf", .text = &args.file,
           .offer = offer_files },
@@ -106,6 +106,7 @@ static const struct {
         { "trust", "list", "List the known host keys" },
         { "recover", "all", "Recover all unfinished jobs" },
         { "setup", "all", "With --remove: revoke all keys" },
+        { "setup", "installer-dir", "Have dhetcd-add@ run the installer in this folder of this host" },
         { "setup", "remove", "Revoke the access of a host" },
         { "trust", "remove", "Forget the host keys of a host" },
 };

@@ -8,12 +8,14 @@
 #include <sys/xattr.h>
 
 #include "basic/advice.h"
+#include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "basic/record.h"
 
 #define LINKS_MAX 40U
+#define VERSION_SIZE_MAX 64U
 #define JAR_PREFIX "Installer-"
 #define JAR_SUFFIX ".jar"
 #define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._+-() "
@@ -282,6 +284,16 @@ static int list_jars(const char *dir, const char *wanted, char ***ret, Error **r
         return 0;
 }
 
+/* Another account has written the value, which may also be an expression of the shell. */
+const char *installer_version(const Installer *i) {
+        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
+        const char *version = installer_setting(i, "DH_VERSION");
+
+        if (!version || strlen(version) > VERSION_SIZE_MAX || version[strspn(version, plain)] != '\0')
+                return NULL;
+        return version;
+}
+
 /* The jars of earlier upgrades often stay in the folder. */
 static int choose_jar(const Installer *i, char **ret, Error **reterr) {
         _cleanup_free_ char *wanted = format(JAR_PREFIX "%s" JAR_SUFFIX, installer_setting(i, "DH_VERSION") ?: "");
@@ -462,4 +474,39 @@ int installer_find(const char *dir, Installer *ret, Error **reterr) {
         *ret = i;
         i = (Installer){};
         return 0;
+}
+
+char *installer_jar_command(const char *dir) {
+        _cleanup_(installer_done) Installer i = {};
+
+        if (installer_find(dir, &i, NULL) < 0 || installer_need_jar(&i, NULL) < 0)
+                return NULL;
+
+        return format("sudo -iu %s env -C %s java -jar %s", SHELL_QUOTED(i.user), SHELL_QUOTED(dir),
+                      SHELL_QUOTED(i.jar));
+}
+
+/* ---- the setting ---- */
+
+char *installer_configured_dir(void) {
+        _cleanup_(config_freep) Config *config = NULL;
+        char *dir, *to;
+
+        if (config_load_lenient(NULL, &config) < 0 || !config->install_directory)
+                return NULL;
+
+        dir = to = TAKE_PTR(config->install_directory);
+        for (const char *from = dir; *from; from++)
+                if (*from != '/' || (from[1] != '/' && (from[1] != '\0' || to == dir)))
+                        *to++ = *from;
+        *to = '\0';
+        return dir;
+}
+
+int installer_check_dir(const char *dir, Error **reterr) {
+        _cleanup_(installer_done) Installer i = {};
+
+        if (strstr(dir, "/../"))
+                return fail(reterr, -EINVAL, "%s must not contain \"..\"", dir);
+        return installer_find(dir, &i, reterr);
 }

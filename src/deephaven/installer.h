@@ -29,11 +29,23 @@ void installer_done(Installer *i);
  * -EACCES if the caller may not look at the folder. */
 int installer_find(const char *dir, Installer *ret, Error **reterr) _must_check_;
 
+/* Returns Directory= of the section [install], without doubled or trailing slashes; NULL if unset. Caller frees. */
+char *installer_configured_dir(void);
+
+/* Checks a value for that setting. Fails as installer_find() does. */
+int installer_check_dir(const char *dir, Error **reterr) _must_check_;
+
 /* Finds the jar, which is needed once cluster.cnf is edited, and checks that the owner may edit that file. */
 int installer_need_jar(Installer *i, Error **reterr) _must_check_;
 
+/* Returns the command with which root runs the folder's jar; NULL if that is unknown. Caller frees. */
+char *installer_jar_command(const char *dir);
+
 /* Returns the value of a key of cluster.cnf; NULL if it is missing or empty. */
 const char *installer_setting(const Installer *i, const char *key);
+
+/* Returns DH_VERSION; NULL unless it is a literal version. */
+const char *installer_version(const Installer *i);
 
 /* Whether a path, and everything on the way to it, can be changed by nobody but `uid` and root; the group of that user,
  * `gid`, counts as the user, but not where it is root's. Links are followed. -EPERM names all that is wrong. `type`:

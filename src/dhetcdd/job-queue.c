@@ -156,7 +156,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
                         if (++backups[reason_index(j)] > keep->keep_backups)
                                 return j;
-                } else if (j->kind->routine) {
+                } else if (j->kind->routine || json_is_true(json_object_get(j->options, "idle"))) {
                         if (++routine > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||

@@ -8,7 +8,10 @@
 #include "basic/json-file.h"
 #include "basic/names.h"
 #include "job-steps.h"
+#include "kinds/kinds.h"
+#include "protocol/method-files.h"
 #include "protocol/roster.h"
+#include "txn/snapshot.h"
 
 /* A job that adds nodes has their member IDs in its roster, too. */
 static bool was_member(const JobView *view, const Job *j, const RosterHost *host) {
@@ -99,6 +102,50 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->voters = notes.voter_history;
         ret->n_voters = notes.n_voter_history;
         return add_hosts(ret, j, jobs_dir, notes.members);
+}
+
+/* The log names the hosts that a step changes. An addition also saves every host when it locks them. */
+static bool has_taken_snapshot(const JobView *view, const char *address) {
+        const JobKind *kind = job_kind_from_string(view->record.order.kind);
+
+        FOREACH_ITEM (step, view, steps)
+                if (json_object_get(step->hosts, address))
+                        return true;
+        return kind && job_adds_members(kind) && job_view_find_step(view, "backup") &&
+               !streq(address, json_get_string(view->record.order.options, "old"));
+}
+
+int job_view_add_snapshots(JobView *view) {
+        _cleanup_free_ char *folder = realpath(DH_SYSCONFIG_DIR, NULL);
+        _cleanup_strv_ char **all = NULL, **hosts = NULL;
+        JobSnapshots *s = pool_calloc(&view->pool, 1, sizeof(JobSnapshots));
+        const char *package;
+        struct stat st;
+
+        if (!s)
+                return -ENOMEM;
+
+        s->directory = pool_format(&view->pool, DHETCD_HOST_DIR "/%s/" SNAPSHOTS_FOLDER, view->record.order.job);
+        if (!s->directory)
+                return -ENOMEM;
+        if (snapshot_list(s->directory, /* made= */ false, &all, NULL) < 0 || !all)
+                return 0;
+
+        FOREACH_ITEM (host, view, hosts)
+                if (has_taken_snapshot(view, host->address) && strv_append(&hosts, host->address) < 0)
+                        return -ENOMEM;
+
+        s->hosts = pool_texts(&view->pool, hosts);
+        s->first = pool_format(&view->pool, "%s/files", all[strv_length(all) - 1]);
+        if (!s->first)
+                return -ENOMEM;
+
+        package = pool_format(&view->pool, "%s%s%s", s->first, folder ?: DH_SYSCONFIG_DIR, strrchr(DH_PACKAGE, '/'));
+        if (package && lstat(package, &st) >= 0 && S_ISREG(st.st_mode))
+                s->package = package;
+
+        view->snapshots = s;
+        return 0;
 }
 
 int job_view_take_problem(JobView *view, Error *problem) {

@@ -10,6 +10,9 @@
 /* The view points into the job. A record that cannot be read is reported in the view, and is no failure. */
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) _must_check_;
 
+/* Looks for the job's snapshots on this host. The job may be another host's. */
+int job_view_add_snapshots(JobView *view) _must_check_;
+
 /* Stands in for the view of a job whose record in PARENT/ID cannot be read: its state is "unreadable". */
 int job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) _must_check_;
 

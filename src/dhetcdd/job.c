@@ -24,6 +24,7 @@ Job *job_free(Job *j) {
         if (!j)
                 return NULL;
         strv_free(j->nodes);
+        strv_free(j->units);
         json_decref(j->options);
         job_audit_done(&j->audit);
         free(j->problem);
@@ -96,7 +97,26 @@ static int set_audit(Job *j, const JobAudit *audit) {
         return 0;
 }
 
+int job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) {
+        STRV_FOREACH (node, job_adds_members(kind) ? nodes : NULL) {
+                _cleanup_free_ char *unit = format("dhetcd-add@%s.service", *node);
+
+                if (!unit || strv_append_once(units, unit) < 0)
+                        return -ENOMEM;
+        }
+
+        if (by->unit && strncmp(by->unit, "dhetcd-", strlen("dhetcd-")) == 0)
+                return strv_append_once(units, by->unit);
+        return 0;
+}
+
 int job_set_requester(Job *j, const Requester *by) {
+        int r;
+
+        r = job_list_units(j->kind, j->nodes, by, &j->units);
+        if (r < 0)
+                return r;
+
         return set_audit(j, &(JobAudit){ .requested_by = by });
 }
 
@@ -151,6 +171,7 @@ JobRecord job_to_record(const Job *j) {
                 .order.job = j->id,
                 .order.kind = j->kind->name,
                 .order.nodes = j->nodes,
+                .order.units = j->units,
                 .order.options = j->options,
                 .order.uid = j->uid,
                 .order.user = j->user,
@@ -226,6 +247,9 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
             copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
             copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)
                 return -ENOMEM;
+        STRV_FOREACH (unit, order->units)
+                if (strv_append(&j->units, *unit) < 0)
+                        return -ENOMEM;
         if (record->problem && job_set_problem(j, record->problem) < 0)
                 return -ENOMEM;
 

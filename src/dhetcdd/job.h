@@ -8,6 +8,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "basic/event.h"
 #include "basic/json-util.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
@@ -31,6 +32,7 @@ typedef struct Job {
         char id[JOB_ID_DIGITS + 1];
         const JobKind *kind;
         char **nodes;
+        char **units; /* as in JobOrder */
         json_t *options;
         uint32_t uid;
         char *user;                       /* its name; NULL where that is not known */
@@ -66,6 +68,12 @@ int job_set_text(Job *j, const char *text) _must_check_;
 int job_set_problem(Job *j, const Error *result) _must_check_;
 
 int job_set_requester(Job *j, const Requester *by) _must_check_; /* of a new job */
+
+/* Appends the units whose journals show a request: that of each node that is added, and ours that has asked. */
+int job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) _must_check_;
+
+/* The context of an event that belongs to the job's audit. */
+#define JOB_CONTEXT(j) (&(EventContext){ .job = (j)->id, .job_units = (j)->units })
 
 /* Add a rollback to the record of a finished job, and its end. The latter does nothing unless one is open. */
 int job_add_rollback(Job *j, const Requester *by, bool force) _must_check_;

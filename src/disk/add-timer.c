@@ -22,6 +22,10 @@ char *add_timer_name(const char *node) {
         return format(PREFIX "%s.timer", node);
 }
 
+char *add_timer_of(const ScheduleEntry *entry) {
+        return entry->timer ? strdup(entry->timer) : add_timer_name(entry->schedule.nodes[0]);
+}
+
 char *add_timer_service(const char *node) {
         return format("dhetcd-scheduled@%s.service", node);
 }

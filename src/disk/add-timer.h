@@ -10,6 +10,7 @@
 #define ADD_TIMERS_DIR "/etc/systemd/system"
 
 char *add_timer_name(const char *node);
+char *add_timer_of(const ScheduleEntry *entry);
 char *add_timer_service(const char *node);               /* the unit that the timer starts */
 char *add_timer_path(const char *dir, const char *node); /* of the drop-in */
 

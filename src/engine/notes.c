@@ -21,6 +21,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(fencing),
         FIELD(fenced),
         FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
+        FIELD(without_etcd, .key = "without-etcd"),
+        FIELD(installs),
         FIELD(first_run_left_out, .key = "first-run-left-out"),
         FIELD(installer_began_usec, .key = "installer-began"));
 /* clang-format on */

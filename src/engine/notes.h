@@ -74,5 +74,7 @@ typedef struct EngineNotes {
         size_t n_deephaven_before;
         bool first_run_left_out;       /* the installer is to run only after the addition */
         uint64_t installer_began_usec; /* CLOCK_REALTIME: of the job's first run of it */
+        char *const *without_etcd;     /* as in PlanAnswer, like the next one */
+        const char *installs;
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

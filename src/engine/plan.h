@@ -44,6 +44,8 @@ typedef struct Plan {
 
         /* ---- the end; the caller frees the sentences ---- */
 
+        /* Undoes what lies outside the hosts' snapshots, once they are unlocked. It cannot change the outcome. */
+        void (*after_rollback)(struct Work *w);
         /* Returns a sentence on what the job has not achieved, which makes it a failed one, or NULL. */
         Error *(*missing)(struct Work *w);
         /* The same for a job that another host has completed, with only the steps up to "unlock". */

@@ -11,6 +11,7 @@
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
 #include "inspect/unattended.h"
+#include "notes.h"
 #include "preview.h"
 #include "protocol/probe.h"
 #include "resolve.h"
@@ -145,6 +146,8 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .nodes = request->nodes,
                 .hazards = hazards,
                 .remarks = remarks,
+                .without_etcd = NOTES(w, engine_notes).without_etcd,
+                .installs = NOTES(w, engine_notes).installs,
         });
         return *ret ? 0 : -ENOMEM;
 }

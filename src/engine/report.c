@@ -40,6 +40,7 @@ EventContext work_context(const Work *w, const Host *h) {
                 .host = h ? h->address : NULL,
                 .phase = w->reporter.phase,
                 .member_id = h ? h->member_id : 0,
+                .job_units = w->request ? w->request->units : NULL,
         };
 }
 
@@ -168,6 +169,7 @@ void work_relay(Work *w, const Host *h, const char *unit, char *const *lines) {
         EventContext context = work_context(w, h);
 
         context.unit = unit;
+        context.job_units = NULL;
         STRV_FOREACH (line, lines)
                 log_event(EVENT_SCRIPT_OUTPUT, LOG_INFO, &context, "%s: %s", h->address, *line);
 }

@@ -8,7 +8,7 @@
 
 typedef struct EngineOptions {
         const char *old, *job, *scheduled_for, *installer_dir;
-        bool wait, move_data_aside;
+        bool wait, move_data_aside, timer;
         int64_t wait_timeout;
         uint64_t deadline;
 } EngineOptions;
@@ -23,6 +23,7 @@ DEFINE_RECORD(EngineOptions, engine_options,
         FIELD(wait, .absent = true),
         FIELD(move_data_aside, .key = "move-data-aside"),
         FIELD(wait_timeout, .key = "wait-timeout", .absent = -1),
+        FIELD(timer),
         FIELD(deadline));
 /* clang-format on */
 
@@ -49,6 +50,7 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
                         return -ENOMEM;
         }
 
+        request->units = pool_texts(&request->pool, order->units);
         request->options = pool_take_json(&request->pool, json_deep_copy(order->options));
         if (order->options && !request->options)
                 return -ENOMEM;
@@ -75,7 +77,8 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
         request_options(request, engine_options_type(), &options);
         request->ends_job = options.job;
         request->wait = options.wait;
-        request->adds_rest = kind->adds && (options.scheduled_for || options.installer_dir);
+        request->adds_rest = kind->adds && (options.scheduled_for || options.installer_dir || options.timer);
+        request->by_timer = options.timer;
         request->move_data_aside = options.move_data_aside || config->move_data_aside;
         request->wait_timeout = options.wait_timeout >= 0 ? (uint64_t) options.wait_timeout : config->wait_timeout_usec;
         request->deadline = options.deadline;

@@ -12,12 +12,14 @@ typedef struct Request {
         const JobKind *kind;
         char *const *nodes;    /* in the order in which they are added; NULL: none */
         char *const *named;    /* the same, with those that the job has found to be members already */
+        char *const *units;    /* as in JobOrder */
         const json_t *options; /* a kind reads its own with OPTIONS() */
 
         /* The options that the engine itself acts on. */
         const char *old;      /* the address of the member that the job removes; NULL: none */
         const char *ends_job; /* the stuck job that ends with this one; NULL: none */
         bool wait, move_data_aside, force;
+        bool by_timer;         /* the admin's timer has asked, whose date may repeat */
         bool adds_rest;        /* some of its nodes may have become members since the job was planned */
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
         uint64_t deadline;     /* CLOCK_REALTIME: the job is rolled back unless it is decided by then; 0: none */

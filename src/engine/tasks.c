@@ -27,7 +27,8 @@ void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
 
 int tasks_report(Work *w, const Tasks *tasks, Error **reterr) {
         for (const LeftTask *task = tasks->items; task < tasks->items + tasks->n; task++)
-                log_event(EVENT_LEFT_TO_DO, LOG_NOTICE, &(EventContext){ .job = w->job }, "Left to do: %s%s%s",
+                log_event(EVENT_LEFT_TO_DO, LOG_NOTICE,
+                          &(EventContext){ .job = w->job, .job_units = w->request->units }, "Left to do: %s%s%s",
                           task->text, task->command ? ": " : "", task->command ?: "");
 
         return NOTE_LIST(w, job_notes, left, tasks->items, tasks->n, reterr);

@@ -120,6 +120,21 @@ static void show_step(Work *w, const TxnReport *report, const char *what) {
                 work_status(w, text ?: what);
 }
 
+/* Returns the only host on which the step has failed, else the step's node, else NULL. */
+static const char *host_of_step(const Work *w, const TxnReport *report) {
+        const char *failed = NULL;
+        size_t n = 0;
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->failed && report->phase == TXN_PHASE_FAILED) {
+                        failed = h->address;
+                        n++;
+                }
+        if (n == 1)
+                return failed;
+        return report->step->node > 0 ? w->request->nodes[report->step->node - 1] : NULL;
+}
+
 static void report(void *world, const TxnReport *report) {
         _cleanup_free_ char *text = NULL;
         EventContext context;
@@ -132,8 +147,11 @@ static void report(void *world, const TxnReport *report) {
         w->reporter.phase = phases[report->phase].phase;
         context = work_context(w, NULL);
         context.error = report->error;
-        if (report->phase == TXN_PHASE_INTENT)
-                context.job = NULL; /* people read how the step ended; this is for programs, as a line of our unit */
+        context.host = host_of_step(w, report);
+        if (report->phase == TXN_PHASE_INTENT) { /* People read how a step ended; its start is for the live view. */
+                context.job = NULL;
+                context.job_units = NULL;
+        }
         priority = phases[report->phase].priority;
         if (report->again && priority < LOG_INFO)
                 priority = LOG_INFO;

@@ -4,6 +4,7 @@
 
 #include <assert.h>
 
+#include "deephaven/installer.h"
 #include "protocol/job-kind.h"
 #include "basic/advice.h"
 
@@ -114,7 +115,7 @@ static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_r
 
 char *find_installer_dir(void) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        char *dir = last_installer_dir();
+        char *dir = installer_configured_dir() ?: last_installer_dir();
 
         if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return dir;

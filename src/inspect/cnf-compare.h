@@ -43,9 +43,8 @@ static inline const char *cnf_node_address(const CnfNode *node) {
         return node->addresses ? node->addresses[0] : cnf_node_label(node);
 }
 
-/* The folder from which a job of this host ran the installer last, else DH_LOCAL_DIR of the installed cluster.cnf; or
- * NULL.
- * Caller frees. */
+/* Returns the folder in the settings, else the one from which a job of this host ran the installer last, else
+ * DH_LOCAL_DIR of the installed cluster.cnf; or NULL. Caller frees. */
 char *find_installer_dir(void);
 
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */

@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/threads.h"
 #include "installation.h"
+#include "installer-folder.h"
 #include "running-clients.h"
 
 typedef struct DeephavenQuery {
@@ -74,13 +75,15 @@ static int read_installed_nodes(const View *v, CnfNodes **ret) {
 static int inspect_installation(const InspectedHosts *hosts, View *v) {
         _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_strv_ char **members = NULL;
-
-        if (!installation_is_unfinished(&run))
-                return 0;
+        int r;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
                         return -ENOMEM;
+
+        r = inspect_installer_folder(hosts, members, v);
+        if (r < 0 || !installation_is_unfinished(&run))
+                return r;
 
         return installation_describe(&run, hosts, members, &v->pool, &v->unfinished_installation);
 }

@@ -327,10 +327,10 @@ int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags fla
         if (!v->cluster.list) /* nothing is known that an answer could be compared with */
                 return 0;
 
-        if ((flags & SURVEY_VENDOR_FILES) && !v->installer_dir) {
+        if ((flags & (SURVEY_VENDOR_FILES | SURVEY_NEW_NODES)) && !v->installer_dir)
                 v->installer_dir = find_installer_dir();
+        if (flags & SURVEY_VENDOR_FILES)
                 v->installer_cnf_is_current = installer_cnf_is_current(hosts, v);
-        }
 
         surveys = calloc(hosts->n_items + 1, sizeof(Survey));
         if (!surveys)

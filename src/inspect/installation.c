@@ -8,6 +8,7 @@
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
 #include "protocol/job-kind.h"
+#include "systemd/admin-timers.h"
 
 static bool has_all_etcd_nodes_of(const CnfNodes *nodes, const CnfNodes *other) {
         for (const CnfNode *node = other->items; node < other->items + other->n; node++) {
@@ -126,10 +127,13 @@ static int advise_addition_by_member(char *const *newcomers, const char *member,
 /* A schedule that is still armed would add the nodes again. Returns the commands that remove it, each with "&&". */
 static const char *commands_to_unschedule(char *const *nodes, Pool **pool) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         const char *commands = "";
 
         if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
                 return commands;
+        if (sd_bus_open_system(&bus) >= 0)
+                (void) (admin_timers_append(bus, &all) < 0);
 
         FOREACH_ITEM (entry, &all, items) {
                 bool adds_one = false;

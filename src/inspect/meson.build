@@ -14,6 +14,7 @@ inspect_sources = files(
   'gather-undo.c',
   'hazards.c',
   'installation.c',
+  'installer-folder.c',
   'rejection.c',
   'running-clients.c',
   'start-failure.c',
@@ -41,7 +42,7 @@ inspect_sources = files(
   'checks/vendor-files.c',
   'checks/versions.c',
 )
-inspect_needs = [remote, etcd, disk]
+inspect_needs = [remote, etcd, disk, systemd]
 inspect = declare_dependency(
   link_with : static_library('inspect', inspect_sources, dependencies : inspect_needs),
   dependencies : inspect_needs)

@@ -157,6 +157,13 @@ typedef struct View {
         char *installer_dir;                            /* the folder of the vendor's installer; NULL: not known */
         bool installer_cnf_is_current;                  /* the cluster.cnf in that folder already names the members */
         UnfinishedInstallation unfinished_installation; /* of this host; without a text there is none */
+        struct {
+                const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
+                bool denied;           /* root may not look at it, though its owner may */
+                const char *cnf_fault,
+                        *cnf_commands; /* why the installer's next run would fail, and the fix; or NULL */
+                bool cnf_has_newcomers;
+        } installer;
         DeephavenFacts *further_nodes; /* the other nodes of cluster.cnf; `outside` if dhetcd is not set up there */
         size_t n_further_nodes;
         struct {
@@ -222,6 +229,11 @@ bool host_has_deephaven(const HostFacts *facts);
  * what it is known to lack, and the second why it is not known to be ready; else they return NULL. */
 const char *view_node_lacks(const View *v, const ViewHost *h);
 const char *view_node_unready(const View *v, const ViewHost *h);
+
+/* Returns whether the host is a new node that is known to lack etcd or its account. */
+static inline bool view_node_lacks_etcd(const ViewHost *h) {
+        return h->role == ROLE_JOINING && (h->survey.etcd.no_program || h->survey.etcd.no_account);
+}
 
 /* Returns whether the host is a new node that is known to lack something which the installer will bring. */
 bool view_awaits_installer(const View *v, const ViewHost *h);

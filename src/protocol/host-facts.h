@@ -41,8 +41,9 @@ typedef struct ScheduleFacts {
         char *const *nodes;
         /* "pending"; "missed"; "overdue": its date has come, and has no job; "stopped": its timer is */
         const char *state;
-        const char *date; /* as the host's clock shows it; of a pending or stopped one, its calendar event */
-        const char *job;  /* of a missed one */
+        const char *date;  /* as the host's clock shows it; of a pending or stopped one, its calendar event */
+        const char *job;   /* of a missed one */
+        const char *timer; /* as in ScheduleEntry */
 } ScheduleFacts;
 DECLARE_RECORD_PART(ScheduleFacts, schedule_facts);
 
@@ -105,6 +106,7 @@ typedef struct HostFacts {
 
         const json_t *vendor_scripts;       /* { NAME: bool }: whether they are there */
         const char *vendor_scripts_refused; /* why root does not run them */
+        bool scripts_write_elsewhere;       /* WritePaths= is set */
         const char *deephaven_version;      /* the name of the folder to which /usr/illumon/latest leads */
         const char *cluster_id;             /* to which the link "latest" leads */
         const char *package_digest;

@@ -43,6 +43,7 @@ DEFINE_RECORD(JobOrder, job_order,
         FIELD(uid, .absent = -1, .empty = EMPTY_OMIT),
         FIELD(user),
         FIELD_RECORD(requested_by, requester),
+        FIELD(units, .empty = EMPTY_OMIT),
         FIELD(queued_usec));
 
 DEFINE_RECORD(JobRecord, job_record,

@@ -63,6 +63,7 @@ typedef struct JobOrder {
         int64_t uid;           /* the account that made the call, root for a unit; -1: unknown */
         const char *user;
         const Requester *requested_by; /* NULL before 1.2.0 */
+        char *const *units;            /* whose journals show the job; NULL before 1.6.0 */
         uint64_t queued_usec;
 } JobOrder;
 DECLARE_RECORD(JobOrder, job_order);

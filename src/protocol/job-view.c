@@ -19,6 +19,12 @@ DEFINE_RECORD(JobStep, job_step,
         FIELD(why, .empty = EMPTY_NULL),
         FIELD(hosts));
 
+DEFINE_RECORD(JobSnapshots, job_snapshots,
+        FIELD(directory, .required = true),
+        FIELD(hosts, .empty = EMPTY_OMIT),
+        FIELD(first, .required = true),
+        FIELD(package));
+
 DEFINE_RECORD(JobHost, job_host,
         FIELD(address, .empty = EMPTY_NULL),
         FIELD(hostname, .empty = EMPTY_NULL),
@@ -43,6 +49,7 @@ DEFINE_RECORD(JobView, job_view,
         FIELD(cluster_id, .empty = EMPTY_NULL),
         FIELD_LIST(hosts, job_host),
         FIELD(partial, .empty = EMPTY_OMIT),
+        FIELD_RECORD(snapshots, job_snapshots),
         FIELD(first_backup),
         FIELD(already_members, .empty = EMPTY_OMIT),
         FIELD_RECORD(deephaven, deephaven_note),
@@ -67,6 +74,7 @@ DEFINE_RECORD(JobView, foreign_job,
         FIELD(record.ended_usec, .key = "ended_usec"),
         FIELD(record.state, .key = "state"),
         FIELD(record.text, .key = "text"),
+        FIELD_RECORD(snapshots, job_snapshots),
         FIELD(host));
 
 DEFINE_RECORD(JobView, unreadable_job,

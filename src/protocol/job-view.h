@@ -23,6 +23,15 @@ typedef struct JobHost {
 } JobHost;
 DECLARE_RECORD_PART(JobHost, job_host);
 
+/* Where the snapshots of a job are. */
+typedef struct JobSnapshots {
+        const char *directory; /* the same on each host */
+        char *const *hosts;    /* that have taken some; NULL if the job is another host's */
+        const char *first;     /* the files of this host's oldest one */
+        const char *package;   /* the configuration package in it, or NULL */
+} JobSnapshots;
+DECLARE_RECORD_PART(JobSnapshots, job_snapshots);
+
 typedef struct AccountLine {
         const char *label; /* NULL: the line continues the one before */
         const char *text;
@@ -47,6 +56,7 @@ typedef struct JobView {
         size_t n_steps;
         bool partial; /* it is a rehearsal that has skipped steps */
         const BackupNote *backup;
+        const JobSnapshots *snapshots; /* NULL: this host has none */
         const char *first_backup;
         char *const *already_members;
         const DeephavenNote *deephaven;

@@ -60,7 +60,9 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
         FIELD(cause, .empty = EMPTY_NULL),
         FIELD(nodes, .required = true),
         FIELD(hazards),
-        FIELD(remarks));
+        FIELD(remarks),
+        FIELD(without_etcd, .empty = EMPTY_OMIT),
+        FIELD(installs));
 /* clang-format on */
 
 Error *probe_failure_error(const json_t *answer) {

@@ -92,6 +92,8 @@ typedef struct PlanAnswer {
         NextCommands next;
         char *const *nodes;
         char *const *hazards;
-        char *const *remarks; /* those of the hazards that ask nothing of the reader, and are not printed */
+        char *const *remarks;      /* those of the hazards that ask nothing of the reader, and are not printed */
+        char *const *without_etcd; /* the nodes that lack etcd or its account, if nothing else refuses the job */
+        const char *installs;      /* the version of Deephaven that the job's installer brings, or NULL */
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

@@ -21,6 +21,7 @@ DEFINE_RECORD(ScheduleTurn, schedule_turn,
 
 DEFINE_RECORD(ScheduleEntry, schedule_entry,
         FIELD_RECORD(schedule, schedule, .flat = true),
+        FIELD(timer),
         FIELD(unreadable),
         FIELD(calendar),
         FIELD(since_usec),

@@ -36,6 +36,7 @@ DECLARE_RECORD(ScheduleTurn, schedule_turn);
 
 typedef struct ScheduleEntry {
         Schedule schedule;
+        const char *timer;        /* the name of an admin's timer; NULL for a stored schedule */
         const char *unreadable;   /* why it will not run; it then has one node, and no valid date */
         const Error *damage;      /* no field: the same with its commands, where the schedule was read; or NULL */
         const char *calendar;     /* with `unreadable`: the timer's OnCalendar=, if that can be read */

@@ -29,6 +29,7 @@ DEFINE_RECORD(SetupRequest, setup_request,
         FIELD(keep_login),
         FIELD(notify),
         FIELD(mail),
+        FIELD(installer_dir),
         FIELD(nights),
         FIELD(timers),
         FIELD(names));

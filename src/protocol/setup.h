@@ -59,6 +59,7 @@ typedef struct SetupRequest {
         bool keep_login;    /* the new key does not open all peers */
         const char *notify; /* the text for a host that has no notify.conf, or NULL */
         const char *mail;
+        const char *installer_dir; /* only for the host of the setup */
         bool nights;
         char *const *timers; /* those of setup_timers that are enabled even without `nights` */
         char *const *names;  /* of hosts, which the survey resolves */

@@ -3,14 +3,19 @@
 /* The settings, the recipients and the timers of this host. */
 
 #include "action.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/process.h"
+#include "deephaven/installer.h"
 #include "disk/login-keys.h"
 #include "disk/outbox.h"
 #include "remote/known-hosts.h"
 #include "remote/ssh-command.h"
 #include "site-text.h"
+
+#define INSTALLER_DROPIN "90-installer.conf"
+#define INSTALLER_DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" INSTALLER_DROPIN
 
 static bool is_pinned(const char *name, const char *file) {
         const char *const argv[] = { "ssh-keygen", "-F", name, "-f", file, NULL };
@@ -89,6 +94,48 @@ static int store_settings(Action *a, Error **reterr) {
         return 0;
 }
 
+static int store_installer_dir(Action *a, Error **reterr) {
+        const char *dir = a->request.installer_dir;
+        _cleanup_(config_freep) Config *future = NULL;
+        _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        if (!dir)
+                return 0;
+
+        r = installer_check_dir(dir, &why);
+        if (r == -EACCES)
+                r = action_note(a, "Root cannot enter %s, so only a rehearsal checks that folder", dir);
+        if (r < 0)
+                return fail(reterr, r, "the installer's folder cannot be used: %s", CAUSE(why, r));
+        if (streq(a->own->install_directory, dir))
+                return 0;
+
+        text = format("# Written by \"dhetcd setup --installer-dir=\".\n[install]\nDirectory=%s\n", dir);
+        if (!text)
+                return -ENOMEM;
+
+        r = config_load_with(NULL, INSTALLER_DROPIN, text, &future, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(future->install_directory, dir))
+                return fail(reterr, -EINVAL,
+                            "Directory= in [install] would be '%s' in spite of " INSTALLER_DROPIN_PATH "; %s",
+                            future->install_directory ?: "", advise("see", "dhetcd config"));
+
+        r = action_change(a, "let whoever may start dhetcd-add@ run the installer in %s", dir);
+        if (r <= 0)
+                return r;
+
+        r = store_text(INSTALLER_DROPIN_PATH, text, 0644, reterr);
+        if (r < 0)
+                return r;
+
+        log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){}, "dhetcd setup has written " INSTALLER_DROPIN_PATH);
+        return 0;
+}
+
 static bool has_sendmail(void) {
         return access("/usr/sbin/sendmail", X_OK) >= 0 || access("/usr/bin/sendmail", X_OK) >= 0 ||
                access("/usr/local/sbin/sendmail", X_OK) >= 0 || access("/usr/local/bin/sendmail", X_OK) >= 0;
@@ -147,6 +194,10 @@ int action_configure(Action *a, Error **reterr) {
         int r;
 
         r = store_settings(a, reterr);
+        if (r < 0)
+                return r;
+
+        r = store_installer_dir(a, reterr);
         if (r < 0)
                 return r;
 

@@ -26,6 +26,8 @@ static int add_setting(void *userdata, const char *section, const char *name, co
                 return 0;
         if (streq(name, "HostName") || streq(name, "HostPort"))
                 return 0;
+        if (streq(section, "install") && streq(name, "Directory")) /* Each host has to opt in to the installer. */
+                return 0;
         if (answer->survey->n_settings == SETTINGS_MAX)
                 return -E2BIG;
 

@@ -4,6 +4,7 @@ bus_args = ['-DHAVE_SD_BUS_MESSAGE_SENSITIVE=@0@'.format(
 
 # systemd's units, the journal and polkit.
 systemd_sources = files(
+  'admin-timers.c',
   'host-state.c',
   'journal.c',
   'polkit.c',
@@ -18,7 +19,7 @@ systemd_sources = files(
   'unit-run.c',
   'unit-state.c',
 )
-systemd_needs = [basic]
+systemd_needs = [protocol]
 systemd = declare_dependency(
   link_with : static_library('systemd', systemd_sources, c_args : bus_args + path_args, dependencies : systemd_needs),
   dependencies : systemd_needs)

@@ -6,14 +6,13 @@
 #include "basic/string-util.h"
 
 #define UNIT_INTERFACE "org.freedesktop.systemd1.Unit"
-#define TIMER_INTERFACE "org.freedesktop.systemd1.Timer"
 
 static int read_time(sd_bus *bus, const char *path, const char *interface, const char *name, uint64_t *ret) {
         return sd_bus_get_property_trivial(bus, SYSTEMD_SERVICE, path, interface, name, NULL, 't', ret);
 }
 
 int timer_read_state(sd_bus *bus, const char *timer, TimerState *ret) {
-        _cleanup_free_ char *path = NULL, *load = NULL, *active = NULL;
+        _cleanup_free_ char *path = NULL, *load = NULL, *state = NULL;
         int r;
 
         *ret = (TimerState){};
@@ -25,10 +24,11 @@ int timer_read_state(sd_bus *bus, const char *timer, TimerState *ret) {
         if (r < 0)
                 return r;
 
-        r = sd_bus_get_property_string(bus, SYSTEMD_SERVICE, path, UNIT_INTERFACE, "ActiveState", NULL, &active);
+        r = sd_bus_get_property_string(bus, SYSTEMD_SERVICE, path, UNIT_INTERFACE, "SubState", NULL, &state);
         if (r < 0)
                 return r;
-        ret->active = streq(load, "loaded") && streq(active, "active");
+        ret->spent = streq(state, "elapsed");
+        ret->active = streq(load, "loaded") && (ret->spent || streq(state, "waiting") || streq(state, "running"));
 
         r = read_time(bus, path, UNIT_INTERFACE, "ActiveEnterTimestamp", &ret->started_usec);
         if (r < 0)

@@ -9,8 +9,11 @@
 
 #include "basic/cleanup.h"
 
+#define TIMER_INTERFACE "org.freedesktop.systemd1.Timer"
+
 typedef struct TimerState {
         bool active; /* it is started, and not masked */
+        bool spent;  /* it is started, and has no date left */
         uint64_t started_usec, elapsed_usec;
         uint64_t boot_usec; /* when systemd itself started */
 } TimerState;

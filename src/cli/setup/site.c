@@ -500,6 +500,8 @@ int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAns
         request.address = h->address;
         request.keep_login = h->keep_login;
         request.timers = site_timers(site, h);
+        if (!h->this_host)
+                request.installer_dir = NULL;
         r = list_peers(site, h, &request);
         if (r < 0)
                 return r;

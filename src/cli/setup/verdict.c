@@ -5,7 +5,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "cli/cli.h"
-#include "deephaven/cnf/cluster-cnf.h"
+#include "deephaven/installer.h"
 #include "protocol/probe.h"
 
 #define PLAN_SECONDS 300U
@@ -17,7 +17,8 @@ typedef struct NextJob {
         const char *sudo;
         const char *old; /* the dead member that the node replaces, or NULL */
         char **nodes, **bare;
-        char *words; /* the job's arguments */
+        const char *missing; /* what the bare nodes lack */
+        char *words;         /* the job's arguments */
 } NextJob;
 
 static void next_job_done(NextJob *j) {
@@ -95,7 +96,8 @@ static char *find_installer(void) {
 }
 
 static void print_next_command(const NextJob *j) {
-        _cleanup_free_ char *installer = find_installer();
+        _cleanup_free_ char *configured = installer_configured_dir(),
+                            *installer = copy_or_null(configured) ?: find_installer();
 
         if (j->old)
                 fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",
@@ -111,6 +113,13 @@ static void print_next_command(const NextJob *j) {
                         "To schedule it (with --installer-dir=, the vendor's installer runs too), run:\n"
                         "  %sdhetcd schedule %s " EXAMPLE_DATE "\n",
                         j->sudo, j->words);
+
+        if (configured && !j->old) {
+                fprintf(stderr, "Or start them now:\n  %ssystemctl start", j->sudo);
+                STRV_FOREACH (node, j->nodes)
+                        fprintf(stderr, " dhetcd-add@%s", *node);
+                fputc('\n', stderr);
+        }
 }
 
 /* The plan cannot succeed before the vendor's installer has run, and that is the next step. */
@@ -122,7 +131,7 @@ static int report_bare(const NextJob *j) {
         if (args.quiet)
                 return EXIT_DONE;
 
-        fprintf(stderr, "Deephaven is not on %s yet, so there is no plan.\n", bare);
+        fprintf(stderr, "%s is not on %s yet, so there is no plan.\n", j->missing, bare);
         print_next_command(j);
         return EXIT_DONE;
 }
@@ -150,7 +159,8 @@ static int report_plan(const NextJob *j, const json_t *json) {
 }
 
 int verdict_print(Site *site) {
-        _cleanup_(next_job_done) NextJob job = {};
+        _cleanup_(next_job_done) NextJob job = { .missing = "Deephaven" };
+        _cleanup_(plan_answer_done) PlanAnswer plan = {};
         _cleanup_json_ json_t *json = NULL;
         _cleanup_free_ Error *why = NULL;
         int r;
@@ -168,6 +178,12 @@ int verdict_print(Site *site) {
                 (void) fail_prefix(&why, r, "The plan cannot be made");
                 return site_report(NULL, why, r);
         }
+        if (!job.bare && plan_answer_read(json, &plan, NULL) >= 0 && strv_length(plan.without_etcd) > 0) {
+                job.bare = strv_copy(plan.without_etcd);
+                job.missing = "etcd";
+        }
+        if (job.bare && args.json == JSON_OFF)
+                return report_bare(&job);
         if (args.json == JSON_OFF)
                 return report_plan(&job, json);
         if (print_json(json) != EXIT_DONE)

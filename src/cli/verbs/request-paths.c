@@ -4,6 +4,7 @@
 
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "deephaven/installer.h"
 
 /* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
 int request_path(const char *name, const char *path) {
@@ -24,6 +25,8 @@ int request_installer(const JobKind *kind) {
 
         if (!args.installer_dir && !job_find_option(kind, "installer-dir")->required)
                 return EXIT_DONE;
+        if (!args.installer_dir && !args.host)
+                args.installer_dir = installer_configured_dir();
         if (!args.installer_dir) {
                 fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
                 return EXIT_USAGE;

@@ -13,6 +13,7 @@
 #include "cli/cli.h"
 #include "cli/command-line.h"
 #include "cli/follow.h"
+#include "cli/node-names.h"
 #include "cli/pager.h"
 #include "cli/rehearsal.h"
 #include "cli/table.h"
@@ -215,6 +216,9 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
 static void print_remarks(const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
+        if (args.legend && entry->timer)
+                printf("%s has its date from systemd: it has no window, and dhetcd does not catch up on it.\n",
+                       entry->timer);
         if (!args.legend || address_check(node) < 0)
                 return;
 
@@ -281,27 +285,59 @@ static int unschedule(sd_bus *bus, const char *node) {
         return sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-ENOMEM) : client_call(bus, call, NULL);
 }
 
+/* Removes the node's stored schedule, and disarms the admin's timers of all its nodes. */
+static int unschedule_all(sd_bus *bus, const ScheduleList *schedules, const char *node, char ***ret_nodes) {
+        const ScheduleEntry *found = schedule_list_find(schedules, node);
+        char *const *nodes = found ? found->schedule.nodes : (char *const[]){ (char *) node, NULL };
+
+        if (!found && address_check(node) < 0) /* dhetcdd words the refusal. */
+                return unschedule(bus, node);
+
+        FOREACH_ITEM (entry, schedules, items) {
+                bool concerned = entry == found;
+                int k;
+
+                STRV_FOREACH (address, entry->timer ? nodes : NULL)
+                        concerned = concerned || node_name_has_address(entry->schedule.nodes[0], *address);
+                if (!concerned)
+                        continue;
+
+                k = unschedule(bus, entry->schedule.nodes[0]);
+                if (k != EXIT_DONE)
+                        return k;
+
+                if (!*ret_nodes)
+                        *ret_nodes = strv_copy(nodes);
+        }
+        return EXIT_DONE;
+}
+
 int verb_unschedule(int argc, char **argv) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
-        _cleanup_free_ char *nodes = NULL;
-        const ScheduleEntry *entry;
+        _cleanup_strv_ char **nodes = NULL;
+        _cleanup_free_ char *list = NULL;
         int k;
 
         password_agent_open();
         k = client_open(&bus);
-        if (k == EXIT_DONE)
-                k = schedules_read(bus, &schedules, NULL);
-        if (k == EXIT_DONE && (schedule_list_find(&schedules, argv[1]) || address_check(argv[1]) < 0))
-                k = unschedule(bus, argv[1]);
-        if (k != EXIT_DONE || args.json != JSON_OFF)
-                return k == EXIT_DONE ? print_json_string("node", argv[1]) : k;
-        entry = schedule_list_find(&schedules, argv[1]);
-        if (entry)
-                nodes = strv_join(entry->schedule.nodes, ", ");
+        if (k != EXIT_DONE)
+                return k;
+
+        k = schedules_read(bus, &schedules, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = unschedule_all(bus, &schedules, argv[1], &nodes);
+        if (k != EXIT_DONE)
+                return k;
+        if (args.json != JSON_OFF)
+                return print_json_string("node", argv[1]);
+
+        list = nodes ? strv_join(nodes, ", ") : NULL;
         if (!args.quiet)
-                printf("%s: %s.\n", nodes ?: argv[1],
-                       entry ? "no longer scheduled" : "not scheduled; nothing was changed");
+                printf("%s: %s.\n", list ?: argv[1],
+                       nodes ? "no longer scheduled" : "not scheduled; nothing was changed");
         return EXIT_DONE;
 }
 
@@ -381,9 +417,8 @@ static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char 
         return remove_if_started(bus, node);
 }
 
-int schedules_start(sd_bus *bus, const char *node) {
+int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
-        _cleanup_(schedule_list_done) ScheduleList schedules = {};
         _cleanup_free_ char *job = NULL;
         const ScheduleEntry *entry;
         uint64_t since = now_real();
@@ -391,14 +426,12 @@ int schedules_start(sd_bus *bus, const char *node) {
         int k, r;
 
         use_time_of_host();
-        k = schedules_read(bus, &schedules, NULL);
-        if (k != EXIT_DONE)
-                return k;
-
-        entry = schedule_list_find(&schedules, node);
+        entry = schedule_list_find(schedules, node);
         if (!entry)
                 return fail_unit(
                         error_new("%s is not scheduled; %s", node, advise("to add it now", "dhetcd add %s", node)));
+        if (entry->timer)
+                return end_without_date(bus, entry, node);
         if (entry->unreadable)
                 return fail_unit(error_new("The schedule of %s cannot be read: %s", node, entry->unreadable));
 

@@ -513,7 +513,7 @@ static bool mail_is_valid(const char *mail) {
 }
 
 static int check_usage(char **nodes) {
-        bool installs = args.package || args.mail || args.nights;
+        bool installs = args.package || args.mail || args.nights || args.installer_dir;
 
         if ((args.remove && (installs || (!*nodes && !args.all))) || (args.all && !args.remove)) {
                 fputs("dhetcd: Usage: dhetcd setup --remove [--yes] NODE..., or dhetcd setup --remove --all\n", stderr);
@@ -524,6 +524,13 @@ static int check_usage(char **nodes) {
                 return EXIT_USAGE;
         }
         return EXIT_DONE;
+}
+
+/* The operator may be denied the folder, so root checks it. Links stay, since a site may point one at each version. */
+static const char *absolute_installer_dir(Pool **pool) {
+        if (*args.installer_dir == '/')
+                return args.installer_dir;
+        return pool_take(pool, realpath(args.installer_dir, NULL));
 }
 
 /* Returns NULL if the operator can be asked for passwords. */
@@ -545,6 +552,13 @@ int verb_setup(int argc, char **argv) {
         k = check_usage(argv + 1);
         if (k != EXIT_DONE)
                 return k;
+
+        if (args.installer_dir) {
+                site.common.installer_dir = absolute_installer_dir(&site.pool);
+                if (!site.common.installer_dir)
+                        return site_report(NULL, PLAIN(PURPOSE("%s: %s", SHORT(args.installer_dir), strerror(errno))),
+                                           -EINVAL);
+        }
 
         terminal_on_interrupt(INTERRUPTED UNCHANGED);
 

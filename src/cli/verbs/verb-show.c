@@ -60,6 +60,32 @@ static void print_job_steps(const JobView *job) {
                        backup->revision, backup->sha256);
 }
 
+static void print_path(const char *title, const char *path) {
+        printf("%s:\n  ", title);
+        print_clean(stdout, path);
+        putchar('\n');
+}
+
+static void print_snapshots(const JobView *job) {
+        const JobSnapshots *s = job->snapshots;
+
+        if (!s)
+                return;
+
+        puts("\nSnapshots of the configuration, each named after the step that followed it:");
+        STRV_FOREACH (address, s->hosts) {
+                _cleanup_free_ char *host = job_host(job, *address);
+
+                printf("  %s on %s\n", s->directory, host ?: *address);
+        }
+        if (strv_length(s->hosts) == 0)
+                printf("  %s on this host\n", s->directory);
+
+        print_path("This host's original files", s->first);
+        if (s->package)
+                print_path("The original tarball", s->package);
+}
+
 static void print_change(const FileChange *change) {
         _cleanup_free_ char *title = job_change(change);
 
@@ -147,6 +173,7 @@ int verb_show(int argc, char **argv) {
         print_state(argv[1], &job);
         job_fields(&job, print_field, NULL);
         print_job_steps(&job);
+        print_snapshots(&job);
         print_changes(&job, changes);
         if (args.legend && job.host)
                 printf("\nThis host's part: journalctl DHETCD_JOB=%s. The full log is on the job's host.\n", argv[1]);

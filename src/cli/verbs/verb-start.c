@@ -7,10 +7,12 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/v0.h"
+#include "deephaven/installer.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "protocol/probe.h"
 #include "request-paths.h"
+#include "systemd/admin-timers.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
@@ -23,18 +25,48 @@ static int start_job_of_kind(const char *kind, char **nodes) {
         return k == EXIT_DONE ? start_job(bus, kind, nodes) : k;
 }
 
-int verb_add(int argc, char **argv) {
+/* The nodes of units that are started together become one job. The installer's path is not resolved here, because the
+ * unit has a private /tmp. */
+static int start_job_of_unit(char **nodes) {
+        request_set("gather", json_true());
+
+        args.installer_dir = installer_configured_dir();
+        if (!args.installer_dir)
+                return start_job_of_kind("add", nodes);
+
+        request_set("installer-dir", json_string(args.installer_dir));
+        request_set("announced-version", json_string(""));
+        return start_job_of_kind("grow", nodes);
+}
+
+static int start_job_of_timer(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(schedule_list_done) ScheduleList schedules = {};
         int k;
 
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = schedules_read(bus, &schedules, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (!admin_timer_has_elapsed(bus, &schedules, nodes[0], json_get_string(args.options, "instance")))
+                return schedules_start(bus, &schedules, nodes[0]);
+
+        request_set("timer", json_true());
+        return start_job_of_unit(nodes);
+}
+
+int verb_add(int argc, char **argv) {
         if (v0_adds_one_by_one(argv + 1))
                 return v0_add_one_by_one(argv + 1, start_job_of_kind);
-        if (args.unit) /* the nodes of units that are started together become one job */
-                request_set("gather", json_true());
-        if (!args.scheduled)
-                return start_job_of_kind("add", argv + 1);
-        k = client_open(&bus);
-        return k == EXIT_DONE ? schedules_start(bus, argv[1]) : k;
+        if (args.scheduled)
+                return start_job_of_timer(argv + 1);
+        if (args.unit)
+                return start_job_of_unit(argv + 1);
+        return start_job_of_kind("add", argv + 1);
 }
 
 /* The last resort where the quorum is lost. A snapshot is that of a job, or a file. */

@@ -73,6 +73,9 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
                 read_result(s, j, &scratch, &result);
         state = job_ending(j, &result, &text);
 
+        if (result.skipped_lock && json_is_true(json_object_get(j->options, "timer")))
+                (void) json_object_set_new(j->options, "idle", json_true());
+
         end_displaced(s, j, log);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
                 schedules_end(s->bus, j->nodes);
@@ -105,7 +108,7 @@ static void report_waiting(JobStore *s) {
                               until ? ", until " : "", until ?: "", job_queue_position(&s->queue, j));
                 if (!text || streq(j->text, text))
                         continue;
-                log_event(EVENT_JOB_WAITING, LOG_INFO, &(EventContext){ .job = j->id }, "Job %s: %s", j->id, text);
+                log_event(EVENT_JOB_WAITING, LOG_INFO, JOB_CONTEXT(j), "Job %s: %s", j->id, text);
                 store_set_job(s, j, JOB_QUEUED, text);
         }
 }

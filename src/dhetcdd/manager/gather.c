@@ -13,8 +13,8 @@
 #define GATHER_MAX_USEC (10 * USEC_PER_SEC) /* whatever PID 1 says */
 #define ASK_USEC (10 * USEC_PER_SEC)
 #define INSTANCES_MAX 256U
-#define PREFIX "dhetcd-add@"
-#define SUFFIX ".service"
+#define ADD_UNITS "dhetcd-add@*.service"
+#define TIMER_UNITS "dhetcd-scheduled@*.service"
 
 /* That others may join; NULL: none, or it was canceled. */
 static Job *gathering_job(const Gather *g) {
@@ -56,17 +56,10 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
 
 /* Returns the address of the node that a unit of ours is about, or its name if the unit has not asked yet. */
 static char *node_of_unit(const Gather *g, const char *unit) {
-        size_t n = strlen(unit), prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
-        _cleanup_free_ char *instance = NULL;
+        _cleanup_free_ char *instance = node_name_of_unit(unit);
 
-        if (n <= prefix + suffix || strncmp(unit, PREFIX, prefix) != 0 || !streq(unit + n - suffix, SUFFIX))
-                return NULL;
-
-        instance = strndup(unit + prefix, n - prefix - suffix);
         if (!instance)
                 return NULL;
-
-        node_name_from_instance(instance);
         return strdup(json_get_string(g->instances, instance) ?: instance);
 }
 
@@ -92,6 +85,7 @@ static bool is_of_open_job(const Gather *g, const char *node) {
 /* Whether all that PID 1 starts have asked, or it does not say; *ids are those of the job's nodes. */
 static bool read_units(const Gather *g, const Job *j, uint32_t *ids, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
+        const char *pattern = json_is_true(json_object_get(j->options, "timer")) ? TIMER_UNITS : ADD_UNITS;
         const char *name, *type, *skip;
         bool all = true;
         uint32_t id;
@@ -99,9 +93,9 @@ static bool read_units(const Gather *g, const Job *j, uint32_t *ids, Error **ret
                                                "ListUnitsByPatterns");
 
         if (r >= 0)
-                r = sd_bus_message_append(call, "asas", 0, 1, PREFIX "*" SUFFIX);
+                r = sd_bus_message_append(call, "asas", 0, 1, pattern);
         if (r >= 0)
-                r = unit_call(g->store->bus, call, PREFIX, ASK_USEC, &reply, reterr);
+                r = unit_call(g->store->bus, call, pattern, ASK_USEC, &reply, reterr);
         if (r >= 0)
                 r = sd_bus_message_enter_container(reply, 'a', "(ssssssouso)");
         while (r >= 0 && sd_bus_message_read(reply, "(ssssssouso)", &name, &skip, &skip, &skip, &skip, &skip, &skip,
@@ -136,7 +130,7 @@ static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdat
         if (nodes) {
                 sort(nodes, ids, strv_length(nodes));
                 if (set_nodes(g, j, &nodes, &error) < 0)
-                        log_event(EVENT_JOB_NOTE, LOG_WARNING, &(EventContext){ .job = j->id },
+                        log_event(EVENT_JOB_NOTE, LOG_WARNING, JOB_CONTEXT(j),
                                   "The nodes of job %s are added in the order in which they were requested: %s", j->id,
                                   error_text(error, -ENOMEM));
         }
@@ -158,7 +152,7 @@ void gather_begin(Gather *g, Job *j) {
 }
 
 int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) {
-        _cleanup_strv_ char **nodes = NULL;
+        _cleanup_strv_ char **nodes = NULL, **units = NULL;
         _cleanup_free_ char *text = NULL, *who = requester_to_string(&caller->requester);
         Job *j = gathering_job(g);
         int r = 0;
@@ -178,11 +172,20 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
                 if (r < 0)
                         return r;
         }
+
+        r = job_list_units(j->kind, q->nodes, &caller->requester, &units);
+        if (r < 0)
+                return r;
+        STRV_FOREACH (unit, units)
+                if (strv_append_once(&j->units, *unit) < 0)
+                        return -ENOMEM;
+
         r = set_nodes(g, j, &nodes, reterr);
         if (r < 0)
                 return r;
-        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id },
-                  "Job %s: the job now also includes etcd node %s, at the request of %s", j->id, text, who ?: "?");
+
+        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id, .job_units = units },
+                  "Job %s: also %s %s, requested by %s", j->id, j->kind->doing, text, who ?: "?");
         *ret = j;
         return 1;
 }

@@ -35,6 +35,10 @@ static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **
 static int admit(const JobStore *s, const JobRequest *q, Error **reterr) {
         _cleanup_(host_lock_done) HostLock lock = {};
 
+        /* A unit's job waits for its turn, also with the installer. */
+        if (q->gather && !json_is_false(json_object_get(q->options, "wait")))
+                return 0;
+
         if (q->kind->leaves_out) {
                 int r = host_lock_read(&lock, reterr);
                 if (r < 0)

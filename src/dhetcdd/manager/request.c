@@ -16,7 +16,7 @@
 
 #define WAIT_TIMEOUT_MAX (366 * 86400 * USEC_PER_SEC)
 #define TEXT_SIZE_MAX 4096U
-#define OPTIONS_MAX 15U /* more than any kind of job has */
+#define OPTIONS_MAX 20U /* more than any kind of job has */
 
 void job_request_done(JobRequest *q) {
         strv_free(q->nodes);

@@ -12,6 +12,7 @@
 #include "reply.h"
 #include "scheduled-job.h"
 #include "schedules.h"
+#include "systemd/admin-timers.h"
 
 #define NAMES_MAX 64U /* a request with more options is refused */
 
@@ -25,8 +26,12 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
         if (r < 0)
                 return r;
 
+        r = admin_timers_append(m->store.bus, &all);
+        if (r < 0)
+                return r;
+
         FOREACH_ITEM (entry, &all, items)
-                entry->next_usec = schedule_next_date(m->store.bus, &entry->schedule);
+                entry->next_usec = schedule_next_date(m->store.bus, entry);
         json = record_write_array(schedule_list_type(), &all);
         return manager_reply_json(message, json);
 }
@@ -154,12 +159,15 @@ static int find_schedule(sd_bus_message *message, ScheduleList *all, const Sched
         r = schedules_load(all);
         if (r < 0)
                 return r;
+        r = admin_timers_append(sd_bus_message_get_bus(message), all);
+        if (r < 0)
+                return r;
 
         *ret = schedule_list_find(all, node);
         if (!*ret)
                 return manager_fail(error, -EINVAL, "%s is not scheduled; see \"%s\"", SHORT(node),
                                     advise(NULL, "dhetcd schedule"));
-        return job_nodes_are_valid((*ret)->schedule.nodes) ? 0 : -EBADMSG;
+        return (*ret)->timer || job_nodes_are_valid((*ret)->schedule.nodes) ? 0 : -EBADMSG;
 }
 
 int manager_method_unschedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -196,6 +204,10 @@ int manager_method_add_scheduled(sd_bus_message *message, void *userdata, sd_bus
         r = find_schedule(message, &all, &entry, error);
         if (r < 0)
                 return r;
+        if (entry->timer)
+                return manager_fail(error, -EINVAL, "%s has no stored schedule, only %s", entry->schedule.nodes[0],
+                                    entry->timer);
+
         r = ask_for_job(m, message, &entry->schedule, manager_method_add_scheduled, error);
         if (r != 0)
                 return r;

@@ -22,8 +22,8 @@ int schedules_load(ScheduleList *ret) {
         return v0_complete_schedules(ret);
 }
 
-uint64_t schedule_next_date(sd_bus *bus, const Schedule *schedule) {
-        _cleanup_free_ char *unit = add_timer_name(schedule->nodes[0]), *path = NULL;
+uint64_t schedule_next_date(sd_bus *bus, const ScheduleEntry *entry) {
+        _cleanup_free_ char *unit = add_timer_of(entry), *path = NULL;
         uint64_t next = 0;
 
         if (!unit || sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) < 0 ||

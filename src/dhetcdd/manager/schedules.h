@@ -11,7 +11,7 @@
 int schedules_load(ScheduleList *ret) _must_check_; /* the caller frees *ret also after a failure */
 
 /* Returns when the timer elapses; 0 if systemd does not say. */
-uint64_t schedule_next_date(sd_bus *bus, const Schedule *schedule);
+uint64_t schedule_next_date(sd_bus *bus, const ScheduleEntry *entry);
 
 /* Sets the node's timer, or removes it if `schedule` is NULL. Returns 1, and answers `message` (may be NULL) later.
  * `by` is who asks for a removal; NULL: the nodes were added. */

@@ -151,7 +151,8 @@ static int begin_takeover(JobStore *s, const char *id, const Requester *by, Erro
                 return r;
         }
 
-        log_event(EVENT_JOB_TAKEN_OVER, LOG_NOTICE, &(EventContext){ .job = id, .host = j->taken_over_from },
+        log_event(EVENT_JOB_TAKEN_OVER, LOG_NOTICE,
+                  &(EventContext){ .job = id, .host = j->taken_over_from, .job_units = j->units },
                   "Job %s of host %s is taken over by this host", id, j->taken_over_from);
         store_emit_job_changed(s, TAKE_PTR(j));
         store_wake(s);

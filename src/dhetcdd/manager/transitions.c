@@ -32,8 +32,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
 
         text = job_view_account_text(view);
         if (text)
-                log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE,
-                          &(EventContext){ .job = j->id }, "%.*s", (int) strlen(text) - 1, text);
+                log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE, JOB_CONTEXT(j), "%.*s",
+                          (int) strlen(text) - 1, text);
 }
 
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
@@ -52,8 +52,8 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
                 log_account(j, state, &view);
         end = job_describe_end(j->id, state, view.etcd_trouble);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
-        log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, &(EventContext){ .job = j->id },
-                  "%s: %s", end ?: j->id, text);
+        log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, JOB_CONTEXT(j), "%s: %s",
+                  end ?: j->id, text);
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);
@@ -72,8 +72,8 @@ void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *
         j->ended_usec = j->audit.own_end->ended_usec;
         (void) (job_set_problem(j, result) < 0);
 
-        log_event(endings[state].kind, endings[state].priority, &(EventContext){ .job = j->id },
-                  "Job %s is unchanged, because %s", j->id, text);
+        log_event(endings[state].kind, endings[state].priority, JOB_CONTEXT(j), "Job %s is unchanged, because %s",
+                  j->id, text);
         store_set_job(s, j, state, j->audit.own_end->text ?: "");
         store_wake(s);
 }
@@ -105,8 +105,7 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
         if (r < 0)
                 return r;
 
-        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id }, "Job %s: %s, requested by %s", j->id,
-                  what, who ?: "?");
+        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, JOB_CONTEXT(j), "Job %s: %s, requested by %s", j->id, what, who ?: "?");
         store_report_job(s, j);
         store_wake(s);
         return 0;
@@ -166,8 +165,8 @@ int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         j->revert = true;
         j->attempts = 0;
         j->ended_usec = 0;
-        log_event(EVENT_JOB_REVERTING, LOG_WARNING, &(EventContext){ .job = j->id }, "Job %s is being rolled back: %s",
-                  j->id, j->why_revert);
+        log_event(EVENT_JOB_REVERTING, LOG_WARNING, JOB_CONTEXT(j), "Job %s is being rolled back: %s", j->id,
+                  j->why_revert);
         store_set_job(s, j, JOB_RUNNING, text);
         store_wake(s);
         return 0;

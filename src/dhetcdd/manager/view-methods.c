@@ -132,6 +132,10 @@ int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error
         if (r < 0)
                 return r;
 
+        r = job_view_add_snapshots(&view);
+        if (r < 0)
+                return r;
+
         r = job_view_add_account(&view, /* with_restricted= */ may_inspect);
         if (r < 0)
                 return r;

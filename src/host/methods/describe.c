@@ -129,7 +129,9 @@ static int64_t free_bytes(const char *path) {
 static void add_scripts(HostFacts *facts) {
         _cleanup_free_ char *latest = realpath(DH_LATEST, NULL);
         _cleanup_free_ Error *refused = NULL;
+        _cleanup_(config_freep) Config *config = NULL;
 
+        facts->scripts_write_elsewhere = config_load_lenient(NULL, &config) >= 0 && config->script_write_paths;
         if (latest)
                 facts->deephaven_version = pool_text(&facts->pool, strrchr(latest, '/') + 1);
         facts->vendor_scripts = pool_take_json(

@@ -25,6 +25,7 @@
 #include "disk/schedule-dates.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
+#include "systemd/admin-timers.h"
 #include "systemd/journal.h"
 #include "systemd/timer-state.h"
 #include "txn/txn-log.h"
@@ -150,16 +151,17 @@ static void add_logins(HostFacts *facts) {
 
 /* Returns false for a schedule that has had its job, or has no valid date. */
 static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool, ScheduleFacts *ret) {
-        _cleanup_free_ char *name = add_timer_name(entry->schedule.nodes[0]);
+        _cleanup_free_ char *name = add_timer_of(entry);
         uint64_t now = now_real();
         TimerState timer;
         DueDate due;
 
-        *ret = (ScheduleFacts){ .nodes = pool_texts(pool, entry->schedule.nodes) };
+        *ret = (ScheduleFacts){ .nodes = pool_texts(pool, entry->schedule.nodes),
+                                .timer = pool_text(pool, entry->timer) };
         if (!name || timer_read_state(bus, name, &timer) < 0)
                 timer = (TimerState){ .active = true };
 
-        if (schedule_due(entry, now, /* asked= */ false, &due) > 0 && due.first + OVERDUE_USEC < now &&
+        if (!entry->timer && schedule_due(entry, now, /* asked= */ false, &due) > 0 && due.first + OVERDUE_USEC < now &&
             timer.boot_usec + OVERDUE_USEC < now) {
                 ret->state = "overdue";
                 ret->date = pool_text(pool, SCHEDULE_DATE(due.first));
@@ -183,6 +185,10 @@ static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
         int r;
 
         r = add_timers_read(ADD_TIMERS_DIR, &all);
+        if (r < 0)
+                return r;
+
+        r = admin_timers_append(bus, &all);
         if (r < 0)
                 return r;
 

@@ -8,10 +8,12 @@
 
 #include "basic/advice.h"
 #include "basic/names.h"
+#include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
 #include "host/method.h"
+#include "systemd/admin-timers.h"
 #include "systemd/unit-run.h"
 
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
@@ -54,10 +56,34 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
 static int remove_timer(const Call *c, const char *node, const char *timer, Error **reterr) {
         int r;
 
-        /* A timer that could not be stopped is harmless, since it has no date after the reload. */
+        /* A timer that could not be stopped loses the schedule's date with the reload. */
         (void) (unit_run_verb(c->bus, "StopUnit", timer, UNIT_TIMEOUT, NULL) < 0);
         r = add_timer_remove(ADD_TIMERS_DIR, node, reterr);
         return r < 0 ? r : unit_run_enable(c->bus, false, timer, UNIT_TIMEOUT, reterr);
+}
+
+/* The admin's drop-in stays, so only stopping and disabling the timer disarms its date. */
+static int disarm_admin_timers(const Call *c, const char *node, Error **reterr) {
+        _cleanup_(schedule_list_done) ScheduleList timers = {};
+        int r;
+
+        r = admin_timers_append(c->bus, &timers);
+        if (r < 0)
+                return fail(reterr, r, "systemd does not list its timers: %s", strerror(-r));
+
+        FOREACH_ITEM (entry, &timers, items) {
+                if (!streq(entry->schedule.nodes[0], node))
+                        continue;
+
+                r = unit_run_verb(c->bus, "StopUnit", entry->timer, UNIT_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+
+                r = unit_run_enable(c->bus, false, entry->timer, UNIT_TIMEOUT, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }
 
 static bool shares_node(const ScheduleEntry *entry, char *const *nodes) {
@@ -137,8 +163,9 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *timer = NULL;
         int r;
 
-        if (!node || address_check(node) < 0 ||
-            (schedule && (!add_timer_takes(schedule->on) || !streq(schedule->nodes[0], node))))
+        if (!node || (address_check(node) < 0 && !node_name_is_valid(node)) ||
+            (schedule &&
+             (address_check(node) < 0 || !add_timer_takes(schedule->on) || !streq(schedule->nodes[0], node))))
                 return fail(reterr, -EINVAL, "the node's address or the schedule's date is invalid");
         timer = add_timer_name(node);
         if (!timer)
@@ -147,7 +174,13 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
                 return fail(reterr, -errno, "%s cannot be locked: %s", ADD_TIMERS_DIR, strerror(errno));
 
         if (!schedule) {
-                r = remove_timer(c, node, timer, reterr);
+                if (address_check(node) >= 0) { /* Only an admin's timer can have a host name. */
+                        r = remove_timer(c, node, timer, reterr);
+                        if (r < 0)
+                                return r;
+                }
+
+                r = disarm_admin_timers(c, node, reterr);
                 if (r < 0)
                         return r;
 

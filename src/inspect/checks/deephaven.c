@@ -81,6 +81,34 @@ void check_processes_unknown(Examiner *e) {
         report_nodes(e, report_unknown);
 }
 
+void check_installer_dir(Examiner *e, const ViewHost *h) {
+        Finding *f;
+
+        if (!h->this_host || !e->view->installer.unusable || e->view->installer.denied || a_job_may_be_at_work(e->view))
+                return;
+
+        f = finding_add(e, h->address, NULL, "Directory= in [install] cannot be used: %s", e->view->installer.unusable);
+        finding_command(f, NULL, "dhetcd config # shows the file with that setting");
+}
+
+void check_installer_dir_unknown(Examiner *e, const ViewHost *h) {
+        if (h->this_host && e->view->installer.denied)
+                add_unchecked(e, h->address, "the installer's folder", e->view->installer.unusable);
+}
+
+/* The finding installation-unfinished has its own commands for that file. */
+void check_installer_cnf(Examiner *e, const ViewHost *h) {
+        const View *v = e->view;
+        Finding *f;
+
+        if (!h->this_host || !v->installer.cnf_fault || v->unfinished_installation.text || a_job_may_be_at_work(v))
+                return;
+
+        f = finding_add(e, h->address, NULL, "%s", v->installer.cnf_fault);
+        finding_command(f, NULL, "%s%s", v->installer.cnf_commands,
+                        v->installer.cnf_has_newcomers ? " # unless the nodes are added first" : "");
+}
+
 void check_installation(Examiner *e, const ViewHost *h) {
         const UnfinishedInstallation *own = &e->view->unfinished_installation;
         const JobFacts *overdue = find_overdue_job(h);

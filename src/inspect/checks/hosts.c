@@ -74,6 +74,58 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                 finding_add(e, h->address, NULL, "%s", facts->vendor_scripts_refused);
 }
 
+/* "grow" replaces no member, so a replacement has the installer's first run made by itself. */
+static Phrase *advise_installer(const View *v) {
+        const char *dir = SHELL_QUOTED(v->installer_dir ?: "INSTALLER-FOLDER");
+        _cleanup_strv_ char **nodes = NULL;
+        _cleanup_free_ char *words = NULL;
+
+        FOREACH_VIEW_HOST (h, v)
+                if (h->role == ROLE_JOINING && strv_append(&nodes, h->address) < 0)
+                        return NULL;
+
+        words = strv_join(nodes, " ");
+        if (!words)
+                return NULL;
+        if (v->job.leaving != 0)
+                return advise("Install etcd by hand, or with the vendor's installer",
+                              "dhetcd cnf add --installer-dir=%s %s && dhetcd install --installer-dir=%s "
+                              "--expect=etcd-setup-check",
+                              dir, words, dir);
+
+        return as_phrase(
+                error_new("%s. %s",
+                          advise("Install etcd by hand, or add the nodes with the vendor's installer",
+                                 "dhetcd grow --installer-dir=%s %s", dir, words),
+                          advise("To have dhetcd-add@ run the installer too", "dhetcd setup --installer-dir=%s", dir)));
+}
+
+/* With WritePaths= a vendor's script may bring etcd, so such a node gets the row with the warning. */
+void check_etcd_missing(Examiner *e) {
+        bool warns = streq(e->check->severity, "warning");
+        _cleanup_strv_ char **faults = NULL;
+        _cleanup_free_ char *list = NULL;
+        Finding *f;
+
+        if (e->view->job.before_installer || e->view->job.after_installer)
+                return;
+
+        FOREACH_VIEW_HOST (h, e->view)
+                if (view_node_lacks_etcd(h) && h->facts.scripts_write_elsewhere == warns &&
+                    strv_append(&faults, PURPOSE("%s %s", h->address, view_node_lacks(e->view, h))) < 0)
+                        e->out_of_memory = true;
+        if (!faults)
+                return;
+
+        list = strv_join(faults, ", and ");
+        f = finding_add(e, NULL, NULL, "%s", list ?: "?");
+        if (warns)
+                finding_message(f, "%s. The job goes on, because WritePaths= lets a vendor's script install it",
+                                list ?: "?");
+        else
+                finding_message(f, "%s. %s", list ?: "?", advise_installer(e->view));
+}
+
 void check_clock(Examiner *e, const ViewHost *h) {
         _cleanup_free_ Error *advice =
                 error_new("%s", advise_on(h->address, "Set the clock, for example with chronyc; see", "timedatectl"));

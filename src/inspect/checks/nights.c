@@ -260,9 +260,36 @@ void check_schedule_leaves(Examiner *e, const ViewHost *h) {
                 if (streq(s->state, "missed") || all_are_members(e->view, s->nodes))
                         continue;
 
-                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'",
-                                SHORT(nodes ?: node), SHORT(s->date));
+                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s",
+                                SHORT(nodes ?: node), SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
                 finding_command(f, h->address, "dhetcd unschedule %s # and schedule it on a member that stays", node);
+        }
+}
+
+/* A timer may name its node by a short host name, or by a full one. */
+static bool names_host(const char *node, const ViewHost *h) {
+        const char *name = h->facts.hostname ?: "";
+        size_t n = strcspn(name, ".");
+
+        return streq(node, h->address) || (n == strcspn(node, ".") && strncasecmp(node, name, n) == 0);
+}
+
+void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
+        const ViewMember *member = view_member_by_id(e->view, e->view->job.leaving);
+        const ViewHost *leaving = member ? view_host(e->view, member->address) : NULL;
+
+        if (!member || !h->facts.nights)
+                return;
+
+        FOREACH_ITEM (s, h->facts.nights, schedules) {
+                const char *node = shell_word(s->nodes[0], "NODE");
+                Finding *f;
+
+                if (!s->timer || !(leaving ? names_host(node, leaving) : streq(node, member->address)))
+                        continue;
+
+                f = finding_add(e, h->address, node, "%s is set to '%s'", SHORT(s->timer), SHORT(s->date));
+                finding_command(f, h->address, "dhetcd unschedule %s", node);
         }
 }
 

@@ -30,7 +30,7 @@ MemberCheck check_config_unusable, check_peer_url, check_config_list, check_conf
 HostCheck check_disk_too_slow, check_disk_slow, check_disk_unknown;
 
 /* hosts.c */
-ClusterCheck check_host_silent;
+ClusterCheck check_host_silent, check_etcd_missing;
 HostCheck check_dhetcd_version, check_host_unfit, check_clock, check_root_client, check_admin_unset,
         check_admin_differs, check_lock_left, check_lock_unknown, check_job_stuck, check_job_open, check_survey_failed;
 /* Returns whether another job has not ended, or a host is locked by one that nobody here knows. */
@@ -55,7 +55,7 @@ void check_keys_of_new_nodes(Examiner *e, const ViewHost *h);
 ClusterCheck check_backup_verified, check_backup_complete, check_backup_copies, check_keys_fell, check_second_job_host;
 HostCheck check_notification_set, check_notification_delivered;
 HostCheck check_schedule_missed, check_schedule_stopped, check_schedule_refused, check_schedule_unknown,
-        check_schedule_leaves, check_journal_persistent;
+        check_schedule_leaves, check_timer_of_leaving, check_journal_persistent;
 
 /* room.c */
 HostCheck check_backup_room, check_new_node_room, check_room_afterwards, check_set_aside;
@@ -89,7 +89,7 @@ MemberCheck check_version_too_old;
 
 /* deephaven.c */
 ClusterCheck check_processes, check_processes_unknown;
-HostCheck check_installation;
+HostCheck check_installation, check_installer_dir, check_installer_dir_unknown, check_installer_cnf;
 
 /* running-clients.c */
 ClusterCheck check_clients_behind, check_clients_cut_off, check_clients_at_risk;

@@ -6,6 +6,7 @@
 
 #include "add.h"
 #include "basic/advice.h"
+#include "disk/history/history.h"
 #include "engine/cluster/quorum.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
@@ -156,6 +157,39 @@ static int find_present(Work *w, View *v, Error **reterr) {
         return 0;
 }
 
+/* A date that repeats must not undo a person's removal. The job's nodes are not members now. */
+static int refuse_former_members(const Work *w, Error **reterr) {
+        _cleanup_(history_done) History history = {};
+        int r;
+
+        if (!w->request->by_timer)
+                return 0;
+
+        r = history_load(HISTORY_PATH, &history, reterr);
+        if (r < 0)
+                return r;
+
+        for (unsigned number = history.n; number > 0; number--) {
+                _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+                r = history_get(&history, number, &entry);
+                if (r < 0)
+                        return r;
+
+                STRV_FOREACH (node, w->request->nodes) {
+                        const EntryHost *host = entry_find_host(&entry, *node);
+
+                        if (host && (host->member || (host->left_by && !entry.back && streq(host->left_by, entry.job))))
+                                return fail(
+                                        reterr, -EINVAL,
+                                        "%s was removed from the cluster, so its timer does not add it again. %s. %s",
+                                        *node, advise("To stop the timer", "dhetcd unschedule %s", *node),
+                                        advise("To add the node anyway", "systemctl start dhetcd-add@%s", *node));
+                }
+        }
+        return 0;
+}
+
 /* ---- the member that leaves ---- */
 
 static int plan_without_old(Work *w, View *v, Error **reterr) {
@@ -271,6 +305,10 @@ int preflight_choose_hosts(Work *w, Examined *x, Error **reterr) {
                 if (r < 0 || w->needless)
                         return r;
         }
+
+        r = refuse_former_members(w, reterr);
+        if (r < 0)
+                return r;
 
         r = preflight_wait_for_learner(w, &x->own, v, reterr);
         if (r < 0)

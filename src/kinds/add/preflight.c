@@ -9,6 +9,7 @@
 #include "basic/error.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
+#include "engine/notes.h"
 #include "engine/outline.h"
 #include "engine/window.h"
 #include "preflight-network.h"
@@ -86,10 +87,27 @@ int preflight_survey_again(Work *w, SurveyFlags flags, View *v) {
         return 0;
 }
 
+/* To "dhetcd setup" such nodes are no failure: the installer is their next step. */
+static int note_nodes_without_etcd(Work *w, const View *v, Error **reterr) {
+        _cleanup_strv_ char **nodes = NULL;
+
+        if (!w->shows_plan || !judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "etcd-missing"))
+                return 0;
+
+        FOREACH_VIEW_HOST (h, v)
+                if (view_node_lacks_etcd(h) && strv_append(&nodes, h->address) < 0)
+                        return -ENOMEM;
+        return NOTE(w, engine_notes, without_etcd, nodes, reterr);
+}
+
 static int judge_addition(Work *w, Examined *x, Error **reterr) {
         int r;
 
         r = preflight_survey_again(w, add_examination.survey, &x->view);
+        if (r < 0)
+                return r;
+
+        r = note_nodes_without_etcd(w, &x->view, reterr);
         if (r < 0)
                 return r;
 

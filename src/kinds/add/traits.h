@@ -16,4 +16,7 @@
         { "policy", 's', { "all", "keep" } },                                                                          \
         { "until", 's' },                                                                                              \
         { "window", 't' }
+
+/* The options of the kinds that units and schedules ask for. */
+#define UNATTENDED_OPTIONS { "gather", 'b' }, { "instance", 's' }, { "timer", 'b' }, { "retry", 'b' }
 /* clang-format on */

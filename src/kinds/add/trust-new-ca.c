@@ -285,6 +285,11 @@ static int trust_new_ca_apply(void *world, Error **reterr) {
         if (!lacks_any(&lacking))
                 return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
+        /* A packager that fails must not have cost a restart. */
+        r = unpack_early(w, reterr);
+        if (r < 0)
+                return r;
+
         r = on_hosts(w, is_member, trust_on_host, reterr);
         if (r < 0)
                 return r;

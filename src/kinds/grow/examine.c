@@ -3,11 +3,14 @@
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
 #include "basic/advice.h"
+#include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"
 #include "grow.h"
+#include "inspect/installation.h"
 #include "kinds/add/add.h"
+#include "kinds/add/traits.h"
 #include "kinds/install/install.h"
 
 #define EXAMINATIONS_MAX 3U
@@ -90,11 +93,42 @@ static int examine_cluster(Work *w, Error **reterr) {
         return fail(reterr, -EBUSY, "other jobs keep locking the hosts; %s", advise("see", "dhetcd list"));
 }
 
+static bool nodes_are_members(Work *w) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r;
+
+        r = cluster_list_members(w, &members);
+        w->etcd = etcd_client_free(w->etcd);
+        if (r < 0)
+                return false;
+
+        STRV_FOREACH (node, w->request->named) {
+                const EtcdMember *m = etcd_members_find_address(members, *node);
+
+                if (!m || m->learner)
+                        return false;
+        }
+        return true;
+}
+
+/* A timer's date may repeat. For members its job ignores the installer, and only a person repeats a run of it. */
+static int examine_installer(Work *w, Error **reterr) {
+        _cleanup_(installer_run_done) InstallerRun run = {};
+
+        if (w->request->by_timer && nodes_are_members(w))
+                return 0;
+        if (w->request->by_timer && installation_is_unfinished(&run))
+                return fail(reterr, -EUCLEAN,
+                            "Deephaven's installation is unfinished, and a timer does not run the installer again. %s",
+                            advise("For the commands that finish it, see", "dhetcd doctor"));
+        return install_examine(w, reterr);
+}
+
 static int grow_examine_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
-        r = install_examine(w, reterr);
+        r = examine_installer(w, reterr);
         if (r < 0)
                 return r;
 
@@ -103,6 +137,8 @@ static int grow_examine_apply(void *world, Error **reterr) {
         w->before_installer = false;
         if (r < 0)
                 return r;
+        if (r > 0 && w->request->by_timer)
+                return note_summary(w, reterr, ADDITION_ALREADY);
         if (r > 0)
                 return note_summary(w, reterr,
                                     "the nodes are already in the etcd cluster and in the installed cluster.cnf, so "

@@ -250,15 +250,20 @@ int install_examine_cluster(Work *w, Error **reterr) {
         return runs_decide(w, &i, reterr);
 }
 
-int install_skip_if_complete(Work *w, Error **reterr) {
+static bool installation_is_complete(Work *w) {
         _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_(cnf_status_done) CnfStatus installed = {};
         _cleanup_strv_ char **members = NULL;
-        int r;
 
         if (installation_is_unfinished(&run) || member_addresses(w, &members) < 0)
-                return 0;
-        if (cnf_status_read(w, CNF_INSTALLED, members, &installed) < 0 || cnf_status_differs(&installed))
+                return false;
+        return cnf_status_read(w, CNF_INSTALLED, members, &installed) >= 0 && !cnf_status_differs(&installed);
+}
+
+int install_skip_if_complete(Work *w, Error **reterr) {
+        int r;
+
+        if (!w->request->by_timer && !installation_is_complete(w))
                 return 0;
 
         r = NOTE(w, install_notes, complete, true, reterr);

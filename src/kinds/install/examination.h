@@ -16,6 +16,9 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) _must_check_;
 /* Returns the other version of Deephaven that the installer brings or has begun to bring, or NULL. Caller frees. */
 char *installer_upgrade(const Installer *i);
 
+/* Fails if the installer is known to bring neither the installed version nor the announced one. NULL allows any. */
+int installer_refuse_upgrade(const Work *w, const Installer *i, const char *announced, Error **reterr) _must_check_;
+
 /* ---- processes.c ---- */
 
 /* Notes what monit monitors on every node before the job changes anything. */

@@ -259,6 +259,7 @@ static int abandon(void *world, Error **reterr) {
 
 #define NODES_ARE_READY "every new node is ready, so the installer runs only after the addition"
 #define INSTALLER_IS_NOT_COUNTED "the installer's time is not known, and is not counted; no rollback undoes its changes"
+#define NOT_BY_TIMER "a timer runs no installer for members"
 #define RUNS_NEXT "that is part of the next step"
 
 static bool first_run_is_left_out(const Work *w) {
@@ -314,7 +315,7 @@ static int install_check(void *world, Error **reterr) {
         int r;
 
         if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, "the installation is complete");
+                return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "the installation is complete");
         if (first_run_is_left_out(w))
                 return skip_step(reterr, NODES_ARE_READY);
 
@@ -416,7 +417,7 @@ static int install_again_check(void *world, Error **reterr) {
         Work *w = world;
 
         if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, "it has finished");
+                return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "it has finished");
         if (w->stop_fd < 0 || work_is_stopped(w))
                 return left(w, -ECANCELED, "the job was interrupted", reterr);
 

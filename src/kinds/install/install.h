@@ -25,7 +25,8 @@ const char *install_describe_runs(const Work *w);
 /* For a plan or a rehearsal: names the nodes whose processes the job would not know. */
 int install_warn_of_monit(Work *w, Error **reterr) _must_check_;
 
-/* Returns 1, and has the installer's steps skipped, if the installer has run to its end with the present members. */
+/* Returns 1, and has the installer's steps skipped, if the installer has run to its end with the present members.
+ * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
 /* For Plan.run_on_node, Plan.describe_aftermath and Plan.missing_after_takeover. */

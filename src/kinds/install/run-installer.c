@@ -115,6 +115,7 @@ static void end_line(Stream *s) {
                 keep_output(r->end, line);
 
         context.unit = r->unit;
+        context.job_units = NULL;
         if (!r->is_check)
                 log_event(EVENT_INSTALLER_OUTPUT, LOG_INFO, &context, "%s", line);
 }

@@ -3,12 +3,11 @@
 /* How often the installer runs. The vendor's first run only brings Deephaven and etcd to the new nodes, and it is the
  * one step that can leave Deephaven stopped after a rollback. So it is left out where every new node is ready. */
 
+#include "basic/advice.h"
 #include "examination.h"
 #include "inspect/installation.h"
 #include "install.h"
 #include "state.h"
-
-#define VERSION_SIZE_MAX 64U
 
 /* The vendor names the folder of a version after it. Returns NULL if the version is unknown. Caller frees. */
 static char *find_installed_version(const char *wanted) {
@@ -21,26 +20,19 @@ static char *find_installed_version(const char *wanted) {
                 return strdup(wanted);
         if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return NULL;
-        return copy_or_null(installer_setting(&(Installer){ .cnf = cnf }, "DH_VERSION"));
-}
-
-/* Another account has written the value, which may also be an expression of the shell. */
-static bool version_is_plain(const char *version) {
-        static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._+-";
-
-        return strlen(version) <= VERSION_SIZE_MAX && version[strspn(version, plain)] == '\0';
+        return copy_or_null(installer_version(&(Installer){ .cnf = cnf }));
 }
 
 /* Returns whether the installer is known to bring the installed version, and says so. */
 static bool keeps_version(const Installer *i, char **ret_text) {
-        const char *wanted = installer_setting(i, "DH_VERSION");
+        const char *wanted = installer_version(i);
         _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL,
                             *upgrade = installer_upgrade(i);
 
-        if (!wanted || !version_is_plain(wanted))
+        if (!wanted)
                 *ret_text = strdup("Whether it brings another version is unknown, since " CNF_FILE
                                    " has no literal DH_VERSION");
-        else if (!installed || !version_is_plain(installed))
+        else if (!installed)
                 *ret_text = format("It installs version %s; whether that is another version is unknown", wanted);
         else if (!streq(wanted, installed))
                 *ret_text = format(
@@ -50,17 +42,34 @@ static bool keeps_version(const Installer *i, char **ret_text) {
                 *ret_text =
                         format(upgrade ? "It completes the upgrade to %s" : "It installs the present version again, %s",
                                wanted);
-        return installed && version_is_plain(wanted) && streq(wanted, installed) && !upgrade;
+        return installed && streq(wanted, installed) && !upgrade;
 }
 
 char *installer_upgrade(const Installer *i) {
-        const char *wanted = installer_setting(i, "DH_VERSION");
-        _cleanup_free_ char *installed = wanted && version_is_plain(wanted) ? find_installed_version(wanted) : NULL;
+        const char *wanted = installer_version(i);
+        _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL;
         _cleanup_(installer_run_done) InstallerRun earlier = {};
 
         if (installed && !streq(wanted, installed))
                 return strdup(wanted);
         return installation_is_unfinished(&earlier) ? copy_or_null(earlier.upgrade) : NULL;
+}
+
+int installer_refuse_upgrade(const Work *w, const Installer *i, const char *announced, Error **reterr) {
+        const char *wanted = installer_version(i);
+        _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL,
+                            *nodes = strv_join(w->request->named, " ");
+
+        if (!nodes)
+                return -ENOMEM;
+        if (!announced || !installed || streq(wanted, installed) || streq(wanted, announced))
+                return 0;
+
+        return fail(reterr, -EUCLEAN,
+                    "the installer would change Deephaven from %s to %s, which nobody has announced. %s", installed,
+                    wanted,
+                    advise("To install that version with the new nodes, run", "dhetcd grow --installer-dir=%s %s",
+                           SHELL_QUOTED(i->dir), nodes));
 }
 
 /* Returns why the first run is made, or NULL. Caller frees. */
@@ -83,6 +92,10 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         bool adds = roster_next(&w->roster, HOSTS_NEW, NULL);
         int r;
 
+        r = installer_refuse_upgrade(w, i, OPTIONS(w, install_options).announced_version, reterr);
+        if (r < 0)
+                return r;
+
         w->may_upgrade = !keeps_version(i, &version);
         reason = explain_first_run(w);
         if (!adds)
@@ -99,6 +112,10 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                    "%s. The installer may stop Deephaven on every node, until its last run has ended. %s", runs,
                    version);
+        r = NOTE(w, engine_notes, installs, installer_version(i), reterr);
+        if (r < 0)
+                return r;
+
         r = NOTE(w, install_notes, runs, runs, reterr);
         if (r < 0)
                 return r;

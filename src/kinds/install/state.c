@@ -6,6 +6,7 @@
 DEFINE_RECORD(InstallOptions, install_options,
         FIELD(dir, .key = "installer-dir"),
         FIELD(no_ssh_check, .key = "no-ssh-check"),
+        FIELD(announced_version, .key = "announced-version"),
         FIELD(expect));
 
 DEFINE_RECORD(InstallNotes, install_notes,

@@ -6,6 +6,7 @@
 typedef struct InstallOptions {
         const char *dir; /* the installer's folder */
         const char *expect;
+        const char *announced_version; /* the only other version that the installer may bring; NULL: any */
         bool no_ssh_check;
 } InstallOptions;
 DECLARE_RECORD_PART(InstallOptions, install_options);
