@@ -11,12 +11,22 @@ systemctl start dhetcd-add@_ADDRESS_...
 # DESCRIPTION
 
 The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs
-no escaping. The exit status is that of *dhetcd*(1). The unit's journal has who asked, the job's steps, its account and its outcome.
+no escaping. The exit status is that of *dhetcd*(1).
+
+*journalctl -u dhetcd-add@*_ADDRESS_ is the audit of every job that adds that node, however it was started: who asked, each step, the summary
+and the outcome, with the fields of *dhetcd-journal*(7). The output of scripts is only in *journalctl DHETCD_JOB=*_JOB_.
 
 *systemctl start* fails if the node was not added. *systemctl status* shows the present step or the job ahead in the queue, and finally the
 outcome. *systemctl stop* acts as *dhetcd cancel*, and waits for the job's end.
 
 The job itself runs in *dhetcd-job-*_JOB_*.service*, so it continues if this unit is killed. After a reboot it is recovered.
+
+# THE INSTALLER
+
+With *Directory=* in the section [install] of *dhetcd.conf*(5), the job is a *grow* of *dhetcd-install*(1), without an ssh agent. Whoever may
+start the unit can then run the installer. The job is refused if the installer would bring another version of Deephaven.
+
+While the installer runs, and after the last promotion, *systemctl stop* ends only the unit, which then counts as failed. *dhetcd cancel* ends the job.
 
 # SEVERAL NODES
 
@@ -26,8 +36,17 @@ Units that are started together are one job: either all nodes are added or none,
 
 # THE TIMER
 
-*dhetcd schedule* writes the date into a drop-in of the first node's *dhetcd-add@*_ADDRESS_*.timer*, and enables the timer. The timer starts
-*dhetcd-scheduled@*_ADDRESS_*.service*, which has all nodes and options of the schedule.
+Give _dhetcd-add@ADDRESS.timer_ an *OnCalendar=* with *systemctl edit*, and start it with *systemctl enable --now*. It starts
+*dhetcd-scheduled@*_ADDRESS_*.service*, which asks as *dhetcd-add@* does, so timers with one date are one job. It has no window, and dhetcd does not
+catch up on it. *dhetcd schedule* lists it, and *dhetcd unschedule* stops and disables it.
+
+The date may repeat. For a member the job changes nothing. It refuses a node that was removed, and runs no installer while an installation is
+unfinished.
+
+# SCHEDULES
+
+*dhetcd schedule* writes the date into a drop-in of the first node's *dhetcd-add@*_ADDRESS_*.timer*, and enables the timer. Its job has
+all nodes and options of the schedule. While a schedule names a node, no other date of that node's timer starts a job.
 
 Every date gets exactly one job. At boot and every 5 minutes, *dhetcd-schedules.service* starts the service for a date that has passed
 without a job. A late job runs only before the time of *--until*. Without *--until* it may be one minute late, unless the host was off. In

@@ -122,6 +122,10 @@ host's findings with the same ID.
 	A host's configuration package, or the installed _cluster.cnf_, does not name exactly the members. *cnf-stale* stays until the installer has
 	run with the corrected file.
 
+*installer-dir*, *installer-cnf*
+	*Directory=* in [install] names no usable folder. The installer's next run by hand would fail: the etcd nodes of its _cluster.cnf_ are not the
+	members, or its jar has not run since a job's edit.
+
 *installation-unfinished*
 	The vendor's installer has not run to its end: in a job, or by hand with other etcd nodes than the installed ones. Or it is still running after
 	the end of its job's window. See *dhetcd-install*(1).

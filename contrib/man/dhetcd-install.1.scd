@@ -54,8 +54,9 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	Where the first run is made, the job waits up to 60 seconds for etcd afterwards, and is rolled back unless that run has brought what the nodes
 	lacked. The last run then follows a promotion also after the window's end.
 
-	If the addition is rolled back, the nodes stay in _cluster.cnf_, and keep the installer's files. If the installer fails, the job has
-	failed, and added nodes stay members.
+	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, and runs the jar again. It does
+	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
+	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
 
 *plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
 	Make the checks below, say how often the installer will run, and show or rehearse the addition. If a new node lacks something that the first run
@@ -74,7 +75,7 @@ The folder
 
 cluster.cnf
 	It has no errors, and *cnf add* accepts the new nodes. If its generated part is for other nodes, or _master_install.sh_ is missing,
-	the job drops that part and runs the jar.
+	the job drops that part and runs the jar. A node that only the installed file has is a warning.
 
 The jar, if it will run
 	The owner's login finds *java*. Of several jars, _Installer-VERSION.jar_ matches _DH_VERSION_.
@@ -86,6 +87,9 @@ ssh and sudo, except with *--no-ssh-check*
 The cluster and the hosts, except for *install*
 	Every check of the addition's preflight passes; only the vendor's scripts, the accounts and etcd may be missing on a new node. No other
 	job has locked a host. The etcd nodes of _cluster.cnf_ are the members and the job's nodes.
+
+*grow* repeats the installer's checks just before it may stop Deephaven, and runs no installer whose version has changed since the first step.
+A last run for which Deephaven already waits is made without them.
 
 If the caller owns _DIR_, the installer gets the caller's ssh agent, so that login has to last until the job ends. *sudo dhetcd* and a schedule
 have no agent. They need a key without a pass phrase, or a permanent agent whose _SSH_AUTH_SOCK_ is in *Environment=* of *dhetcd.conf*(5). That
@@ -141,7 +145,7 @@ The backup from before the installer has an ID of its own, and is kept as long a
 # WHAT A JOB LEAVES TO DO
 
 A job ends with tasks for the operator: the lines "Left to do:", or *left* in JSON. They follow from the member list, the installed
-_cluster.cnf_, and the installer's _cluster.cnf_. The installer's folder is the job's, the last one used on this host, or _DH_LOCAL_DIR_. The
+_cluster.cnf_, and the installer's _cluster.cnf_. The installer's folder is the job's, *Directory=*, the last one used on this host, or _DH_LOCAL_DIR_. The
 tasks have these IDs:
 
 _nodes-lack_, _members-lack_

@@ -41,6 +41,9 @@ A field is absent where it does not apply.
 *DHETCD_UNIT*
 	The unit that the event is about.
 
+*OBJECT_SYSTEMD_UNIT*
+	Once for each unit under which *journalctl -u* shows the event; see *dhetcd-add@.service*(8).
+
 *DHETCD_MEMBER_ID*
 	The member's ID in etcd, in hexadecimal.
 

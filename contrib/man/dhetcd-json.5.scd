@@ -99,6 +99,7 @@ program should run only those that it knows.
 	*condition*: "stopped", "unknown", "failing" (a test of monit), "starting" or "as-before" (no better before the job); and perhaps the *account* for
 	*dh_monit*. *unasked* lists the hosts on which the installer may have stopped Deephaven unseen. *downtime* has *from_usec* and *until_usec*, an upper
 	bound: the two are equal if the installer has stopped nothing, and the second is absent if a service was still down at the end.
+	If the installer has changed the version, *upgrade* has *from*, *to* and *hosts*.
 
 *etcd_trouble*
 	Present if etcd was not in order after a rollback or a run of the installer. *state* is "down", "degraded" or "unknown". *members* lists those that do
@@ -109,6 +110,10 @@ program should run only those that it knows.
 
 *unfinished_installation*
 	An object with *text* and the command *finish*; perhaps also with the command *give_up*, and with *host* if they are for another one.
+
+*snapshots*, *units*
+	While this host has snapshots of the job: their *directory*, the *hosts* that took some, this host's *first* one, and the original *package*
+	in it. The units whose journals show the job.
 
 *partial*, *already_members*, *first_backup*
 	True for a rehearsal that has skipped steps; the nodes that the job did not have to add; the ID of the backup from before the installer.

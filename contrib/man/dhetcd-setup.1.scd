@@ -6,7 +6,7 @@ dhetcd-setup - prepare the members and new nodes for dhetcd, and revoke a host's
 
 # SYNOPSIS
 
-*dhetcd setup* [*--package=*_FILE_] [*--mail=*_ADDRESS_] [*--nights*] [*--yes*] [[_USER_@]_NODE_...]
+*dhetcd setup* [*--package=*_FILE_] [*--mail=*_ADDRESS_] [*--nights*] [*--installer-dir=*_DIR_] [*--yes*] [[_USER_@]_NODE_...]
 
 *dhetcd setup --remove* [*--yes*] _NODE_...|*--all*
 
@@ -49,6 +49,10 @@ After Ctrl-Z and *fg* it repeats its question.
 
 *--mail=*_ADDRESS_,...
 	Set *MAIL_TO=* on every host; see *dhetcd-monitor*(8). Each host needs *sendmail*.
+
+*--installer-dir=*_DIR_
+	Check that folder, and store it as *Directory=* of [install] in _dhetcd.conf.d/90-installer.conf_, on this host alone. Whoever may start
+	*dhetcd-add@.service*(8) can then run the installer.
 
 *--nights*
 	Enable *dhetcd-backup.timer* and *dhetcd-doctor.timer* on every host. They do nothing until it has etcd's configuration

@@ -47,6 +47,7 @@ that user gets the data directory, and a failed script is run once more.
 	- a member that is unhealthy, has different data, or lacks a single peer URL with an address
 	- an alarm, a learner, a database near its quota, a second cluster, or mixed minor versions
 	- a new node that is unreachable, lacks dhetcd or the vendor's scripts, or has etcd data
+	- a new node without etcd or its account (_etcd-missing_); with *WritePaths=* there it is a warning, since a script may install them
 	- a masked *dh-etcd*, a wrong clock, too little disk space, files that cannot be replaced, or HTTPS_PROXY between members
 
 	Full-sized packets must pass port 2380 in both directions between new nodes and all others, and port 2379 from the job's host. On a new node
@@ -78,8 +79,8 @@ that user gets the data directory, and a failed script is run once more.
 
 *trust-new-ca*
 	Needed only if a member would refuse the new node or its clients. Each member then also trusts the new CA, or self-signed certificate, and
-	restarts. The members restart one at a time; the leader comes last, after transferring its leadership. If the configuration package does not
-	show a node's certificate, it is unpacked on that node first.
+	restarts. The members restart one at a time; the leader comes last, after transferring its leadership. This step does the work of
+	*unpack* first, so that a packager that fails costs no restart.
 
 	A restarted etcd waits up to two election timeouts for a leader, even if it is the only member. With *EarlyElection=yes* and etcd 3.5 or later,
 	_dhetcd-etcd-election.service_ ends that member's wait: it sends _MsgTimeoutNow_ to the peer port, with the member's own certificate. That is
@@ -187,7 +188,7 @@ moves its data aside, if its host answers. *finish*, *remove-verify* and *unlock
 With four members and a new CA, *remove-dead-early* removes the dead member before *trust-new-ca*, since each restart would otherwise stop all
 writes. A dead member is never added again, so a job that is rolled back after its removal has failed.
 
-In a removal and a replacement, the warning _schedule-leaves_ names each schedule on the host that leaves.
+In a removal and a replacement, the warning _schedule-leaves_ names each schedule on the host that leaves, and _timer-left_ each timer for that member.
 
 A member whose certificate has expired counts as dead, since no new node could connect to it. If it is the leader, stop it first.
 

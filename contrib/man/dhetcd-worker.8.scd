@@ -48,6 +48,9 @@ network outage therefore does not roll a job back. The worker does not reconnect
 *folder* _DIRECTORY_ _PART_
 	Checks the installer's folder with the rights of its owner. If _PART_ is "jar", the jar has to be there too.
 
+*undo-cnf* _DIRECTORY_ _EDITED_ _ORIGINAL_
+	Replaces that folder's _cluster.cnf_, if its SHA-256 is _EDITED_, with the copy whose SHA-256 is _ORIGINAL_, without the generated part.
+
 *terminal* _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
 	Runs a program of the installer as in a login, with its output in the FIFO *$DHETCD_OUTPUT*. Unless _DEVICE_ is empty, the program gets a new
 	terminal, on which *Answer=* replies.

@@ -96,10 +96,11 @@ precedence over an abbreviation.
 	Run *add* at a date, or with *--installer-dir=* run *grow*. The checks run now, without your ssh agent, and again at the date. The
 	schedule survives a reboot, and is removed when its job has started; see *dhetcd-add@.service*(8). Without _NODE_, list the schedules.
 
-	The command says when these nodes were last rehearsed. Only the host that ran the rehearsal knows its result.
+	The command says when these nodes were last rehearsed. Only the host that ran the rehearsal knows its result. It also prints the
+	installer's version of Deephaven. The job is refused if the installer would bring neither that nor the installed one; unknown is a warning.
 
 *unschedule* _NODE_
-	Remove the schedule that names this node, for all of its nodes.
+	Remove the schedule that names this node, for all of its nodes, and stop and disable their timers.
 
 *remove* _NODE_
 	Remove a voter or a learner, alive or dead, from the member list, from _initial-cluster_ and from the clients' endpoints. If its host
@@ -123,8 +124,8 @@ precedence over an abbreviation.
 	took part come first; such a job is "locked" while it holds this host's lock.
 
 *show* _JOB_
-	Show a job: its state and account, who requested it, its options, the members before and after, the steps, and the backup. Root and
-	operators also see the last lines of a failed script, and the files that a successful job has changed, with a diff of _config.yaml_,
+	Show a job: its state and account, who requested it, its options, the members before and after, the steps, the backup, and where the
+	snapshots and the original tarball are. Root and operators also see the last lines of a failed script, and the files that a successful job has changed, with a diff of _config.yaml_,
 	_endpoints_ and _dh-etcd.service_. Passwords, keys and certificates are left out of the diff.
 
 *watch* [_JOB_]

@@ -174,6 +174,10 @@ login shell before the connection is established is ignored.
 
 # [INSTALL]
 
+*Directory=*
+	The folder of the vendor's installer on this host. With it *dhetcd-add@.service*(8) runs the installer, and *grow* and *install* need no
+	*--installer-dir=*. No other verb, bus call or stored schedule uses it. Default: none.
+
 *TimeoutSec=*
 	How long one run of the vendor's installer may take before it is stopped. Default: 10800 (3 hours).
 
