@@ -18,6 +18,8 @@
 #include "systemd/unit-leftovers.h"
 
 #define MONIT_UNIT "monit.service"
+#define EXIT_NOT_EXECUTABLE 126 /* as in env(1) and in a shell */
+#define EXIT_NOT_FOUND 127
 #define STOP_TIMEOUT (2 * USEC_PER_SEC) /* from SIGTERM to SIGKILL */
 #define GRACE (5 * USEC_PER_SEC)        /* how much longer than the unit's own timeouts dhetcd waits */
 
@@ -90,6 +92,9 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         /* The files were checked against the ID, and the name might resolve to another one. */
         (void) snprintf(uid, sizeof(uid), "%u", (unsigned) admin->uid);
 
+        /* SELinux may forbid PID 1 to follow a link on the way to dh_monit. */
+        u.argv = (const char *const[]){ "/usr/bin/env", DH_MONIT, NULL };
+        u.log.identifier = "dh_monit";
         u.description = "Deephaven's dh_monit";
         u.type = "oneshot";
         u.user = uid;
@@ -98,7 +103,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         u.writes_anywhere = true;
         r = transient_unit_run(c->bus, &u, u.start_timeout + GRACE, NULL, &why);
         if (r < 0)
-                return fail(reterr, r, "\"dh_monit %s\" failed: %s", u.argv[1], CAUSE(why, r));
+                return fail(reterr, r, "\"dh_monit %s\" failed: %s", u.more_argv[0], CAUSE(why, r));
 
         r = unit_read_state(c->bus, u.name, &state, reterr);
         if (r < 0)
@@ -107,11 +112,15 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         r = unit_state_heed_failure(&state);
         if (r < 0)
                 return r;
+        if (state.exec_main_status == EXIT_NOT_EXECUTABLE || state.exec_main_status == EXIT_NOT_FOUND)
+                return fail(reterr, -ENOEXEC,
+                            "%s cannot execute " DH_MONIT " or a program that it runs (exit status %d)", admin->name,
+                            state.exec_main_status);
         if (!unit_failed_in_setup(&state) && !streq(state.result, "signal"))
                 return state.exec_main_status;
 
         failure = unit_failure_text(u.name, &state);
-        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.argv[1], failure ?: strerror(ENOMEM));
+        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.more_argv[0], failure ?: strerror(ENOMEM));
 }
 
 int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) {
@@ -131,7 +140,7 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
 
         const TransientUnit u = {
                 .name = unit,
-                .argv = (const char *const[]){ DH_MONIT, verb, NULL },
+                .more_argv = (const char *const[]){ verb, NULL },
                 .start_timeout = MONIT_ASK_TIMEOUT,
                 .output = output.path,
                 .errors_to_output = true,
@@ -196,7 +205,7 @@ int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const ch
 
         const TransientUnit u = {
                 .name = unit,
-                .argv = (const char *const[]){ DH_MONIT, verb, name, NULL },
+                .more_argv = (const char *const[]){ verb, name, NULL },
                 .start_timeout = PROCESSES_TIMEOUT,
                 .remains = true,
                 .log.job = c->job,
