@@ -2,6 +2,7 @@
 """A running process knows only the members of the time when it began."""
 
 import json
+import re
 import unittest
 
 from support import REFUSED, address
@@ -15,10 +16,18 @@ class RunningClients(NightCase):
     def behind(self):
         return json.loads(self.dhetcd("cluster", "--json=short", host="dh2").stdout).get("clients_behind", [])
 
+    def summary(self):
+        return self.lab.exec("dh1", ["/usr/illumon/latest/bin/dh_monit", "-B", "summary"], check=False).stdout
+
     def plan(self, *argv):
         return json.loads(self.dhetcd("plan", "--json=short", *argv, host="dh2").stdout)
 
     def test_first_member_stays_until_the_restart(self):
+        self.typed("echo 'check process sshd matching \"sshd.*listener\"' >>/etc/monit/monitrc")
+        self.lab.dh_monit("dh1", "reload")
+        self.wait("monit watches sshd", lambda: re.search("sshd +OK", self.summary()))
+        self.assertIn(f"dhetcd add {address(2)}", self.said("plan", "replace", address(1), address(2), expect=REFUSED))
+
         self.add(address(2), address(3))
         [first] = [row for row in self.behind() if row["host"] == address(1)]
         self.assertEqual((first["processes"], sorted(first["unknown_members"])), (INFRA, [address(2), address(3)]))
@@ -44,7 +53,9 @@ class RunningClients(NightCase):
             self.typed(row["command"], host=self.lab.host(row["host"]).name)
         self.wait("no process is behind", lambda: not self.behind())
         self.assertNotIn("clients-behind", self.finding_ids())
-        self.assertFalse(self.plan("remove", address(1))["refused"])
+        plan = self.plan("remove", address(1))
+        self.assertFalse(plan["refused"])
+        self.assertRegex(" ".join(plan["hazards"]), "not known to be Deephaven's.*sshd")
 
 
 if __name__ == "__main__":

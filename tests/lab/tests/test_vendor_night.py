@@ -7,7 +7,7 @@ import time
 import unittest
 
 from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address
-from dhlab import by_hand, night, vendor_site
+from dhlab import by_hand, extras, night, vendor_site
 from dhlab.night import Process
 from test_schedule import clock
 from test_whole_night import AT, DIR, NightCase
@@ -156,6 +156,8 @@ class ReadyNodes(SiteCase):
         self.assertEqual((verdict.down, self.lab.installer_runs()), (set(), 1))
         self.assertEqual({step["step"]: step["state"] for step in job["steps"]}["install"], "skipped")
         self.assertRegex(verdict.mail, r"Downtime: Deephaven was down for at most \d")
+        self.assertNotIn("lease", verdict.mail)
+        self.assertNotIn("restart", [task["id"] for task in job["left"] or []])
         self.lab.check_clients(complete=True)
         self.assertEqual([(f["severity"], f["host"]) for f in self.findings() if f["id"] == "not-checked"],
                          [("note", address(4))])
@@ -234,6 +236,12 @@ class EtcdUnderMonit(SiteCase):
         self.assertEqual(self.judge(job).down, set())
         self.assert_voters(3)
 
+    def test_advice_after_a_restore_spares_etcd(self):
+        job = self.ends("restore", "--yes", self.ends("backup")["job"])
+        commands = " ".join(task["command"] for task in job["left"] if task["id"] == "restart")
+        self.assertIn("for name in configuration_server authentication_server", commands)
+        self.assertNotRegex(commands, "restart all|etcd")
+
     def test_changed_member_gets_only_a_command(self):
         self.clients_work = False
         self.insert("half_done",
@@ -244,7 +252,8 @@ class EtcdUnderMonit(SiteCase):
         self.assertEqual(job["etcd_trouble"]["state"], "down")
         verdict = self.judge(job)
         self.assertTrue(verdict.subject.startswith("Deephaven's etcd does not serve"), verdict.subject)
-        self.assertRegex(verdict.mail, "its configuration or its data has changed.*run: systemctl start dh-etcd")
+        self.assertRegex(verdict.mail, "its configuration or its data has changed, so a start could found another")
+        self.assertRegex(job["etcd_trouble"]["members"][0]["command"], "^cat .* # if .*: systemctl start dh-etcd")
         self.assertEqual(self.own_calls("start"), [])
 
 
@@ -265,6 +274,17 @@ class WhoRunsMonit(SiteCase):
                                        ("root", "root", "DH_ADMIN_USER is root")):
             self.typed(f"chown {owner} /etc/site/users; echo 'set +x; DH_ADMIN_USER={chosen}' >/etc/site/users")
             self.assertRegex(self.unchecked()[0], f"dh_monit is not run.*{refusal}")
+
+    def test_cause_of_a_failed_execution(self):
+        self.typed("chmod a-x /usr/illumon/latest/bin/dh_monit")
+        self.assertIn("irisadmin cannot execute /usr/illumon/latest/bin/dh_monit", self.unchecked()[0])
+
+    def test_login_shell_is_csh(self):
+        extras.install(self.lab.host("dh4"), "tcsh")
+        self.typed(f"usermod -s /bin/tcsh {vendor_site.SERVICE_USER}", host="dh4")
+        self.assertNotIn(address(4), self.said("plan", AT, *NEW))
+        self.typed("systemctl stop monit", host="dh4")
+        self.assertRegex(self.said("plan", AT, *NEW), f"{address(4)}.*monit does not answer")
 
     def test_sudo_that_was_seen_to_fail_refuses(self):
         self.typed(f"sed -i /^DH_SSH_USER=/d {vendor_site.CNF}")
