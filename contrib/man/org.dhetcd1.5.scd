@@ -159,7 +159,7 @@ object. An error may have a second string, the JSON of its _problem_; see *dhetc
   leave them.
 - *DescribeDeephaven* reports Deephaven's version and processes, and *StartProcesses* starts some, or the member of an unlocked host.
 - *Deliver*, *Snapshot*, *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*,
-  *Renew*, *Restore*, *TryMember*, *PruneData*, *ManageUnit* and *Undo* do the steps of the job that holds the lock. *Standby* does nothing.
+  *Renew*, *Restore*, *TryMember*, *TryUnpack*, *PruneData*, *ManageUnit* and *Undo* do the steps of the job that holds the lock. *Standby* does nothing.
 - *DeliverBackup*, *StoreCopy* and *FetchCopy* carry backups in parts of 2 MiB, as an array of bytes after the JSON. *ManageBackups* accepts a copy, or prunes.
 - *WriteHistory* and *NoteHistory* pass on the history. *RevokeKey* removes a key of *dhetcd setup*. *SetTimer* makes a schedule, and is refused to
   *dhetcd-ssh*.

@@ -89,7 +89,7 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
                           advise_on(rehearsal->host, "see", "dhetcd show %s", job));
         else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
                 fprintf(stderr,
-                        "Last rehearsed: %s, a partial rehearsal that has not tried the vendor's scripts (job %s).\n",
+                        "Last rehearsed: %s, a partial rehearsal that has not started every new node (job %s).\n",
                         when ?: "?", job);
         else if (streq(rehearsal->state, "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);

@@ -135,5 +135,5 @@ bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
         FOREACH_ITEM (record, records, items)
                 if (streq(record->type, "skipped"))
                         return true;
-        return false;
+        return json_is_true(txn_noted(records, "partial"));
 }

@@ -67,6 +67,7 @@ host_sources = files(
   'methods/unpack.c',
   'scripts/data-folders.c',
   'scripts/elsewhere.c',
+  'scripts/isolation.c',
   'scripts/join-failure.c',
   'scripts/learner-restart.c',
   'scripts/script-failure.c',

@@ -336,6 +336,33 @@ int stage_rehearse(const Call *c, StageWork work, Error **reterr) {
         return r;
 }
 
+static int try_on_copies(const Call *c, const Stage *s, StageWork work, Error **reterr) {
+        int r;
+
+        r = remove_copies(s, reterr); /* of a call that was killed */
+        if (r < 0)
+                return r;
+
+        r = snapshot_copy_now(s->roots, s->copies, reterr);
+        if (r < 0)
+                return r;
+
+        return work_on_copies(&(Task){ c, s, work }, reterr);
+}
+
+int stage_try(const Call *c, StageWork work, Error **reterr) {
+        _cleanup_(stage_done) Stage s = { .isolated = true };
+        int r;
+
+        r = stage_new(c, &s, reterr);
+        if (r < 0)
+                return r;
+
+        r = try_on_copies(c, &s, work, reterr);
+        RET_GATHER(r, remove_copies(&s, r < 0 ? NULL : reterr));
+        return r;
+}
+
 int stage_replace(const Call *c, const char *step, Error **reterr) {
         _cleanup_(stage_done) Stage s = { .snapshot = call_snapshot(c, step) };
 

@@ -10,6 +10,7 @@ typedef struct Stage {
         char *snapshot; /* before the step */
         char *copies;   /* host/JOB/copies: the copy of /A/B is below it at A/B */
         char **roots;   /* without links */
+        bool isolated;  /* its scripts can leave no trace on the host; see scripts/isolation.h */
 } Stage;
 
 void stage_done(Stage *s);
@@ -29,6 +30,9 @@ int stage_run(const Call *c, StageWork work, StageEnd end, Error **reterr) _must
 
 /* Does the work on copies, checks that the result could be applied to the host, and discards it. */
 int stage_rehearse(const Call *c, StageWork work, Error **reterr) _must_check_;
+
+/* Does the work on copies, with isolated scripts, and discards the result. The stage has no snapshot. */
+int stage_try(const Call *c, StageWork work, Error **reterr) _must_check_;
 
 /* Applies the files that an earlier step of the job prepared. Returns 0 if there are none. */
 int stage_replace(const Call *c, const char *step, Error **reterr) _must_check_;

@@ -61,6 +61,7 @@ typedef enum MethodFlags {
         X(Snapshot, snapshot, METHOD_LOCKED)                                                                           \
         X(Generate, generate, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_SCRIPTS)                           \
         X(Unpack, unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_SCRIPTS)                               \
+        X(TryUnpack, try_unpack, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN | METHOD_DATA_ONLY)                      \
         X(Configure, configure, METHOD_DOES)                                                                           \
         X(Enable, enable, METHOD_DOES | METHOD_REPLAYED | METHOD_ADMIN)                                                \
         X(PrepareDataDirectory, prepare_data_directory,                                                                \

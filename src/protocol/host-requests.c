@@ -128,6 +128,11 @@ DEFINE_RECORD(UnpackRequest, unpack_request,
         FIELD(settings),
         FIELD(rehearsal, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(TryUnpackRequest, try_unpack_request,
+        FIELD_RECORD(unpack, unpack_request, .required = true),
+        FIELD(cluster_id, .required = true),
+        FIELD(without_clients));
+
 DEFINE_RECORD(ConfigureRequest, configure_request,
         FIELD_RECORD(membership, membership_record, .flat = true),
         FIELD(check, .empty = EMPTY_OMIT),

@@ -186,6 +186,14 @@ typedef struct UnpackRequest {
         const MembershipRecord *membership;
 } UnpackRequest;
 
+/* Does the work of Unpack on a member, in place of a new node that is not ready, and discards the result. */
+typedef struct TryUnpackRequest {
+        Pool *pool;
+        const UnpackRequest *unpack;
+        const char *cluster_id; /* the vendor's, which the unpacked files must have */
+        bool without_clients;   /* the packager finds no client folders, as on a node without Deephaven */
+} TryUnpackRequest;
+
 /* Edits the files of a host that has a configuration. */
 typedef struct ConfigureRequest {
         Pool *pool;
@@ -314,6 +322,7 @@ typedef struct FetchCopyRequest {
 #define HOST_CHANGE_REQUESTS(X)                                                                                        \
         X(Generate, generate)                                                                                          \
         X(Unpack, unpack)                                                                                              \
+        X(TryUnpack, try_unpack)                                                                                       \
         X(Configure, configure)                                                                                        \
         X(Enable, enable)                                                                                              \
         X(PrepareDataDirectory, prepare_data_directory)                                                                \

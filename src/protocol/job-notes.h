@@ -117,6 +117,7 @@ typedef struct JobNotes {
         char *const *already_members; /* those of the job's nodes that somebody else has added */
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
+        bool partial;           /* a rehearsal leaves a new node untried */
         bool installer_overdue; /* it is running, although the job's window has ended */
         const UnfinishedInstallation *unfinished_installation;
         char *const *members; /* their addresses after the job */

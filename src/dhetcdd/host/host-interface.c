@@ -45,6 +45,8 @@ static const char *const within[][2] = {
         { "Generate", "ended" },
         { "Unpack", "made" },
         { "Unpack", "ended" },
+        { "TryUnpack", "made" },
+        { "TryUnpack", "ended" },
         { "Configure", "made" },
         { "Configure", "ended" },
         { "Enable", "stored" },

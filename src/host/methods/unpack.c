@@ -2,7 +2,9 @@
 
 /* Unpack: the delivered package becomes the configuration of a new node. The vendor's scripts unpack it to copies;
  * there it is checked, since a script that says it succeeded may have done half of its work, and config.yaml gets
- * what this cluster has of its own. */
+ * what this cluster has of its own. TryUnpack does the same on a member, and discards the copies. */
+
+#include <dirent.h>
 
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -50,8 +52,7 @@ static int check_files_of_config(const Stage *s, const ConfigYaml *config, Error
         return 0;
 }
 
-static int check_etcd_files(const Stage *s, Error **reterr) {
-        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+static int read_unpacked_config(const Stage *s, ConfigYaml **ret, Error **reterr) {
         _cleanup_free_ char *path = NULL;
         int r;
 
@@ -59,7 +60,14 @@ static int check_etcd_files(const Stage *s, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = config_yaml_read(path, &config, reterr);
+        return config_yaml_read(path, ret, reterr);
+}
+
+static int check_etcd_files(const Stage *s, Error **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        int r;
+
+        r = read_unpacked_config(s, &config, reterr);
         if (r < 0)
                 return r;
 
@@ -139,4 +147,83 @@ int unpack_run(const Call *c, json_t **ret, Error **reterr) {
         if (r > 0)
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "The configuration of this node is in place: %i files", r);
         return r < 0 ? r : 0;
+}
+
+/* ---- on a member, in place of a new node ---- */
+
+static int empty_copy(const Stage *s, const char *folder, Error **reterr) {
+        _cleanup_(closedirp) DIR *d = NULL;
+        _cleanup_free_ char *copy = NULL;
+        int r;
+
+        r = stage_path(s, folder, &copy, reterr);
+        if (r < 0)
+                return r;
+
+        d = opendir(copy);
+        if (!d)
+                return fail(reterr, -errno, "the copy of %s cannot be read: %s", folder, strerror(errno));
+
+        for (const struct dirent *e; (e = readdir(d));) {
+                _cleanup_free_ char *path = format("%s/%s", copy, e->d_name);
+
+                if (!path)
+                        return -ENOMEM;
+                if (streq(e->d_name, ".") || streq(e->d_name, ".."))
+                        continue;
+
+                r = remove_tree(path);
+                if (r < 0)
+                        return fail(reterr, r, "the copy of %s cannot be emptied: %s", folder, strerror(-r));
+        }
+        return 0;
+}
+
+/* For a new node, the worker checks this in the node's facts. */
+static int check_cluster_id(const Stage *s, const char *id, Error **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ char *latest = NULL;
+        int r;
+
+        r = read_unpacked_config(s, &config, reterr);
+        if (r < 0)
+                return r;
+
+        r = stage_path(s, DH_ETCD_LATEST, &latest, reterr);
+        if (r < 0)
+                return r;
+
+        if (!streq(config->initial_cluster_token, id) || !streq(strrchr(latest, '/') + 1, id))
+                return fail(reterr, -EUCLEAN,
+                            "the vendor's scripts reported success, but %s does not belong to cluster %s",
+                            DH_ETCD_LATEST, id);
+        return 0;
+}
+
+/* The member's own files would hide that the packager has made none. */
+static int unpack_as_new_node(const Call *c, const Stage *stage, Error **reterr) {
+        const TryUnpackRequest *request = &c->request.try_unpack;
+        Call unpack = *c;
+        int r;
+
+        r = empty_copy(stage, DH_ETCD_DIR, reterr);
+        if (r < 0)
+                return r;
+
+        if (request->without_clients) {
+                r = empty_copy(stage, DH_CLIENT_DIR, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        unpack.request.unpack = *request->unpack;
+        r = unpack_in_stage(&unpack, stage, reterr);
+        if (r < 0)
+                return r;
+
+        return check_cluster_id(stage, request->cluster_id, reterr);
+}
+
+int try_unpack_run(const Call *c, json_t **ret, Error **reterr) {
+        return stage_try(c, unpack_as_new_node, reterr);
 }

@@ -10,13 +10,16 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 #include "data-folders.h"
 #include "deephaven/login-environment.h"
 #include "deephaven/package.h"
 #include "deephaven/vendor-scripts.h"
 #include "dialog.h"
+#include "disk/data-path.h"
 #include "disk/roots.h"
 #include "elsewhere.h"
+#include "isolation.h"
 #include "protocol/method-files.h"
 #include "script-failure.h"
 #include "sudo-logs.h"
@@ -25,8 +28,8 @@
 #include "systemd/unit-state.h"
 #include "txn/snapshot.h"
 
-#define LOGS "-/var/log/deephaven"
-#define LOCKS "-/run/lock"
+#define LOGS "/var/log/deephaven"
+#define LOCKS "/run/lock"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* how much longer than the unit's own timeout dhetcd waits */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
 #define EXIT_EXEC 203                   /* as in systemd.exec(5) */
@@ -55,6 +58,14 @@ int script_exec(const char *live_device, char *const *argv) {
         if (r < 0) {
                 fprintf(stderr, "%s\n", error_text(why, r));
                 return EXIT_EXEC;
+        }
+
+        if (getenv(ISOLATION_VARIABLE)) {
+                r = isolation_enter(&why);
+                if (r < 0) {
+                        fprintf(stderr, "%s\n", error_text(why, r));
+                        return SCRIPT_EXIT_NAMESPACE;
+                }
         }
 
         data_folders_make();
@@ -93,11 +104,13 @@ typedef struct Surroundings {
         char **elsewhere; /* see elsewhere.h */
         char **folders;   /* the paths of `elsewhere` of which the script gets copies */
         char *folder_copies, *folder_snapshot;
-        char **writable;
+        char **writable, **hidden;
         char **sudo_logs;
+        char *isolation; /* the assignment of ISOLATION_VARIABLE; NULL: the script is not isolated */
 } Surroundings;
 
 static void surroundings_done(Surroundings *around) {
+        free(around->isolation);
         free(around->work);
         free(around->copies);
         strv_free(around->copied);
@@ -106,6 +119,7 @@ static void surroundings_done(Surroundings *around) {
         free(around->folder_copies);
         free(around->folder_snapshot);
         strv_free(around->writable);
+        strv_free(around->hidden);
         strv_free(around->sudo_logs);
 }
 
@@ -152,8 +166,10 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .working_directory = WORKING_DIRECTORY,
                 /* The environment is that of an operator's root shell, after "source dh_users". */
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
-                                                      folders, NULL },
+                                                      around->isolation ?: folders, NULL },
                 .writable = around->writable,
+                .hidden = around->hidden,
+                .private_network = around->isolation != NULL,
                 .binds = binds,
                 .emptied = DH_ETCD_DATA_ROOT,
                 .log = { .identifier = identifier, .job = c->job, .step = c->step, .host = c->address },
@@ -177,24 +193,40 @@ static int split(const char *paths, char *const *sudo_logs, char ***ret) {
         return 0;
 }
 
-/* The copies of CopyPaths= are discarded with the others. An earlier script of the same call may have made some. */
-static int make_more_copies(const Config *config, Surroundings *around, Error **reterr) {
+/* An earlier script of the same call may have got some of these copies. */
+static int copy_once(char *const *paths, const char *copies, Error **reterr) {
         _cleanup_strv_ char **missing = NULL;
-        int r;
 
-        r = split(config->script_copy_paths, around->sudo_logs, &around->copied);
-        if (r < 0)
-                return r;
-
-        STRV_FOREACH (path, around->copied) {
-                _cleanup_free_ char *copy = format("%s%s", around->copies, *path);
+        STRV_FOREACH (path, paths) {
+                _cleanup_free_ char *copy = format("%s%s", copies, *path);
 
                 if (!copy)
                         return -ENOMEM;
                 if (path_exists(copy) <= 0 && strv_append(&missing, *path) < 0)
                         return -ENOMEM;
         }
-        return missing ? snapshot_copy_now(missing, around->copies, reterr) : 0;
+        return missing ? snapshot_copy_now(missing, copies, reterr) : 0;
+}
+
+/* The copies of CopyPaths= are discarded with the others. The copy of a link would lead to the host's own files. */
+static int make_more_copies(const Config *config, Surroundings *around, Error **reterr) {
+        _cleanup_strv_ char **paths = NULL;
+        int r;
+
+        r = split(config->script_copy_paths, around->sudo_logs, &paths);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (path, paths) {
+                _cleanup_free_ char *real = NULL;
+
+                r = untrusted_path_resolve(*path, &real, reterr);
+                if (r < 0)
+                        return r;
+                if (strv_append_once(&around->copied, real) < 0)
+                        return -ENOMEM;
+        }
+        return copy_once(around->copied, around->copies, reterr);
 }
 
 static int find_writable(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
@@ -217,7 +249,7 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
                         return r;
         }
 
-        if (strv_append(&around->writable, LOGS) < 0 || strv_append(&around->writable, LOCKS) < 0)
+        if (strv_append(&around->writable, "-" LOGS) < 0 || strv_append(&around->writable, "-" LOCKS) < 0)
                 return -ENOMEM;
 
         r = elsewhere_folders(around->elsewhere, &around->writable);
@@ -286,6 +318,69 @@ static int allow_sudo_logs(Surroundings *around) {
         return 0;
 }
 
+/* Folders are copied here. isolation_enter() provides for files, and for paths that do not exist. */
+static int copy_write_paths(Surroundings *around, char *const *paths, Error **reterr) {
+        _cleanup_strv_ char **others = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        STRV_FOREACH (path, paths)
+                if (strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path) < 0)
+                        return -ENOMEM;
+
+        list = strv_join(others, ":");
+        around->isolation = list ? format(ISOLATION_VARIABLE "=%s", list) : NULL;
+        around->folder_copies = format("%s/.write-paths", around->copies);
+        if (!around->isolation || !around->folder_copies)
+                return -ENOMEM;
+
+        return copy_once(around->folders, around->folder_copies, reterr);
+}
+
+static int copy_log_folders(Surroundings *around, Error **reterr) {
+        static const char *const folders[] = { LOGS, LOCKS };
+        _cleanup_free_ char *copies = realpath(around->copies, NULL);
+
+        if (!copies)
+                return -errno;
+
+        for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
+                _cleanup_free_ char *real = NULL;
+                int r;
+
+                if (untrusted_path_resolve(folders[i], &real, NULL) < 0 || strv_covers(around->copied, real) ||
+                    strv_covers(around->folders, real))
+                        continue;
+                if (strv_append(&around->copied, real) < 0)
+                        return -ENOMEM;
+
+                r = isolation_copy_folders(real, copies, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+/* An isolated script gets a copy of whatever another script may write, except sudo's logs. */
+static int prepare_isolated(const Script *s, const Config *config, Surroundings *around, Error **reterr) {
+        _cleanup_(surroundings_done) Surroundings usual = { .sudo_logs = strv_copy(around->sudo_logs) };
+        DataPlace data;
+        int r;
+
+        if (data_place_find_own(&data, NULL) >= 0 && !path_is_below(data.path, DH_ETCD_DATA_ROOT) &&
+            strv_append(&around->hidden, data.path) < 0)
+                return -ENOMEM;
+
+        r = find_writable(s, config, &usual, reterr);
+        if (r < 0)
+                return r;
+
+        r = copy_write_paths(around, usual.elsewhere, reterr);
+        if (r < 0)
+                return r;
+
+        return copy_log_folders(around, reterr);
+}
+
 static int prepare(const Call *c, const Script *s, const Config *config, Surroundings *around, Error **reterr) {
         int r;
 
@@ -305,6 +400,9 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
         r = make_more_copies(config, around, reterr);
         if (r < 0)
                 return r;
+
+        if (s->stage && s->stage->isolated)
+                return prepare_isolated(s, config, around, reterr);
 
         r = find_writable(s, config, around, reterr);
         if (r < 0)
@@ -414,7 +512,7 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
         r = run_unit(c, s, config, unit, &around, reterr);
         if (around.elsewhere)
                 RET_GATHER(r, elsewhere_end(c, r < 0 ? NULL : reterr));
-        if (r < 0 || !around.folders)
+        if (r < 0 || !around.folder_snapshot)
                 return r;
 
         return elsewhere_replace(c, around.folder_snapshot, around.folder_copies, reterr);

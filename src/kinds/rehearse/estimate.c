@@ -127,6 +127,14 @@ int estimate_report(Work *w, bool restarts, Error **reterr) {
                         install_describe_runs(w));
 
         span_to_string((e.usec / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
+        if (NOTES(w, job_notes).partial)
+                return note_summary(
+                        w, reterr,
+                        "a partial rehearsal: the generator and the packager work, but etcd was not started "
+                        "on a node that is not ready. The addition of %s would take about %s, %s. %sEvery "
+                        "host is as it was before the rehearsal",
+                        nodes, span, outage, installer ?: "");
+
         return note_summary(w, reterr,
                             "the addition of %s is expected to succeed in about %s, %s. %sEvery host is as "
                             "it was before the rehearsal",

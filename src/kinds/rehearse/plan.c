@@ -16,9 +16,9 @@
 #include "problems.h"
 #include "scratch.h"
 #include "state.h"
+#include "unready.h"
 
 #define SCRATCH_GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
-#define AWAITS_INSTALLER "a new node is not ready until the installer has run"
 
 static uint16_t scratch_port(const Work *w) {
         return (uint16_t) NOTES(w, rehearse_notes).client_port;
@@ -48,7 +48,7 @@ static uint64_t slowest_link(const View *v) {
 }
 
 static int choose_port(Work *w, View *v, Error **reterr) {
-        uint16_t port = scratch_choose_port(w, v);
+        uint16_t port = a_node_is_tried(w) ? scratch_choose_port(w, v) : DH_ETCD_CLIENT_PORT;
         int r;
 
         r = NOTE(w, rehearse_notes, client_port, port, reterr);
@@ -76,6 +76,10 @@ static int collect_problems(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
+        r = unready_mark_nodes(w, v, reterr);
+        if (r < 0)
+                return r;
+
         r = choose_port(w, v, reterr);
         if (r < 0)
                 return r;
@@ -83,10 +87,6 @@ static int collect_problems(Work *w, Examined *x, Error **reterr) {
         r = checks_run(v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
         if (r < 0)
                 return r;
-
-        FOREACH_VIEW_HOST (h, v)
-                if (view_awaits_installer(v, h))
-                        w->needless = AWAITS_INSTALLER;
 
         w->roster.baseline = TAKE_PTR(findings.baseline);
         return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
@@ -102,20 +102,6 @@ static const Examination examination = {
         .check_hosts = preflight_check_hosts,
         .judge = collect_problems,
 };
-
-static int end_before_installer(Work *w, Error **reterr) {
-        int r;
-
-        problems_log_untried(w, "the vendor's scripts and the start of etcd, because " AWAITS_INSTALLER);
-        r = problems_end_trial(w, TRIAL_GATE, 0, reterr);
-        if (r < 0)
-                return r;
-
-        return note_summary(w, reterr,
-                            "a partial rehearsal: the installer and the cluster have passed their checks. The "
-                            "addition itself was not tried, because " AWAITS_INSTALLER ". %s",
-                            install_describe_runs(w));
-}
 
 /* With the installer, these are the checks of the first step of "grow". */
 static int examine_all(Work *w, Error **reterr) {
@@ -137,20 +123,13 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
+        if (w->may_upgrade)
+                problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may bring");
         return install_warn_of_monit(w, reterr);
 }
 
 static int preflight_apply(void *world, Error **reterr) {
-        Work *w = world;
-        int r;
-
-        r = end_trial(w, TRIAL_PREFLIGHT, examine_all(w, reterr), reterr);
-        if (r < 0)
-                return r;
-
-        if (streq(w->needless, AWAITS_INSTALLER))
-                return end_before_installer(w, reterr);
-        return 0;
+        return end_trial(world, TRIAL_PREFLIGHT, examine_all(world, reterr), reterr);
 }
 
 /* ---- the vendor's scripts ---- */
@@ -159,8 +138,24 @@ static int generate_apply(void *world, Error **reterr) {
         return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
 }
 
+static int try_packager(Work *w, Error **reterr) {
+        int r;
+
+        r = step_unpack.apply(w, reterr);
+        if (r < 0 || a_node_is_tried(w))
+                return r;
+
+        return unready_try_packager(w, reterr);
+}
+
 static int unpack_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_UNPACK, step_unpack.apply(world, reterr), reterr);
+        return end_trial(world, TRIAL_UNPACK, try_packager(world, reterr), reterr);
+}
+
+static int check_a_node_is_ready(void *world, Error **reterr) {
+        if (!a_node_is_tried(world))
+                return skip_step(reterr, "no new node is ready");
+        return 1;
 }
 
 static int start_apply(void *world, Error **reterr) {
@@ -198,7 +193,7 @@ static bool skips_scratch_cluster(const View *v, const ViewHost *h) {
                         if (!c->endpoints[i].skipped || address_from_url(c->endpoints[i].url, address, &port) < 0)
                                 continue;
                         to = view_host(v, address);
-                        if (to && to->role == ROLE_JOINING)
+                        if (to && to->role == ROLE_JOINING && view_member_at(v, address))
                                 return true;
                 }
         return false;
@@ -250,6 +245,23 @@ static int check_gate(Work *w, const ViewScratch *scratch, Error **reterr) {
         }
 }
 
+/* Returns whether the addition may restart the members. */
+static bool announce_ca(Work *w, const Lacking *lacking) {
+        if (lacking->peers.n > 0 || lacking->users.n > 0) {
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "The generator's CA is new to the running members, so the addition restarts them");
+                return true;
+        }
+        if (lacking->incomplete) {
+                problems_log_untried(w, "whether the CA is new, which this package shows only on a ready node. The "
+                                        "estimate assumes that it is");
+                return true;
+        }
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "The members already trust the generator's CA");
+        return false;
+}
+
 static int try_gate(Work *w, bool *ret_restarts, Error **reterr) {
         _cleanup_(lacking_done) Lacking lacking = {};
         _cleanup_free_ char *peer_trust = NULL;
@@ -267,7 +279,7 @@ static int try_gate(Work *w, bool *ret_restarts, Error **reterr) {
         if (r < 0)
                 return r;
 
-        *ret_restarts = lacking.peers.n > 0 || lacking.users.n > 0;
+        *ret_restarts = announce_ca(w, &lacking);
         peer_trust = certificates_format(&lacking.peers);
         if (!peer_trust)
                 return -ENOMEM;
@@ -316,7 +328,7 @@ static const Step step_rehearse_generate = {
 
 static const Step step_rehearse_unpack = {
         .name = "unpack",
-        .title = "Unpacking the package on the new nodes, without replacing their client folders",
+        .title = "Unpacking the package, without replacing any client folder",
         .changes = CHANGES_NEW,
         .asks = CHANGES_ALL,
         .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
@@ -338,6 +350,7 @@ static const Step step_rehearse_configure = {
         .name = "scratch",
         .title = "Configuring the new nodes as an empty cluster of their own",
         .changes = CHANGES_NEW,
+        .check = check_a_node_is_ready,
         .apply = configure_apply,
 };
 
@@ -346,6 +359,7 @@ static const Step step_rehearse_start = {
         .title = "Starting etcd on the new nodes",
         .changes = CHANGES_NEW,
         .scripts = (const char *const[]){ "enable", NULL },
+        .check = check_a_node_is_ready,
         .apply = start_apply,
 };
 

@@ -38,7 +38,22 @@ static const struct {
         { "not-checked", TRIAL_START }, /* a client that was not examined might use the scratch cluster */
 };
 
-static Trial prevented_by(const Finding *f) {
+/* A node without Deephaven has these findings. They prevent nothing, since no script runs there. */
+static bool only_lacks_deephaven(const View *v, const Finding *f) {
+        const ViewHost *h = view_host(v, f->host);
+
+        if (!h || h->role != ROLE_JOINING || host_has_deephaven(&h->facts))
+                return false;
+        if (!strv_contains(h->facts.addresses, h->address)) /* another host has answered */
+                return false;
+
+        return streq(f->check->id, "host-unfit") || streq(f->check->id, "admin-user-unset");
+}
+
+static Trial prevented_by(const View *v, const Finding *f) {
+        if (only_lacks_deephaven(v, f))
+                return _TRIAL_END;
+
         for (size_t i = 0; i < ELEMENTSOF(obstacles); i++)
                 if (streq(obstacles[i].id, f->check->id))
                         return obstacles[i].prevents;
@@ -89,7 +104,7 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
                 if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
                         continue;
 
-                r = add_problem(w, f->host, message, preflight, preflight ? prevented_by(f) : _TRIAL_END, reterr);
+                r = add_problem(w, f->host, message, preflight, preflight ? prevented_by(v, f) : _TRIAL_END, reterr);
                 if (r < 0)
                         return r;
         }
@@ -119,6 +134,7 @@ static bool is_prevented(const Work *w, Trial trial) {
 static int summarize(Work *w, Trial first_untried, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
         bool refused = problems_refuse_addition(w);
+        const char *verdict = refused ? "be refused" : "fail";
         size_t n = notes.n_problems;
         _cleanup_free_ Error *first = NULL;
 
@@ -128,10 +144,10 @@ static int summarize(Work *w, Trial first_untried, Error **reterr) {
                 problems_log_untried(w, trial_names[trial]);
         first = notes_error(w, notes.problems[0].text);
         if (n == 1)
-                return fail(reterr, -EUCLEAN, "the addition would fail: %s", first);
+                return fail(reterr, -EUCLEAN, "the addition would %s: %s", verdict, first);
 
-        return fail(reterr, -EUCLEAN, "the addition would fail with %zu problems; \"%s\" lists them. The first: %s%s%s",
-                    n, advise(NULL, "journalctl -p err DHETCD_JOB=%s", w->job), first, refused ? ". " : "",
+        return fail(reterr, -EUCLEAN, "the addition would %s with %zu problems; \"%s\" lists them. The first: %s%s%s",
+                    verdict, n, advise(NULL, "journalctl -p err DHETCD_JOB=%s", w->job), first, refused ? ". " : "",
                     refused ? advise("For problems of the members, see", "dhetcd doctor") : NULL);
 }
 

@@ -69,7 +69,7 @@ static bool job_has_all_hosts(const Work *w) {
 }
 
 static bool a_node_listens(const Work *w, uint16_t port) {
-        FOREACH_HOST (node, w, HOSTS_NEW)
+        FOREACH_HOST (node, w, HOSTS_TRIED)
                 if (host_facts_listens(&node->facts, port))
                         return true;
         return false;
@@ -90,7 +90,7 @@ uint16_t scratch_choose_port(const Work *w, const View *v) {
                 if (!clients_know_only_members(v, h))
                         return other_client_port(w);
 
-        FOREACH_HOST (node, w, HOSTS_NEW)
+        FOREACH_HOST (node, w, HOSTS_TRIED)
                 if (may_have_been_member(w, node))
                         return other_client_port(w);
 
@@ -108,7 +108,7 @@ typedef struct Identity {
 static char *list_new_nodes(const Work *w) {
         _cleanup_strv_ char **entries = NULL;
 
-        FOREACH_HOST (node, w, HOSTS_NEW) {
+        FOREACH_HOST (node, w, HOSTS_TRIED) {
                 _cleanup_free_ char *entry = format("%s=%s", node->name, node->peer_url);
 
                 if (!entry || strv_append(&entries, entry) < 0)
@@ -151,7 +151,7 @@ int scratch_configure(Work *w, uint16_t client_port, Error **reterr) {
                 return -EIO;
         (void) snprintf(identity.token, sizeof(identity.token), "dhetcd-rehearsal-%016" PRIx64, random);
 
-        FOREACH_HOST (node, w, HOSTS_NEW) {
+        FOREACH_HOST (node, w, HOSTS_TRIED) {
                 int r = configure_node(w, node, &identity, reterr);
 
                 if (r < 0)
@@ -190,7 +190,7 @@ static int start_one(Work *w, Host *h, void *userdata, Error **reterr) {
         Starts *starts = userdata;
         Started *started;
 
-        if (h->joins == 0)
+        if (h->joins == 0 || h->untried)
                 return 0;
 
         started = starts->nodes + h->joins - 1;
@@ -214,7 +214,7 @@ static int open_either(int first, int second) {
 }
 
 static void set_cancel_of_new_nodes(Work *w, int fd) {
-        FOREACH_HOST (node, w, HOSTS_NEW)
+        FOREACH_HOST (node, w, HOSTS_TRIED)
                 host_client_set_cancel(node->client, fd);
 }
 
@@ -255,7 +255,7 @@ int scratch_start(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        FOREACH_HOST (node, w, HOSTS_NEW) {
+        FOREACH_HOST (node, w, HOSTS_TRIED) {
                 r = work_retry(w, &retry, check_unit, node, reterr);
                 if (r < 0)
                         return r;
@@ -270,7 +270,7 @@ int scratch_start(Work *w, Error **reterr) {
 int scratch_add_members(const Work *w, View *v) {
         ViewCluster *c = &v->cluster;
 
-        FOREACH_HOST (node, w, HOSTS_NEW) {
+        FOREACH_HOST (node, w, HOSTS_TRIED) {
                 ViewMember *grown = reallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
 
                 if (!grown)

@@ -140,9 +140,10 @@ KINDS = {"": Addition(), "pair": Pair(), "taken": Taken(), "daemon": daemon.Daem
          "remove": leaving.Removal(), "replace": leaving.Replacement(), "replace-dead": leaving.DeadReplacement(),
          "defrag": maintaining.Defrag(), "renew": maintaining.Renew(), "renew-expired": maintaining.RenewExpired(),
          "returned": returned.Returned(), "rehearse": rehearsal.Rehearsal(), "nightly": Nightly(),
+         "rehearse-unready": rehearsal.UnreadyRehearsal(),
          "grow": growing.Grow(), "grow-ready": growing.GrowReady(), "grow-installer": growing.DuringInstaller()}
 OTHERS = ("rescue", "rescue-snapshot", "restore", "returned",
-          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse", "nightly",
+          "stuck", "repair", "remove", "replace", "replace-dead", "rehearse", "rehearse-unready", "nightly",
           "defrag", "renew", "renew-expired", "grow", "grow-ready", "grow-installer")  # with labs of their own
 FAULTS = tuple(dict.fromkeys((*faults.FAULTS, *daemon.Daemon.faults, *growing.DuringInstaller.faults)))
 SHAPES = {name: make for kind in KINDS.values() for name, make in kind.shapes.items()}

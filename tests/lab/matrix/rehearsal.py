@@ -5,7 +5,7 @@ folder: its scratch data is deleted."""
 from dhlab import fingerprint
 from dhlab.writer import Writer
 
-from . import faults, jobs, oracle, points
+from . import daemon, faults, jobs, oracle, points
 from .bench import Bench, Site
 
 STEPS = points.Steps("preflight", "lock", "generate", "")  # it has no point of no return
@@ -65,3 +65,42 @@ class Rehearsal:
         oracle.check_nothing_left(lab)
         oracle.check_recovered(lab, job, state)
         return state
+
+
+class WithoutEtcd(Site):
+    def save(self) -> None:
+        for host in self.added:
+            host.exec(["sh", "-ec", "userdel etcd; rm /usr/bin/etcd"])
+        super().save()
+
+
+class UnreadyRehearsal(Rehearsal):
+    """The new nodes lack etcd, so the packager runs on the member."""
+
+    shapes = {"unready": lambda name: WithoutEtcd(name, faults.ADDING, 3, ca="new", adds=2)}
+    faults = ("kill-worker", "kill-daemon", "power-job")
+    own = "host.TryUnpack."
+
+    @staticmethod
+    def shape(point: str, new_ca: bool = False) -> str:
+        return "unready"
+
+    def declared(self, lab: Site) -> list[str]:
+        steps = ("run.unpack.", "run.gate.", "run.roll-back.")
+        return [p for p in Rehearsal.declared(lab) + daemon.listed(lab) if p.startswith((*steps, self.own))]
+
+    def ends(self, point: str, fault: str) -> set[str]:
+        return Rehearsal.ends("run.unpack.after-intent" if point.startswith(self.own) else point, fault)
+
+    def begin(self, lab: Site, point: str, fault: str) -> str:
+        if point.startswith(self.own):
+            jobs.arm(lab, [f"{point} {daemon.BY_ITSELF.get(fault, 'wait')}"])
+        else:
+            jobs.arm_for(lab, [], point, fault)
+        argv = ["dhetcd", "rehearse", "--no-block", "--installer-dir=/opt/deephaven/installer"]
+        return lab.exec(lab.roles.job, [*argv, *(h.address for h in lab.added)]).stdout.split()[-1]
+
+    def reach(self, lab: Site, job: str, point: str, fault: str) -> bool:
+        if point.startswith(self.own):
+            return daemon.Daemon.reach(lab, job, point, f"{fault}@job")
+        return jobs.reach(lab, job, point, fault)
