@@ -60,7 +60,7 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 
 *plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
 	Make the checks below, say how often the installer will run, and show or rehearse the addition. If a new node lacks something that the first run
-	brings, the rehearsal is partial: it ends after the checks.
+	brings, the rehearsal is partial; see REHEARSING in *dhetcd-steps*(7).
 
 The installer's host may be outside the cluster. Then run *cnf* and *install* there, and *add* on a member; *grow* needs both on one host.
 
@@ -103,6 +103,7 @@ monit monitors it, before the job or after it, whatever its type. While an insta
 A wanted service that is not OK leads the account and the mail's subject, with its host and a command. One that was no better before the job is only
 listed. Neither changes the job's state or its exit status. The job waits up to 20 minutes while monit is starting services: for 5 minutes without
 progress, and 150 seconds for a service that fails. After the installer it looks again 20 seconds later, and a process with another ID is not up.
+A daemon that monit calls "Waiting" has not been checked since its start. After 150 seconds it is reported as unknown.
 The downtime that it reports counts from the installer's start, and so is an upper bound.
 
 *dh_monit* runs as _DH_ADMIN_USER_. It is not run if that is root, or if another account than that one or root can change it, _dh_users_, or a file that
@@ -129,7 +130,7 @@ answered before, or whose version is unknown, gets only a printed command. So do
 word that begins with a dash. Where monit itself is stopped on a host with dhetcd, the job runs "dh_monit up", if that starts only what it may start.
 
 A member that ran before a run of the installer and is stopped after it is started once, as where monit supervises etcd. The job must not be canceled
-and the host not locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the account has the command.
+and the host not locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
 
 In every other case dhetcd starts and stops none of Deephaven's processes.
 

@@ -116,7 +116,7 @@ program should run only those that it knows.
 	in it. The units whose journals show the job.
 
 *partial*, *already_members*, *first_backup*
-	True for a rehearsal that has skipped steps; the nodes that the job did not have to add; the ID of the backup from before the installer.
+	True for a rehearsal that has skipped steps, for one node or for all; the nodes that the job did not have to add; the ID of the backup from before the installer.
 
 *account*
 	The lines that people read, each with *label* and *text*. A line without a label continues the one before. *detail* marks the lines that

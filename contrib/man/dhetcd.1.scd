@@ -109,7 +109,8 @@ precedence over an abbreviation.
 	rolled back, but the host can be added again.
 
 	A Java client reads its endpoints once. So while the member serves, the job is refused if a process of Deephaven began before all the
-	remaining members were added: restart it first, or add *--force*. Where that is unknown, the job warns. The same holds for *replace*.
+	remaining members were added: restart it first, or add *--force*. Where that is unknown, or a service of monit has none of the vendor's names,
+	the job warns. The same holds for *replace*; for the only member, use *add*, the restart and *remove* instead.
 
 *replace* _OLD_ _NEW_
 	Replace a member with a new node. A living member is removed once the new node votes. A dead member is removed first, because etcd
