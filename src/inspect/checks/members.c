@@ -226,30 +226,53 @@ static bool is_taken_out(const Examiner *e, const ViewMember *m) {
         return e->moment == MOMENT_REMOVAL || m->id != e->view->cluster.leader;
 }
 
-void check_data(Examiner *e) {
-        const ViewMember *first_disputed = NULL;
+/* "dhetcd backup" would save only one side. A majority can be the side that has lost writes. */
+static void advise_backup_of_each(Examiner *e, Finding *f) {
+        _cleanup_strv_ char **commands = NULL;
+        _cleanup_free_ char *line = NULL;
+        bool has_majority = false;
 
         FOREACH_VIEW_MEMBER (m, e->view) {
-                const char *label = member_label(m);
+                _cleanup_free_ char *command = NULL;
+
+                if (m->data == DATA_UNKNOWN || (m->data == DATA_AGREES && has_majority))
+                        continue;
+
+                has_majority = has_majority || m->data == DATA_AGREES;
+                command =
+                        format("ETCDCTL_ENDPOINTS=%s %s snapshot save ~/etcd-%s.db", SHELL_QUOTED(m->endpoint ?: "URL"),
+                               DH_ETCDCTL, shell_word(member_label(m), "ADDRESS"));
+                if (!command || strv_append(&commands, command) < 0)
+                        e->out_of_memory = true;
+        }
+
+        line = strv_join(commands, " && ");
+        if (!line) {
+                e->out_of_memory = true;
+                return;
+        }
+
+        finding_command(f, NULL, "%s # a backup of each side; compare the sides before you remove a member", line);
+}
+
+void check_data(Examiner *e) {
+        FOREACH_VIEW_MEMBER (m, e->view) {
                 Finding *f;
 
                 if (m->data == DATA_DIFFERS && !is_taken_out(e, m)) {
-                        f = finding_add(e, label, NULL,
-                                        "its data at revision %" PRId64 " differs from that of the majority",
+                        f = finding_add(e, member_label(m), NULL,
+                                        "its data at revision %" PRId64
+                                        " differs from that of the majority, and either side may lack writes",
                                         e->view->cluster.data_revision);
-                        finding_command(
-                                f, NULL,
-                                "dhetcd remove %s # from another host; then add it again, and it gets the others' data",
-                                shell_word(label, "ADDRESS"));
+                        advise_backup_of_each(e, f);
                 }
-                if (m->data == DATA_DISPUTED && !first_disputed) {
-                        first_disputed = m;
+                if (m->data == DATA_DISPUTED) {
                         f = finding_add(e, NULL, NULL,
                                         "the voters have different data at revision %" PRId64
                                         ", and no majority agrees",
                                         e->view->cluster.data_revision);
-                        finding_command(f, NULL, "%s endpoint hashkv --cluster # remove the member whose data is wrong",
-                                        DH_ETCDCTL);
+                        advise_backup_of_each(e, f);
+                        return;
                 }
         }
 }

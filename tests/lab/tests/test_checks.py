@@ -192,6 +192,10 @@ class Later(ChecksCase):
         self.lab.wait_healthy(3)
 
         self.assert_finds(("data-differs", bad))
+        self.sh("dh1", self.doctor()["data-differs", bad]["command"])
+        sides = {path.name: path.read_bytes() for path in self.lab.host("dh1").path("/root").glob("etcd-*.db")}
+        self.assertIn(b"ROTTEN_IT", sides.pop(f"etcd-{bad}.db"))
+        self.assertEqual([b"GOODVALUE" in side for side in sides.values()], [True])
         self.assertIn(f"{bad}: its data at revision", self.add(address(4), expect=REFUSED))
         self.assertEqual(self.dhetcd("backup").returncode, SUCCEEDED)
         saved = self.lab.host("dh1").path(f"/var/lib/dhetcd/jobs/{self.newest_job()['job']}/etcd.snapshot").read_bytes()
