@@ -166,23 +166,30 @@ static const char *check_answer(const GrpcCall *call, Answer *a, char *buffer, s
 
 /* In TLS 1.3 a server that refuses our certificate closes after the handshake, and the alert with the reason is lost
  * when the reset overtakes it. In TLS 1.2 the verdict is part of the handshake. So a request that was reset without an
- * answer is retried in TLS 1.2; not where a request must not be sent twice, and not believed from a server that speaks
- * 1.3 only. */
-static int transfer_twice(GrpcChannel *ch, const GrpcCall *call, Transfer *t, Error **reterr) {
+ * answer is retried in TLS 1.2, unless it must not be sent twice.
+ *
+ * Either side may also refuse TLS 1.2 itself, as OpenSSL in FIPS mode does without the extended master secret. So a
+ * refusal counts only if it is the server's alert, and if the usual connection is reset again. */
+static int transfer_and_retry(GrpcChannel *ch, const GrpcCall *call, Transfer *t, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
-        int first, r;
+        int r;
 
-        first = grpc_channel_transfer(ch, t, reterr);
-        if (first != -ECONNRESET || t->answered || call->fresh)
-                return first;
+        r = grpc_channel_transfer(ch, t, reterr);
+        if (r != -ECONNRESET || t->answered || call->fresh)
+                return r;
 
+        grpc_clear_error(reterr);
         t->tls12 = true;
         r = grpc_channel_transfer(ch, t, &why);
-        if (r == -EKEYREJECTED && why && strstr(why->text, "protocol version"))
-                return first;
-        if (r < 0)
+        if (r >= 0)
+                return r;
+        if (r != -EKEYREJECTED)
                 return fail_with(reterr, r, why);
-        grpc_clear_error(reterr);
+
+        t->tls12 = false;
+        r = grpc_channel_transfer(ch, t, reterr);
+        if (r == -ECONNRESET && why && strstr(why->text, " alert ") && !strstr(why->text, "protocol version"))
+                return fail_with(reterr, -EKEYREJECTED, why);
         return r;
 }
 
@@ -212,7 +219,7 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, Error **re
 
         if (call->fresh)
                 grpc_channel_disconnect(ch);
-        r = transfer_twice(ch, call, &transfer, reterr);
+        r = transfer_and_retry(ch, call, &transfer, reterr);
         if (r == -EPROTO && a->frames.why)
                 return fail(reterr, r, "%s at %s: the answer has %s", transfer.what, grpc_channel_endpoint(ch),
                             a->frames.why);

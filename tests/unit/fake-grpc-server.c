@@ -151,14 +151,18 @@ static void serve(int fd, const Scenario *s) {
         SSL_CTX_use_PrivateKey(ctx, key);
         if (!(s->flags & HTTP1))
                 SSL_CTX_set_alpn_select_cb(ctx, choose_http2, NULL);
-        for (;;) {
+        if (s->flags & NO_TLS12_CIPHER)
+                SSL_CTX_set_cipher_list(ctx, "PSK");
+        for (bool first = true;; first = false) {
                 ssl = SSL_new(ctx);
                 SSL_set_fd(ssl, accept(fd, NULL, NULL));
                 if (SSL_accept(ssl) == 1) {
                         static const char page[] =
                                 "HTTP/1.1 200 OK\r\nContent-Type: " GRPC "\r\nContent-Length: 0\r\n\r\n";
 
-                        if (!(s->flags & HTTP1))
+                        if (first && (s->flags & DROP_FIRST))
+                                shutdown(SSL_get_fd(ssl), SHUT_RDWR);
+                        else if (!(s->flags & HTTP1))
                                 serve_http2(ssl, s);
                         else if (SSL_read(ssl, request, sizeof(request)) > 0)
                                 SSL_write(ssl, page, sizeof(page) - 1);

@@ -10,11 +10,13 @@
 #include "test-util.h"
 
 enum {
-        RESET_STREAM = 1 << 0,  /* after the data */
-        STALL = 1 << 1,         /* after the data */
-        HANG_UP = 1 << 2,       /* after the data */
-        HTTP1 = 1 << 3,         /* ALPN offers nothing else */
-        TRAILERS_ONLY = 1 << 4, /* status in the headers, no body */
+        RESET_STREAM = 1 << 0,    /* after the data */
+        STALL = 1 << 1,           /* after the data */
+        HANG_UP = 1 << 2,         /* after the data */
+        HTTP1 = 1 << 3,           /* ALPN offers nothing else */
+        TRAILERS_ONLY = 1 << 4,   /* status in the headers, no body */
+        DROP_FIRST = 1 << 5,      /* the first connection is closed after its handshake */
+        NO_TLS12_CIPHER = 1 << 6, /* a handshake of TLS 1.2 fails */
 };
 
 typedef struct Scenario {
