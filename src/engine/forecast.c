@@ -166,13 +166,26 @@ static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **p
         return 0;
 }
 
+#define LOST_LEASE "A dispatcher of Deephaven that loses its lease ends all its workers"
+#define LOST_WATCH "A Java client that reconnects loses a watch whose last event etcd has compacted"
+
+void forecast_warn_of_removal(Work *w) {
+        if (w->renews_without_token) {
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "The clients of a removed member have to reconnect. " LOST_WATCH);
+                return;
+        }
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "The removal of a member can cost a running client its lease if the client only renews it, because "
+                   "its login has expired on the other members. " LOST_LEASE ". " LOST_WATCH);
+}
+
 void forecast_warn_of_leases(Work *w, bool pause) {
-        work_event(
-                w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                "A restart of etcd can cost a running client its lease if %s%s. A dispatcher of Deephaven that loses "
-                "its lease ends all its workers",
-                pause ? "that runs out before the client has reconnected" : "the client knows no other member",
-                w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "A restart of etcd can cost a running client its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
+                   pause ? "that runs out before the client has reconnected" : "the client knows no other member",
+                   w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
 }
 
 static void announce_restarts(Work *w, const Forecast *forecast) {
@@ -188,6 +201,8 @@ static void announce_restarts(Work *w, const Forecast *forecast) {
                            "restarted. That uses etcd's protocol between members, not its public API");
         if (restarts || pause)
                 forecast_warn_of_leases(w, pause);
+        if (!w->needless && work_old_member(w) && host_is_member(work_old_member(w)))
+                forecast_warn_of_removal(w);
 }
 
 int forecast_job(Work *w, const StepList *steps, Forecast *ret) {

@@ -21,6 +21,8 @@ unsigned forecast_pause_seconds(const Work *w);
 
 /* Says what a restart can cost Deephaven. With `pause` the cluster takes no writes meanwhile. */
 void forecast_warn_of_leases(Work *w, bool pause);
+/* Says what the removal of a running member can cost its clients. */
+void forecast_warn_of_removal(Work *w);
 
 /* Returns how long one member's restart takes, until it has rejoined. */
 unsigned forecast_restart_seconds(const Work *w);

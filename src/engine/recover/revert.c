@@ -8,6 +8,7 @@
 #include "basic/advice.h"
 #include "basic/failpoint.h"
 #include "engine/cluster/cluster.h"
+#include "engine/forecast.h"
 #include "engine/gather.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
@@ -186,6 +187,9 @@ static int check_revertible(Work *w, bool force, Error **reterr) {
                 return fail(reterr, -EUCLEAN, "%s%s. %s", changes, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
                             advise("To roll back all the same, and leave the changed files as they are",
                                    "dhetcd rollback --force %s", w->job));
+
+        forecast_learn(w, &v);
+        forecast_warn_of_removal(w);
 
         json_decref(w->roster.baseline);
         w->roster.baseline = TAKE_PTR(baseline);

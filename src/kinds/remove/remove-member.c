@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/remove-member.h"
+#include "engine/forecast.h"
 #include "engine/hosts.h"
 #include "engine/member-stop.h"
 #include "engine/recover/lost-host.h"
@@ -21,11 +22,20 @@ static int forget_member(Work *w, Error **reterr) {
 
 static int remove_member_apply(void *world, Error **reterr) {
         Work *w = world;
-        int r = remove_check_quorum(w, reterr);
+        int r;
 
-        if (r >= 0)
-                r = cluster_remove_member(w, work_old_member(w), /* insist= */ true, reterr);
-        return r < 0 ? r : forget_member(w, reterr);
+        r = remove_check_quorum(w, reterr);
+        if (r < 0)
+                return r;
+
+        if (host_is_member(work_old_member(w)))
+                forecast_warn_of_removal(w);
+
+        r = cluster_remove_member(w, work_old_member(w), /* insist= */ true, reterr);
+        if (r < 0)
+                return r;
+
+        return forget_member(w, reterr);
 }
 
 static int remove_member_happened(void *world, Error **reterr) {

@@ -103,8 +103,8 @@ class ThreeMembers(JavaCase):
 
     def test_remove(self):
         running, idle = self.start("running"), self.start("idle", idle=True)
-        self.assertNotIn("lease", self.job("plan", "remove", address(3)))
-        self.job("remove", "--yes", address(3))
+        for argv in (["plan", "remove"], ["remove", "--yes"]):
+            self.assertRegex(self.job(*argv, address(3)), "lease .* its login has expired .* loses a watch")
         self.assert_goes_on(running)
         idle.wait_for("renewed", time.monotonic())
         self.start("new")
