@@ -84,6 +84,15 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         if (version_same_minor(installed, running))
                 return 0;
 
+        if (upgrade_may_find_learners(running, installed))
+                return fail(
+                        reterr, -EUCLEAN,
+                        "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one. "
+                        "Install etcd %s again, or finish the upgrade yourself. If members were added before 3.5.20, "
+                        "first " WAY_TO_3_6 ", or etcd may exit with \"too many learner members\"; %s",
+                        h->address, SHORT(installed), running, running,
+                        advise_on(h->address, "see", "%s --version", SHELL_QUOTED(h->facts.unit.program)));
+
         return fail(reterr, -EUCLEAN,
                     "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one. "
                     "Install etcd %s again, or restart " DH_ETCD_UNIT " yourself to finish the upgrade; %s",

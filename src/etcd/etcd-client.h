@@ -139,6 +139,10 @@ typedef int (*EtcdProgress)(uint64_t done, uint64_t remaining, void *userdata);
 int etcd_snapshot(EtcdClient *c, const char *endpoint, const char *path, uint64_t timeout, EtcdProgress progress,
                   void *userdata, EtcdSnapshot *ret, Error **reterr) _must_check_;
 
+/* Reads the revision of a key's last write from this member's own data, also at a learner. -ENOENT without the key. */
+int etcd_key_revision(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, int64_t *ret,
+                      Error **reterr) _must_check_;
+
 /* Counts the keys that this member has. */
 int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, Error **reterr) _must_check_;
 

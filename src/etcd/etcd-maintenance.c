@@ -314,6 +314,24 @@ static int from_hex(const char *hex, ProtobufCBinaryData *ret) {
         return 0;
 }
 
+int etcd_key_revision(EtcdClient *c, const char *endpoint, const char *key, uint64_t timeout, int64_t *ret,
+                      Error **reterr) {
+        Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
+        _cleanup_message_ Pb__RangeResponse *answer = NULL;
+        int r;
+
+        request.key = binary(key);
+        request.keys_only = request.serializable = true;
+        r = range(c, endpoint, &request, deadline_after(timeout), &answer, reterr);
+        if (r < 0)
+                return r;
+        if (answer->n_kvs != 1)
+                return fail(reterr, -ENOENT, "Range at %s: '%s' was not found", endpoint, key);
+
+        *ret = answer->kvs[0]->mod_revision;
+        return 0;
+}
+
 int etcd_count_keys(EtcdClient *c, const char *endpoint, uint64_t timeout, int64_t *ret, Error **reterr) {
         Pb__RangeRequest request = PB__RANGE_REQUEST__INIT;
         _cleanup_message_ Pb__RangeResponse *answer = NULL;

@@ -27,11 +27,47 @@ bool version_renews_without_token(const char *version) {
                (number >= V(3, 6, 0) && number < V(3, 6, 9));
 }
 
+bool version_joins_without_permissions(const char *version) {
+        unsigned number = version_number(version);
+
+        return number == V(3, 4, 20) || number == V(3, 4, 21) || number == V(3, 5, 5);
+}
+
+bool version_starts_without_permissions(const char *version) {
+        return version_number(version) == V(3, 4, 20);
+}
+
+/* dhetcd-doctor(1) lists the defects. */
+const char *version_first_consistent(const char *version) {
+        static const char *const fixed[] = { "3.4.42", "3.5.28", "3.6.9" };
+
+        for (size_t i = 0; i < ELEMENTSOF(fixed); i++)
+                if (version_same_minor(version, fixed[i]) && version_number(version) < version_number(fixed[i]))
+                        return fixed[i];
+        return NULL;
+}
+
+bool version_unfit_for_production(const char *version) {
+        unsigned number = version_number(version);
+
+        return (number >= V(3, 4, 0) && number < V(3, 4, 22)) || (number >= V(3, 5, 0) && number < V(3, 5, 6));
+}
+
+bool upgrade_may_find_learners(const char *from, const char *to) {
+        return version_same_minor(from, "3.5.0") && version_number(to) >= V(3, 6, 0);
+}
+
+#define DROPS_WRITES                                                                                                   \
+        "a new member can drop the writes of every user but root until its restart (etcd#14571); dhetcd restarts the " \
+        "learner before its promotion, and rolls back if it has dropped a write by then"
+
 static const struct {
         unsigned from, before; /* versions */
         const char *text;
         bool avoided; /* a job meets it, and avoids it; the others concern no job */
 } hazards[] = {
+        { V(3, 4, 21), V(3, 4, 22), DROPS_WRITES, .avoided = true },
+        { V(3, 5, 5), V(3, 5, 6), DROPS_WRITES, .avoided = true },
         { V(3, 0, 0), V(3, 4, 24),
           "etcd can promote a learner that never started, and lose its quorum (fixed in 3.4.24); dhetcd queries the "
           "learner right before the promotion",
@@ -49,8 +85,7 @@ static const struct {
           "dhetcd sends it to the leader",
           .avoided = true },
         { V(3, 5, 0), V(3, 5, 32),
-          "before a later upgrade to etcd 3.6, upgrade every member to 3.5.32 or later, or 3.6 may not start "
-          "(etcd#19557, etcd#20793)" },
+          "before a later upgrade to etcd 3.6, " WAY_TO_3_6 ", or 3.6 may not start (etcd#19557, etcd#20793)" },
 };
 
 void version_hazards(const char *version, json_t *list, json_t *avoided) {

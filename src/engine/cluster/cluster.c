@@ -326,12 +326,12 @@ int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **ret
 
 /* ---- a write ---- */
 
-static char *probe_key(const Work *w) {
+char *cluster_probe_key(const Work *w) {
         return format("dhetcd/probe/%s", w->job);
 }
 
 int cluster_prove_write(Work *w, const Host *h, Error **reterr) {
-        _cleanup_free_ char *key = probe_key(w);
+        _cleanup_free_ char *key = cluster_probe_key(w);
         int r;
 
         if (!key)
@@ -341,7 +341,7 @@ int cluster_prove_write(Work *w, const Host *h, Error **reterr) {
 }
 
 int cluster_forget_probe(Work *w, Error **reterr) {
-        _cleanup_free_ char *key = probe_key(w);
+        _cleanup_free_ char *key = cluster_probe_key(w);
         Host *leader;
         int r = key ? cluster_leader(w, &leader, reterr) : -ENOMEM;
 

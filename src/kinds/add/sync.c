@@ -8,6 +8,7 @@
 #include "add.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "learner-permissions.h"
 #include "learner.h"
 
 #define PROGRESS_INTERVAL USEC_PER_SEC
@@ -39,8 +40,7 @@ static void report_sync_progress(Work *w, Pace *pace, uint64_t index, uint64_t l
                 work_progress_of(w, work_node(w), &progress, "index %" PRIu64 " of %" PRIu64, index, leader_index);
 }
 
-static int sync_apply(void *world, Error **reterr) {
-        Work *w = world;
+static int wait_for_sync(Work *w, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->sync_timeout_usec, answered = now_boot();
         Pace pace = {};
 
@@ -74,6 +74,24 @@ static int sync_apply(void *world, Error **reterr) {
                 if (r < 0)
                         return r;
         }
+}
+
+static int sync_apply(void *world, Error **reterr) {
+        int r;
+
+        r = wait_for_sync(world, reterr);
+        if (r < 0)
+                return r;
+
+        r = learner_reload_permissions(world, reterr);
+        if (r <= 0)
+                return r;
+
+        r = wait_for_sync(world, reterr);
+        if (r < 0)
+                return r;
+
+        return learner_check_writes(world, reterr);
 }
 
 static void sync_foresee(void *world, StepForecast *f) {
