@@ -60,10 +60,17 @@ host's findings with the same ID.
 *version-mixed*, *version-hazard*, *version-untested*
 	The members' versions of etcd differ; the version has known defects; it is newer than any that dhetcd is tested with.
 
+*version-inconsistent*
+	By etcd's changelogs the version lacks fixes of consistency, which 3.4.42, 3.5.28 and 3.6.9 have. Before 3.4.22 and 3.5.6 this is a warning,
+	because a crash or a new member can lose writes. Later it is a note, for rare defects such as stale reads, a partly applied transaction, or
+	an online defragmentation during a raft snapshot. One defect is fixed only in 3.7, and is not reported: members can disagree on a
+	transaction that reads at a compacted revision (etcd#18667).
+
 ## Data
 
 *data-differs*
-	The voters' hashes differ at one revision. The finding names the member that differs from the majority.
+	The voters' hashes differ at one revision. The finding names the member that differs from the majority, but either side may lack
+	writes. Its command saves a backup of each side.
 
 *data-damaged*
 	A member does not start, and its journal reports a damaged database or WAL.

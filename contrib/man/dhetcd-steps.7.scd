@@ -104,6 +104,9 @@ that user gets the data directory, and a failed script is run once more.
 *sync*: "Once the new node's RAFT INDEX is within one step"
 	Waits until the learner has caught up, and confirms that with a request through the leader's log.
 
+	A new member of etcd 3.4.21 or 3.5.5 can drop the writes of every user but root until its restart, so the job restarts it. If its revision then
+	differs from the leader's, it has dropped a write already, and the job is rolled back. etcd 3.4.20 is refused, because a restart does not help.
+
 *promote*: "etcdctl.sh member promote ID"
 	First comes the gate. Every host tries its client folders as *finish* will leave them, and every pair of future voters tries its peer ports.
 	The new node must have the members' settings and minor version. A new finding that lasts 10 seconds rolls the job back, and so does a check that

@@ -85,6 +85,7 @@ HostCheck check_package, check_cnf, check_vendor_files_unknown;
 ClusterCheck check_minor_versions, check_patch_levels, check_version_hazards, check_untested_minor_version,
         check_untested_patch_level;
 HostCheck check_version_unknown;
+ClusterCheck check_version_unfit, check_version_inconsistent, check_version_drops_writes;
 MemberCheck check_version_too_old;
 
 /* deephaven.c */

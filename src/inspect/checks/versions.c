@@ -81,6 +81,61 @@ void check_version_too_old(Examiner *e, const ViewMember *m, const HostFacts *fa
                             version_of(m), LEARNERS_SINCE);
 }
 
+/* Returns the first version of a member that stays, or of a new node, that has the trait; NULL if none has. */
+static const char *find_version(const View *v, bool (*has_trait)(const char *version)) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (stays(v, m) && has_trait(version_of(m)))
+                        return version_of(m);
+
+        FOREACH_VIEW_HOST (h, v)
+                if (version_to_come(h) && has_trait(version_to_come(h)))
+                        return version_to_come(h);
+        return NULL;
+}
+
+static void advise_upgrade(Finding *f, const char *version) {
+        finding_command(f, NULL, "etcd --version # upgrade every node to %s or later",
+                        version_first_consistent(version));
+}
+
+void check_version_drops_writes(Examiner *e) {
+        const char *version = find_version(e->view, version_starts_without_permissions);
+        Finding *f;
+
+        if (!version)
+                return;
+
+        f = finding_add(e, NULL, NULL, "a new or restarted member of etcd %s drops the writes of every user but root",
+                        version);
+        advise_upgrade(f, version);
+}
+
+void check_version_unfit(Examiner *e) {
+        const char *version = find_version(e->view, version_unfit_for_production);
+        Finding *f;
+
+        if (!version)
+                return;
+
+        f = finding_add(e, NULL, NULL, "etcd %s can lose writes, or let the members' data differ", version);
+        advise_upgrade(f, version);
+}
+
+static bool lacks_consistency_fixes(const char *version) {
+        return version_first_consistent(version);
+}
+
+void check_version_inconsistent(Examiner *e) {
+        const char *version = find_version(e->view, lacks_consistency_fixes);
+        Finding *f;
+
+        if (!version || find_version(e->view, version_unfit_for_production))
+                return;
+
+        f = finding_add(e, NULL, NULL, "etcd %s can return stale or wrong data in rare cases", version);
+        advise_upgrade(f, version);
+}
+
 /* Returns the tested release of that minor version, or else the newest of all. */
 static const char *tested_like(const char *version) {
         for (size_t i = 0; i < ELEMENTSOF(tested); i++)
