@@ -9,6 +9,7 @@
 #include "string-util.h"
 
 #define COMMAND_SIZE 4096U
+#define OPENING_SIZE 40U /* of a joined sentence, and then the rest of a word */
 
 /* ---- building an error ---- */
 
@@ -24,6 +25,8 @@ typedef struct Draft {
         size_t n_evidence;
         NextCommand next[NEXT_COMMANDS_MAX];
         size_t n_next;
+        char *joined[JOINED_MAX + 1];
+        size_t n_joined;
 } Draft;
 
 static char *copy_line(Draft *d, const char *line, size_t max) {
@@ -97,6 +100,9 @@ static void add_data(Draft *d, const Error *from) {
                 add_quotation(d, from->evidence + i, from->host);
         for (size_t i = 0; i < from->next.n_items; i++)
                 add_command(d, from->next.items + i);
+        STRV_FOREACH (words, from->joined)
+                if (d->n_joined < JOINED_MAX && !strv_contains(d->joined, *words))
+                        d->joined[d->n_joined++] = copy_line(d, *words, QUOTED_LINE_SIZE);
 }
 
 static char *put_string(char **end, const char *s) {
@@ -114,6 +120,7 @@ static Error *pack(const Draft *d, const char *text) {
         char **lines, *end;
         Error *e;
 
+        arrays += (d->n_joined + 1) * sizeof(char *);
         e = calloc(1, sizeof(Error) + arrays + d->size + strlen(text) + 1);
         if (!e)
                 return NULL;
@@ -144,6 +151,10 @@ static Error *pack(const Draft *d, const char *text) {
                 copy->host = put_string(&end, next->host);
                 copy->text = put_string(&end, next->text);
         }
+
+        e->joined = d->n_joined > 0 ? lines : NULL;
+        for (size_t i = 0; i < d->n_joined; i++)
+                lines[i] = put_string(&end, d->joined[i]);
         return e;
 }
 
@@ -292,6 +303,14 @@ static bool has_sentence(const char *all, const char *sentence) {
         return n == 0;
 }
 
+static int append_sentence(Error **reterr, int r, const Error *why) {
+        size_t n = strnlen(why->text, OPENING_SIZE);
+        _cleanup_free_ char *words = strndup(why->text, n + strcspn(why->text + n, " "));
+        const Error separator = { .text = "; ", .joined = (char *[]){ words, NULL } };
+
+        return fail(reterr, r, "%s%s%s", *reterr, &separator, why);
+}
+
 int fail_also(Error **reterr, int first, int r, const Error *why) {
         if (r >= 0)
                 return first;
@@ -301,7 +320,7 @@ int fail_also(Error **reterr, int first, int r, const Error *why) {
                 return first;
 
         if (!has_sentence((*reterr)->text, error_text(why, r)))
-                return fail(reterr, first, "%s; %s", *reterr, CAUSE(why, r));
+                return append_sentence(reterr, first, CAUSE(why, r));
 
         amend(reterr, why);
         return first;
@@ -314,7 +333,7 @@ const char *error_text(const Error *error, int r) {
 }
 
 bool error_is_plain(const Error *error) {
-        return !error->host && error->n_evidence == 0 && error->next.n_items == 0;
+        return !error->host && error->n_evidence == 0 && error->next.n_items == 0 && strv_length(error->joined) == 0;
 }
 
 bool error_advises(const Error *error, const char *command) {

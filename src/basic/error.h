@@ -24,6 +24,7 @@
 #include "cleanup.h"
 
 #define NEXT_COMMANDS_MAX 32U
+#define JOINED_MAX 16U
 #define PURPOSE_SIZE 512U
 #define QUOTATIONS_MAX 8U
 #define QUOTED_LINES_MAX 8U   /* the last ones are kept */
@@ -54,6 +55,7 @@ typedef struct Error {
         Quotation *evidence;
         size_t n_evidence;
         NextCommands next;
+        char *const *joined; /* the first words of each sentence that fail_also() has appended; may be NULL */
 } Error;
 
 /* The result of advise() or quote() (advice.h). It must be an argument of exactly one message, which frees it. */

@@ -27,6 +27,7 @@ DEFINE_RECORD(Error, problem,
         FIELD(text, .required = true),
         FIELD(host, .empty = EMPTY_NULL),
         FIELD_LIST(evidence, quotation),
+        FIELD(joined, .empty = EMPTY_OMIT),
         FIELD_RECORD(next, next_commands, .flat = true));
 /* clang-format on */
 

@@ -37,9 +37,7 @@ int client_error(const sd_bus_error *error) {
         const Error *sent = PLAIN(message ?: strerror(EIO));
         const Error *why = explained ?: sent;
 
-        fputs("dhetcd: ", stderr);
-        print_cause(why, -EIO);
-        fputc('\n', stderr);
+        (void) print_failure("", why, -EIO);
         if (args.unit) /* dhetcd-failed@.service passes it on */
                 (void) sd_notifyf(0, "STATUS=%s", why->text);
         return sd_bus_error_has_name(error, DHETCD_ERROR_BUSY) ? EXIT_BUSY : EXIT_FAILED;
@@ -98,10 +96,7 @@ int client_check_names(void) {
         if (!args.bad_name)
                 return EXIT_DONE;
 
-        fputs("dhetcd: ", stderr);
-        print_cause(args.bad_name, -EINVAL);
-        fputc('\n', stderr);
-        return EXIT_FAILED;
+        return print_failure("", args.bad_name, -EINVAL);
 }
 
 int client_open(sd_bus **ret) {
@@ -150,7 +145,7 @@ static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
         _cleanup_json_ json_t *json = NULL;
         const char *text;
 
-        if (args.json == JSON_OFF || !error || !error->name || !error->message ||
+        if (!error || !error->name || !error->message ||
             strncmp(error->name, DHETCD_SERVICE ".", strlen(DHETCD_SERVICE ".")) != 0)
                 return;
         if (sd_bus_call_method(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "GetCommands", NULL, &reply, "s",
@@ -164,7 +159,7 @@ static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
 }
 
 int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_bus_message **ret) {
-        bool asks_hosts = has_word("Plan Probe Examine", sd_bus_message_get_member(call));
+        bool asks_hosts = has_word("Plan Probe ProbeMembers Examine", sd_bus_message_get_member(call));
         const char *name;
         Waiting *waiting;
         int r;
@@ -185,6 +180,16 @@ int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret) {
 
         int r = client_call_raw(bus, call, &error, ret);
 
+        /* A daemon before 1.6.0 has only the slower method. */
+        if (sd_bus_error_has_name(&error, SD_BUS_ERROR_UNKNOWN_METHOD) &&
+            streq(sd_bus_message_get_member(call), "ProbeMembers")) {
+                _cleanup_(sd_bus_message_unrefp) sd_bus_message *older = NULL;
+
+                if (client_new_call(bus, "Probe", &older) != EXIT_DONE)
+                        return EXIT_FAILED;
+                sd_bus_error_free(&error);
+                r = client_call_raw(bus, older, &error, ret);
+        }
         if (r < 0 && args.host && sd_bus_is_open(bus) <= 0) {
                 say_error("dhetcd: The bus of %s is unreachable. %s\n", args.host,
                           advise("Try", "ssh %s systemd-stdio-bridge --version", args.host));
@@ -263,15 +268,8 @@ int client_ask(sd_bus *bus, const char *method, const char *argument, json_t **r
         return k == EXIT_DONE ? client_call_json(bus, call, ret) : k;
 }
 
-static int report_failure(const char *prefix, const Error *why, int error) {
-        fprintf(stderr, "dhetcd: %s", prefix);
-        print_cause(why, error);
-        fputc('\n', stderr);
-        return EXIT_FAILED;
-}
-
 static int report_invalid_answer(int error, const Error *why) {
-        return report_failure("The daemon's answer is invalid: ", why, error);
+        return print_failure("The daemon's answer is invalid: ", why, error);
 }
 
 int client_read_record(const json_t *json, const RecordType *type, void *ret) {
@@ -280,7 +278,7 @@ int client_read_record(const json_t *json, const RecordType *type, void *ret) {
 
         failure = probe_failure_error(json);
         if (failure)
-                return report_failure("", failure, -EREMOTEIO);
+                return print_failure("", failure, -EREMOTEIO);
 
         r = record_read_owned(type, json, ret, &why);
         if (r < 0)

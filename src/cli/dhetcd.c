@@ -181,9 +181,10 @@ static int check_host_for_verb(const char *verb) {
 /* Returns the verb that other tools call so, or else the one with the nearest spelling, or NULL. */
 static const char *find_similar(const char *word) {
         static const char *const others[][2] = {
-                { "status", "list" }, { "jobs", "list" },         { "members", "cluster" }, { "start", "add" },
-                { "stop", "cancel" }, { "abort", "cancel" },      { "delete", "remove" },   { "undo", "rollback" },
-                { "logs", "watch" },  { "version", "--version" },
+                { "status", "cluster" },  { "member", "cluster" }, { "endpoint", "cluster" },  { "health", "cluster" },
+                { "snapshot", "backup" }, { "dry-run", "plan" },   { "jobs", "list" },         { "members", "cluster" },
+                { "start", "add" },       { "stop", "cancel" },    { "abort", "cancel" },      { "delete", "remove" },
+                { "undo", "rollback" },   { "logs", "watch" },     { "version", "--version" },
         };
         Suggestion nearest = { .word = word };
 

@@ -11,6 +11,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "cli.h"
+#include "field.h"
 #include "job-text.h"
 #include "journal-follow.h"
 #include "live.h"
@@ -148,10 +149,12 @@ static bool is_remark_on_installer(const Follow *f, const JournalLine *l) {
 static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         if (!shows_lines())
                 return false;
+        /* print_summary() has these. */
+        if (f->live && (end || is_id(l, (const EventKind[]){ EVENT_STEP_FAILED, EVENT_LEFT_TO_DO }, 2)))
+                return false;
         if (f->live)
-                return end || (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
-                       streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT)) ||
-                       streq(l->message_id, event_message_id(EVENT_LEFT_TO_DO));
+                return (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
+                       streq(l->message_id, event_message_id(EVENT_INSTALLER_OUTPUT));
         return l->priority <= (l->of_systemd ? LOG_WARNING : LOG_INFO);
 }
 
@@ -171,7 +174,7 @@ static void print_before_end(Follow *f) {
                 draw(f);
                 f->drawn = 0;
         }
-        if (shows_lines() && f->account)
+        if (shows_lines() && !f->live && f->account)
                 print_account(f->account);
         free(TAKE_PTR(f->account));
 }
@@ -440,57 +443,53 @@ static int add_signals(Follow *f) {
 
 /* --- the whole --- */
 
-static void write_field(void *userdata, const char *name, const char *value) {
-        fprintf(userdata, "%s: %s\n", name, value);
-}
+static void print_summary(const JobView *job, const char *end) {
+        FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);
 
-/* Returns the lines that end the output; NULL on OOM. */
-static char *describe_end(const Follow *f, const JobView *job, const char *end) {
-        _cleanup_free_ char *account = job_view_account_text(job);
-        char *text = NULL;
-        size_t size;
-        FILE *out;
+        if (layout.width == 0)
+                layout.label_width = 0;
+        if (layout.width > 0 && job->headline) {
+                printf("\n%s", colour_on(1, word_colour(job->record.state, COLOUR_NONE)));
+                print_clean(stdout, job->headline);
+                printf("%s\n", colour_off(1));
+        }
 
-        out = open_memstream(&text, &size);
-        if (!out)
-                return NULL;
-
-        if (!f->any_line)
-                job_left_to_do(job, write_field, out);
-        fprintf(out, "%s%s\n", account ?: "", end);
+        job_result(job, /* brief= */ true, field_print, &layout);
+        if (layout.width == 0 || !job->headline)
+                say(end);
         if (!job->record.revert)
-                job_rollbacks(job, write_field, out);
-        if (fclose(out) != 0)
-                free(TAKE_PTR(text));
-        return text;
+                job_rollbacks(job, field_print, &layout);
 }
 
 /* Prints the job's outcome if the journal's last line was not shown, or if JSON or a unit needs the outcome. */
 static int print_end(Follow *f) {
-        _cleanup_free_ char *end = format("Job %s: %s: %s", f->job, f->end, f->text ?: ""), *text = NULL;
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_view_done) JobView job = {};
+        _cleanup_free_ char *end = NULL;
+        bool silent = args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : (f->end_shown && !f->live) || args.quiet;
         json_t *v = NULL;
 
-        if (!end)
-                return client_fail(-ENOMEM);
-
-        text_make_printable(end);
-        if (args.unit)
-                (void) sd_notifyf(0, "STATUS=%s", end);
-        if (args.unit && f->mode == FOLLOW_OWN) /* The job logs under the unit that has asked for it. */
-                return state_exit_code(f->end);
-        if (args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : f->end_shown || args.quiet)
+        if (silent && !args.unit)
                 return state_exit_code(f->end);
 
         /* The loop has closed its connection at its end. */
         if (client_open(&bus) == EXIT_DONE)
                 (void) client_get_job(bus, f->job, &job, &v);
 
-        text = describe_end(f, &job, end);
-        if (args.json != JSON_OFF && v)
+        end = format("Job %s: %s: %s", f->job, f->end, job.cause ?: f->text ?: "");
+        if (!end)
+                return client_fail(-ENOMEM);
+
+        text_make_printable(end);
+        if (args.unit)
+                (void) sd_notifyf(0, "STATUS=%s", end);
+        if (silent || (args.unit && f->mode == FOLLOW_OWN)) /* The job logs under the unit that has asked for it. */
+                return state_exit_code(f->end);
+
+        if (args.json == JSON_OFF)
+                print_summary(&job, end);
+        else if (v)
                 (void) print_json(v);
-        print_account(text ?: end);
         return state_exit_code(f->end);
 }
 

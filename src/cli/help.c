@@ -13,13 +13,13 @@
 static const struct {
         const char *title, *verbs[10];
 } tasks[] = {
-        { "Add nodes", { "setup", "trust", "plan", "rehearse", "add", "schedule" } },
+        { "Add nodes", { "setup", "trust", "plan", "rehearse", "add", "grow", "schedule" } },
         { "Inspect the cluster", { "cluster", "doctor", "history", "check", "config" } },
         { "Follow jobs", { "list", "show", "watch", "report" } },
         { "Stop or undo a job", { "cancel", "rollback", "unschedule" } },
         { "Maintain the cluster", { "backup", "defrag", "prune-data", "renew", "remove" } },
         { "After a failure", { "recover", "replace", "restore", "rescue", "abandon" } },
-        { "Run the installer", { "grow", "cnf", "install" } },
+        { "Run the installer", { "cnf", "install" } },
 };
 
 /* Ends a line of which `column` columns are printed. The text is wrapped at words. */

@@ -79,23 +79,23 @@ char *job_change(const FileChange *change) {
 
 /* ---- all of it ---- */
 
-/* After a failure the account offers to finish the installation or to give it up. A task with one of those commands
- * would read as a third way. */
+/* A task that repeats a command of the account would read as a further step. */
 static bool is_offered_by_account(const JobView *job, const char *command) {
         const UnfinishedInstallation *unfinished = job->unfinished_installation;
 
-        if (!command || !unfinished || streq(job->record.state, "succeeded"))
+        if (!command || !unfinished)
                 return false;
-        return streq(unfinished->finish, command) || strstr(unfinished->give_up ?: "", command);
+        return streq(unfinished->finish, command) ||
+               (!streq(job->record.state, "succeeded") && strstr(unfinished->give_up ?: "", command));
 }
 
-void job_left_to_do(const JobView *job, JobField on_field, void *userdata) {
+static void print_left_to_do(const JobView *job, JobField on_field, void *userdata) {
         FOREACH_ITEM (item, job, left) {
                 const char *command = item->command;
                 _cleanup_free_ char *line = format("%s%s%s", item->text ?: "?", command ? ": " : "", command ?: "");
 
                 if (line && !is_offered_by_account(job, command))
-                        on_field(userdata, "Left to do", line);
+                        on_field(userdata, "Left to do", line, command);
         }
 }
 
@@ -108,16 +108,15 @@ void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
                                rollback->end.text ?: job->record.text);
 
                 if (line)
-                        on_field(userdata, "Rollback", line);
+                        on_field(userdata, "Rollback", line, NULL);
         }
 }
 
 /* The headline begins with the same warning as the text. */
-static const char *skip_warning(const char *text, const char *headline) {
-        const char *end = headline ? strstr(headline, ". Job ") : NULL;
-        size_t size = end ? (size_t) (end - headline) + strlen(". ") : 0;
+static const char *skip_warning(const char *text, const char *warning) {
+        size_t n = strlen(warning ?: "");
 
-        return size > 0 && strncmp(text, headline, size) == 0 ? text + size : text;
+        return n > 0 && strncmp(text, warning, n) == 0 ? text + n + strspn(text + n, ". ") : text;
 }
 
 /* A program names its cause at the end. Further programs have mostly failed in the same way, on other hosts. */
@@ -129,27 +128,34 @@ static void print_last_words(const Error *problem, JobField on_field, void *user
                 _cleanup_free_ char *line = format("| %s", problem->evidence[0].lines[i]);
 
                 if (line && !strstr(problem->text, problem->evidence[0].lines[i]))
-                        on_field(userdata, "", line);
+                        on_field(userdata, "", line, NULL);
         }
 }
 
-/* The result goes with the job's present state, and comes first with all that a reader has to act on. */
-static void print_result(const JobView *job, bool brief, JobField on_field, void *userdata) {
+void job_result(const JobView *job, bool brief, JobField on_field, void *userdata) {
         const JobRecord *record = &job->record;
+        size_t after_evidence = 0;
 
-        if (record->text && *record->text)
+        STRV_FOREACH (cause, job->causes)
+                on_field(userdata, "Cause", *cause, NULL);
+        if (!job->cause && record->text && *record->text)
                 on_field(userdata, record->ended_usec > 0 ? "Result" : "Now",
-                         skip_warning(record->text, brief ? job->headline : NULL));
+                         skip_warning(record->text, brief ? job->warning : NULL), NULL);
         if (brief)
                 print_last_words(record->problem, on_field, userdata);
-        if (job->consequence)
-                on_field(userdata, "Afterwards", job->consequence);
-        FOREACH_ITEM (line, job, account)
-                if (!brief || !line->detail)
-                        on_field(userdata, line->label ?: "", line->text);
-        job_left_to_do(job, on_field, userdata);
+
+        for (size_t i = 0; i < job->n_account; i++)
+                if (job->account[i].detail)
+                        after_evidence = i + 1;
+        for (size_t i = 0; i <= job->n_account; i++) {
+                if (i == after_evidence && job->consequence)
+                        on_field(userdata, "Afterwards", job->consequence, NULL);
+                if (i < job->n_account && !(brief && job->account[i].detail))
+                        on_field(userdata, job->account[i].label ?: "", job->account[i].text, job->account[i].command);
+        }
+        print_left_to_do(job, on_field, userdata);
         if (record->own_end && record->own_end->text && !streq(record->own_end->text, record->text))
-                on_field(userdata, "Before that", record->own_end->text);
+                on_field(userdata, "Before that", record->own_end->text, NULL);
 }
 
 static void print_fields(const JobView *job, bool brief, JobField on_field, void *userdata) {
@@ -174,10 +180,10 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Members after", members_to_string(job, /* after= */ true), .detail = true },
         };
 
-        print_result(job, brief, on_field, userdata);
+        job_result(job, brief, on_field, userdata);
         for (size_t i = 0; i < ELEMENTSOF(fields); i++) {
                 if (fields[i].value && *fields[i].value && !(brief && fields[i].detail))
-                        on_field(userdata, fields[i].name, fields[i].value);
+                        on_field(userdata, fields[i].name, fields[i].value, NULL);
                 free(fields[i].value);
         }
         job_rollbacks(job, on_field, userdata);

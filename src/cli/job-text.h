@@ -6,8 +6,8 @@
 #include "protocol/job-view.h"
 #include "txn/file-change.h"
 
-/* Calls `on_field` for each known field of a job: "Requested by", "alice". */
-typedef void (*JobField)(void *userdata, const char *name, const char *value);
+/* Calls `on_field` for each known field of a job: "Requested by", "alice". `command` is as in field_print(). */
+typedef void (*JobField)(void *userdata, const char *name, const char *value, const char *command);
 void job_fields(const JobView *job, JobField on_field, void *userdata);
 
 /* What became of the files that an entry of GetChanges names: "new", "changed (content)". Caller frees. */
@@ -15,9 +15,11 @@ char *job_change(const FileChange *change);
 
 /* "dh1 (10.0.0.1)"; the address alone where its name is not known. Caller frees; NULL on OOM. */
 char *job_host(const JobView *job, const char *address);
-/* Of those fields, only what the job has left for the operator. */
-void job_left_to_do(const JobView *job, JobField on_field, void *userdata);
+
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata);
+
+/* The cause, the evidence, the state of the cluster and the commands. The brief form follows the job's headline. */
+void job_result(const JobView *job, bool brief, JobField on_field, void *userdata);
 
 /* As job_fields(), without the request's details and the members. */
 void job_brief_fields(const JobView *job, JobField on_field, void *userdata);

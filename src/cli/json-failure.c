@@ -7,6 +7,8 @@
 
 #include "basic/string-util.h"
 #include "cli.h"
+#include "field.h"
+#include "protocol/explanation.h"
 #include "protocol/probe.h"
 
 #define MESSAGES_SIZE_MAX (64U * 1024U)
@@ -40,19 +42,58 @@ void json_failure_begin(void) {
 }
 
 void json_failure_advise(const Error *error) {
-        if (real_stderr && error && error->next.n_items > 0)
+        if (error && error->next.n_items > 0)
                 (void) fail(&advised, -EINVAL, "%s%s", advised, error);
 }
 
-void print_cause(const Error *why, int error) {
-        json_failure_advise(why);
-        print_clean(stderr, error_text(why, error));
+void print_explanation(const char *label, const Error *error) {
+        FieldLayout layout = field_layout(stderr, strlen("dhetcd"));
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        Explanation e;
+
+        if (error_explain(error, &pool, &e) < 0)
+                return field_print(&layout, label, error->text, NULL);
+
+        STRV_FOREACH (cause, e.causes)
+                field_print(&layout, label, *cause, NULL);
+        FOREACH_ITEM (next, &e.next, items)
+                field_print(&layout, "Next", next->text, next->command);
+}
+
+/* Returns false if the message stays as it is: in a pipe, for JSON, and if it fits or has its own layout. */
+static bool explain_long_line(const Error *message) {
+        size_t width = field_layout(stderr, 0).width, n = strcspn(message->text, "\n"), prefix = strlen(MESSAGE_PREFIX);
+        _cleanup_free_ char *text = NULL;
+
+        if (real_stderr || width == 0 || n <= width || !streq(message->text + n, "\n") ||
+            strncmp(message->text, MESSAGE_PREFIX, prefix) != 0)
+                return false;
+
+        text = strndup(message->text + prefix, n - prefix);
+        if (!text)
+                return false;
+
+        /* The commands of an error on the bus have arrived separately. */
+        print_explanation("dhetcd",
+                          &(Error){ .text = text, .next = (advised ?: message)->next, .joined = message->joined });
+        return true;
 }
 
 void say_taken_error(Error *error) {
         json_failure_advise(error);
-        fputs(error ? error->text : "dhetcd: Out of memory\n", stderr);
+        if (!error || !explain_long_line(error))
+                fputs(error ? error->text : "dhetcd: Out of memory\n", stderr);
+        if (!real_stderr)
+                free(TAKE_PTR(advised));
         free(error);
+}
+
+int print_failure(const char *prefix, const Error *why, int error) {
+        _cleanup_free_ char *text = text_limit(error_text(why, error), MESSAGES_SIZE_MAX, /* printable= */ true);
+        _cleanup_free_ Error *clean = error_reword(CAUSE(why, error), text);
+
+        say_error(MESSAGE_PREFIX "%s%s\n", prefix, CAUSE(clean, -ENOMEM));
+        return EXIT_FAILED;
 }
 
 void json_failure_end(int exit_code) {

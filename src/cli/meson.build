@@ -2,6 +2,7 @@
 cli_sources = files(
   'client.c',
   'dhetcd.c',
+  'field.c',
   'follow.c',
   'help.c',
   'job-names.c',

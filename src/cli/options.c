@@ -238,7 +238,7 @@ static int key_of(size_t i) {
 }
 
 static int use(const Option *o) {
-        if (o->verbs && has_word(o->verbs, "plan")) {
+        if (o->verbs && has_word(o->verbs, "plan") && o->text != &args.installer_dir) {
                 _cleanup_free_ char *text = format("--%s%s%s", o->name, optarg ? "=" : "", optarg ?: "");
 
                 if (!text || strv_append(&args.request, text) < 0)
@@ -280,12 +280,29 @@ int option_next(int argc, char **argv, const Option **ret) {
         return options[i].name ? 1 : -EINVAL;
 }
 
+#define JSON_HINT ". Did you mean '--json=pretty'?"
+
+static const char *hint_for_letter(int letter) {
+        if (letter == 'o' || letter == 'w' || letter == 'j')
+                return JSON_HINT;
+        return letter == 'y' ? ". Did you mean '--yes'?" : "; see: dhetcd VERB --help";
+}
+
 static void report_unknown_option(const char *word) {
         _cleanup_free_ char *name = strndup(word + 2, strcspn(word + 2, "="));
         Suggestion nearest = { .word = name ?: "" };
         size_t n = 0;
 
         fprintf(stderr, "dhetcd: Unknown option '--%s'", SHORT(nearest.word));
+
+        if (has_word("dry-run dryrun check noop simulate", nearest.word)) {
+                fputs(". To see what a job would do: dhetcd plan VERB ...\n", stderr);
+                return;
+        }
+        if (has_word("output format write-out", nearest.word)) {
+                fputs(JSON_HINT "\n", stderr);
+                return;
+        }
 
         /* getopt accepts the beginning of one option, so it has refused a word that begins several. */
         for (const Option *o = options; o->name; o++) {
@@ -315,7 +332,7 @@ static void report_invalid_option(char **argv) {
                 report_unknown_option(argv[optind - 1]);
         else if (!o->name)
                 fprintf(stderr, "dhetcd: Unknown option '-%c'%s\n", isgraph((unsigned char) optopt) ? optopt : '?',
-                        optopt == 'y' ? ". Did you mean '--yes'?" : "; see: dhetcd VERB --help");
+                        hint_for_letter(optopt));
         else if (o->value)
                 fprintf(stderr, "dhetcd: --%s needs a value: --%s=%s\n", o->name, o->name, o->value);
         else

@@ -89,8 +89,10 @@ char *job_describe_warning(const JobView *view) {
 /* ---- what leads the account ---- */
 
 static int add_service(JobView *view, const char *label, const ProcessNote *process) {
-        return job_view_add_line(view, label, "%s on %s (%s). There, run: %s", process->name ?: "?", process->host,
-                                 process->status ?: "?", process->command ?: DH_MONIT " summary");
+        const char *command = process->command ?: DH_MONIT " summary";
+
+        return job_view_add_command(view, label, command, "%s on %s (%s). There, run: %s", process->name ?: "?",
+                                    process->host, process->status ?: "?", command);
 }
 
 static int add_services_of_host(JobView *view, size_t condition, const Services *s) {
@@ -129,10 +131,17 @@ static int add_services(JobView *view, size_t condition) {
         return r;
 }
 
+static const char *reason_once(const JobView *view, const ProcessNote *host) {
+        const char *reason = host->status ?: "?";
+
+        return strstr(view->record.text ?: "", reason) ? "see above" : reason;
+}
+
 static int add_doubt(JobView *view) {
         const Services hosts = hosts_in_doubt(view);
         _cleanup_strv_ char **names = NULL;
         _cleanup_free_ char *list = NULL;
+        const char *command;
 
         FOREACH_ITEM (host, &hosts, items)
                 if (strv_append(&names, host->host ?: "?") < 0)
@@ -141,10 +150,11 @@ static int add_doubt(JobView *view) {
                 return 0;
 
         list = strv_join(names, ", ");
-        return job_view_add_line(view, "Deephaven",
-                                 "the installer may have stopped it on %s, where its state is unknown (%s). There, "
-                                 "see: %s",
-                                 list ?: "?", hosts.items->status ?: "?", hosts.items->command ?: DH_MONIT " summary");
+        command = hosts.items->command ?: DH_MONIT " summary";
+        return job_view_add_command(view, "Deephaven", command,
+                                    "the installer may have stopped it on %s, where its state is unknown (%s). There, "
+                                    "see: %s",
+                                    list ?: "?", reason_once(view, hosts.items), command);
 }
 
 int account_add_warnings(JobView *view) {
@@ -174,6 +184,10 @@ int account_add_warnings(JobView *view) {
 static int add_running(JobView *view) {
         const DeephavenNote *note = view->deephaven;
         _cleanup_free_ char *warning = describe_services(view);
+        /* Only a job with the installer asks every node of cluster.cnf. */
+        const char *scope = json_object_get(view->record.order.options, "installer-dir") && note->n_unchecked == 0
+                                    ? ""
+                                    : ", on the hosts that were checked";
 
         if (warning)
                 return 0;
@@ -186,8 +200,8 @@ static int add_running(JobView *view) {
         if (note->running == 1)
                 return job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
 
-        return job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running",
-                                 note->running);
+        return job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running%s",
+                                 note->running, scope);
 }
 
 static int add_downtime(JobView *view) {
@@ -226,8 +240,9 @@ static int add_unchecked_hosts(JobView *view) {
 
         FOREACH_ITEM (host, note, unchecked) {
                 if (host->command)
-                        RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s). There, see: %s",
-                                                        host->host, host->status ?: "?", host->command));
+                        RET_GATHER(r, job_view_add_command(view, "Not checked", host->command,
+                                                           "the processes on %s (%s). There, see: %s", host->host,
+                                                           reason_once(view, host), host->command));
                 else if (!streq(note->state, DEEPHAVEN_UNKNOWN))
                         RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s)", host->host,
                                                         host->status ?: "?"));
@@ -235,7 +250,7 @@ static int add_unchecked_hosts(JobView *view) {
         return r;
 }
 
-static int add_installation(JobView *view) {
+int account_add_installation(JobView *view) {
         const UnfinishedInstallation *unfinished = view->unfinished_installation;
         _cleanup_free_ char *where = unfinished->host ? format("on %s: ", unfinished->host) : strdup("");
         int r;
@@ -249,9 +264,11 @@ static int add_installation(JobView *view) {
                                                 "First fix the cause. Then %s may stop Deephaven again:",
                                                 unfinished->give_up ? "choose one of these two, each of which"
                                                                     : "run this command, which"));
-        RET_GATHER(r, job_view_add_line(view, "To finish it", "%s%s", where, unfinished->finish));
+        RET_GATHER(r,
+                   job_view_add_command(view, "To finish it", unfinished->finish, "%s%s", where, unfinished->finish));
         if (unfinished->give_up)
-                RET_GATHER(r, job_view_add_line(view, "To give it up", "%s%s", where, unfinished->give_up));
+                RET_GATHER(r, job_view_add_command(view, "To give it up", unfinished->give_up, "%s%s", where,
+                                                   unfinished->give_up));
         if (view->first_backup)
                 RET_GATHER(r, job_view_add_line(view, "Backup", "%s has etcd's data from before the installer",
                                                 view->first_backup));
@@ -268,7 +285,5 @@ int account_add_deephaven(JobView *view) {
                 RET_GATHER(r, add_downtime(view));
                 RET_GATHER(r, add_unchecked_hosts(view));
         }
-        if (view->unfinished_installation)
-                RET_GATHER(r, add_installation(view));
         return r;
 }

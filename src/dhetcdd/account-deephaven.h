@@ -13,3 +13,4 @@ int account_add_warnings(JobView *view) _must_check_;
 
 /* Adds the rest. */
 int account_add_deephaven(JobView *view) _must_check_;
+int account_add_installation(JobView *view) _must_check_;

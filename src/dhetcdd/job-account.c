@@ -5,11 +5,12 @@
 #include <assert.h>
 
 #include "account-deephaven.h"
+#include "account-retry.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "protocol/deephaven-facts.h"
-#include "command-purpose.h"
 #include "kinds/kinds.h"
+#include "protocol/explanation.h"
 #include "protocol/next-command.h"
 
 static bool has_state(const JobView *view, JobState state) {
@@ -87,6 +88,14 @@ static int add_problem(JobView *view, bool with_restricted) {
         return 0;
 }
 
+/* After a refused rollback the problem is not the job's own. */
+const char *job_find_cause(const JobRecord *record, Pool **pool) {
+        if (!went_wrong(&(JobView){ .record = *record }) || !record->problem ||
+            !streq(record->problem->text, record->text))
+                return NULL;
+        return error_cause(record->problem, pool);
+}
+
 /* ---- the headline ---- */
 
 static const struct {
@@ -135,7 +144,7 @@ static char *describe_request(const JobView *view) {
 }
 
 static int add_headline(JobView *view) {
-        _cleanup_free_ char *request = describe_request(view), *warning = NULL;
+        _cleanup_free_ char *request = describe_request(view);
         JobState state = job_state_from_string(view->record.state);
         const char *id = view->record.order.job;
 
@@ -152,9 +161,9 @@ static int add_headline(JobView *view) {
         else
                 view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, states[state].verb, request);
 
-        warning = job_describe_warning(view);
-        if (warning && view->headline)
-                view->headline = pool_format(&view->pool, "%s. %s", warning, view->headline);
+        view->warning = pool_take(&view->pool, job_describe_warning(view));
+        if (view->warning && view->headline)
+                view->headline = pool_format(&view->pool, "%s. %s", view->warning, view->headline);
 
         view->consequence = find_consequence(state, view->etcd_trouble);
         return view->headline ? 0 : -ENOMEM;
@@ -188,6 +197,9 @@ static int add_failed_step(JobView *view) {
 
 static int add_quotation(JobView *view, const Quotation *q) {
         int r;
+
+        if (strv_length(q->lines) == 1 && strstr(view->record.problem->text, q->lines[0]))
+                return 0;
 
         r = job_view_add_line(view, "Output of", "%s%s%s", q->source, q->host ? " on " : "", q->host ?: "");
         if (r < 0)
@@ -260,21 +272,42 @@ static int add_pauses(JobView *view) {
 
 static int add_task(JobView *view, const char *label, const LeftTask *task) {
         if (task->command)
-                return job_view_add_line(view, label, "%s: %s", task->text ?: "?", task->command);
+                return job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
         return job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
-/* The purpose becomes a shell comment, so that the command can be pasted with it. A purpose of one word, such as "see",
- * is omitted. */
-static int add_command(JobView *view, const NextCommand *next) {
-        int length = command_purpose_length(next->text);
-        _cleanup_free_ char *where = next->host ? format("on %s: ", next->host) : strdup("");
+static char *skip_prefix(char *text, const char *prefix, const char *separator) {
+        size_t n = strlen(prefix ?: "");
 
-        if (!where)
-                return -ENOMEM;
-        if (length > 0)
-                return job_view_add_line(view, "Next", "%s%s # %.*s", where, next->command, length, next->text);
-        return job_view_add_line(view, "Next", "%s%s", where, next->command);
+        if (n == 0 || strncmp(text, prefix, n) != 0 || strncmp(text + n, separator, strlen(separator)) != 0)
+                return text;
+        return text + n + strlen(separator);
+}
+
+static int add_explanation(JobView *view) {
+        const UnfinishedInstallation *unfinished = view->unfinished_installation;
+        Explanation e;
+        char *rest;
+        int r;
+
+        r = error_explain(view->record.problem, &view->pool, &e);
+        if (r < 0)
+                return r;
+
+        /* The headline has the warning and the step. */
+        rest = skip_prefix(skip_prefix(e.causes[0], view->warning, ". "), view->failed_step, ": ");
+        memmove(e.causes[0], rest, strlen(rest) + 1);
+        STRV_FOREACH (cause, e.causes)
+                text_make_printable(*cause);
+        view->cause = job_find_cause(&view->record, &view->pool);
+        view->causes = view->cause ? e.causes : NULL;
+
+        FOREACH_ITEM (next, &e.next, items)
+                if (!unfinished || !streq(next->command, unfinished->finish))
+                        RET_GATHER(r, job_view_add_command(view, "Next", next->command, "%s", next->text));
+        if (has_state(view, JOB_REFUSED) || has_state(view, JOB_ROLLED_BACK))
+                RET_GATHER(r, account_add_retry(view));
+        return r;
 }
 
 int job_view_add_account(JobView *view, bool with_restricted) {
@@ -295,12 +328,13 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         r = account_add_warnings(view);
         RET_GATHER(r, add_cause(view));
         RET_GATHER(r, add_headline(view));
-        if (went_wrong(view))
-                FOREACH_ITEM (next, &view->next, items)
-                        RET_GATHER(r, add_command(view, next));
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Stays behind", task));
+        if (went_wrong(view))
+                RET_GATHER(r, add_explanation(view));
+        if (view->unfinished_installation)
+                RET_GATHER(r, account_add_installation(view));
         return r;
 }

@@ -5,7 +5,7 @@ dhetcdd_sources = files(
   'dhetcdd.c',
   'history-import.c',
   'history-list.c',
-  'command-purpose.c',
+  'account-retry.c',
   'job-account.c',
   'job-policy.c',
   'job-queue.c',

@@ -3,7 +3,7 @@
 
 /* Notifications wait as files until contrib/notify/dhetcd-notify has delivered them: NAME.mail is a text whose first
  * line is the subject, and NAME.webhook is JSON. FILE.error has the cause of the last failed delivery. A NAME that
- * ends in "-resolved" needs nobody's attention. */
+ * ends in "-resolved" needs nobody's attention, and with "-warning-" in it the subject is not cut. */
 
 #include "notify-conf.h"
 #include "protocol/finding.h"

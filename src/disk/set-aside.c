@@ -26,6 +26,7 @@ typedef struct Search {
         HostFacts *facts;
         char *const *in_use; /* paths without links */
         const char *open_job;
+        dev_t data_device; /* 0: unknown */
 } Search;
 
 static bool find_job(const char *directory, const char *name, char ret[static JOB_ID_DIGITS + 1]) {
@@ -82,6 +83,7 @@ static int search_directory(const Search *s, const char *directory) {
                         .path = pool_strdup(&facts->pool, path),
                         .job = pool_strdup(&facts->pool, job),
                         .usec = (uint64_t) st.st_ctime * USEC_PER_SEC,
+                        .elsewhere = s->data_device != 0 && st.st_dev != s->data_device,
                 };
                 if (!folder.path || !folder.job)
                         return -ENOMEM;
@@ -123,6 +125,7 @@ int set_aside_find(HostFacts *facts, bool with_displaced) {
         _cleanup_(host_lock_done) HostLock lock = {};
         _cleanup_strv_ char **in_use = NULL;
         DataPlace vendors = {}, own = {};
+        struct stat data = {};
         int r;
 
         facts->set_aside = pool_calloc(&facts->pool, FOLDERS_MAX, sizeof(AsideFacts));
@@ -139,12 +142,15 @@ int set_aside_find(HostFacts *facts, bool with_displaced) {
 
         (void) (data_place_find(DH_ETCD_DATA_PARENT, &vendors, NULL) < 0);
         (void) (data_place_find_own(&own, NULL) < 0);
+        if (stat(own.path, &data) < 0 && stat(own.parent, &data) < 0)
+                (void) stat(vendors.path, &data);
+
         const char *const directories[] = { vendors.path, own.parent, own.path, with_displaced ? DISPLACED_DIR : "" };
         for (size_t i = 0; i < ELEMENTSOF(directories); i++) {
                 if (!*directories[i] || (i > 0 && streq(directories[i], vendors.path)))
                         continue;
 
-                r = search_directory(&(Search){ facts, in_use, lock.job }, directories[i]);
+                r = search_directory(&(Search){ facts, in_use, lock.job, data.st_dev }, directories[i]);
                 if (r < 0)
                         return r;
         }

@@ -146,6 +146,34 @@ static void leave_kept_keys(Work *w, char *const *members, Tasks *left) {
                           format("dhetcd setup --remove %s", words));
 }
 
+/* This host still logs in to a former member, so its addition works although its own key was revoked. */
+static void leave_missing_keys(Work *w, char *const *members, Tasks *left) {
+        _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
+        _cleanup_(login_keys_done) LoginKeys keys = {};
+        _cleanup_strv_ char **missing = NULL;
+        _cleanup_free_ char *words = NULL;
+
+        if (login_file_open(login_account(w->config), /* create= */ false, &file, NULL) < 0 ||
+            login_keys_parse(file.text, &keys) < 0)
+                return;
+
+        STRV_FOREACH (node, w->request->nodes) {
+                bool has_key = false;
+
+                FOREACH_ITEM (key, &keys, items)
+                        has_key = has_key || streq(key->address, *node);
+                if (!has_key && strv_contains(members, *node) && strv_append(&missing, *node) < 0)
+                        return;
+        }
+
+        words = strv_join(missing, " ");
+        if (missing && words)
+                tasks_add(left, "setup",
+                          format("This host has no ssh key of %s from setup; a removal revokes it. To run jobs there",
+                                 words),
+                          format("dhetcd setup %s", words));
+}
+
 void former_access_end(Work *w, char *const *members, Tasks *left) {
         const char *old = w->request->kind->removes ? w->request->old : NULL;
 
@@ -155,4 +183,6 @@ void former_access_end(Work *w, char *const *members, Tasks *left) {
                 revoke_old_member(w, members, left);
         else if (members && was_set_up())
                 leave_kept_keys(w, members, left);
+        if (job_adds_members(w->request->kind) && was_set_up())
+                leave_missing_keys(w, members, left);
 }

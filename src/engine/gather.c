@@ -157,7 +157,7 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
 
 /* ---- the whole installation ---- */
 
-static int add_examined_hosts(Work *w, char *const *addresses) {
+int add_examined_hosts(Work *w, char *const *addresses) {
         STRV_FOREACH (address, addresses) {
                 Host *h;
                 int r;

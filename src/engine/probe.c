@@ -55,11 +55,11 @@ static bool may_have_clients_behind(View *v) {
 }
 
 /* Only the hosts can tell whether two members are really apart, and when Deephaven's processes began. */
-static int ask_hosts_if_needed(Work *w, View *v, Error **reterr) {
+static int ask_hosts_if_needed(Work *w, View *v, bool members_only, Error **reterr) {
         bool apart = !w->request->nodes && view_has_voters_apart(v);
         int r;
 
-        if (!apart && (w->shows_plan || !may_have_clients_behind(v)))
+        if (!apart && (members_only || !may_have_clients_behind(v)))
                 return 0;
 
         r = view_gather_installation(w, v, reterr);
@@ -69,7 +69,7 @@ static int ask_hosts_if_needed(Work *w, View *v, Error **reterr) {
         return apart ? view_gather_survey(w, 0, v) : view_gather_deephaven(w, v);
 }
 
-static int cluster_status(Work *w, ClusterStatus *ret, Error **reterr) {
+static int cluster_status(Work *w, bool members_only, ClusterStatus *ret, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
@@ -82,18 +82,18 @@ static int cluster_status(Work *w, ClusterStatus *ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = ask_hosts_if_needed(w, &v, reterr);
+        r = ask_hosts_if_needed(w, &v, members_only, reterr);
         if (r < 0)
                 return r;
 
         return view_cluster_status(&v, ret);
 }
 
-static int answer_cluster(Work *w, json_t **ret, Error **reterr) {
+static int answer_cluster(Work *w, bool members_only, json_t **ret, Error **reterr) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
         int r;
 
-        r = cluster_status(w, &cluster, reterr);
+        r = cluster_status(w, members_only, &cluster, reterr);
         if (r < 0)
                 return r;
 
@@ -106,9 +106,9 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
         int r = preview_job(w, reterr);
 
         if (w->plan->decides_without_etcd) /* it needs no cluster */
-                (void) (cluster_status(w, cluster, NULL) < 0);
+                (void) (cluster_status(w, /* members_only= */ true, cluster, NULL) < 0);
         else
-                RET_GATHER(r, cluster_status(w, cluster, r < 0 ? NULL : reterr));
+                RET_GATHER(r, cluster_status(w, /* members_only= */ true, cluster, r < 0 ? NULL : reterr));
 
         if (r < 0)
                 return r;
@@ -142,6 +142,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .forecast = r < 0 ? NULL : &forecast,
                 .refused = r < 0,
                 .cause = r < 0 ? error_text(why, r) : NULL,
+                .joined = r < 0 && why ? why->joined : NULL,
                 .next = r < 0 && why ? why->next : (NextCommands){},
                 .nodes = request->nodes,
                 .hazards = hazards,
@@ -300,7 +301,7 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
                 return answer_resolve(w, &request, ret, reterr);
         if (w->request->nodes)
                 return answer_plan(w, &request, ret);
-        return answer_cluster(w, ret, reterr);
+        return answer_cluster(w, request.members_only, ret, reterr);
 }
 
 json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd) {

@@ -91,7 +91,7 @@ void remains_note(Work *w) {
         (void) (query_hosts(w, refresh_facts, /* userdata= */ NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 add_data_of_host(w, h, &remains);
-                if (host_is_lost(h))
+                if (host_is_lost(h) && !(h == work_old_member(w) && work_replaces_in_place(w)))
                         add_remainder(&remains, "host",
                                       format("The job has gone on without %s, so that host may be out of date. Once it "
                                              "is back, see",

@@ -6,7 +6,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-log.h"
-#include "inspect/checks/check.h"
+#include "inspect/checks/subjects.h"
 #include "protocol/trial.h"
 
 char *start_failure_of(const HostFacts *facts) {
@@ -32,7 +32,7 @@ char *start_failure_command(const char *failure, const HostFacts *facts) {
 
         if (!failure)
                 return NULL;
-        if (strcasestr(failure, "no space left") && facts->n_set_aside > 0)
+        if (strcasestr(failure, "no space left") && room_set_aside(facts) > 0)
                 return strdup("dhetcd prune-data");
         if (!strcasestr(failure, "permission denied") || !user || facts->etcd_uid == 0 || facts->unit.user_changed)
                 return NULL;

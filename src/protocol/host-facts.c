@@ -18,7 +18,8 @@ DEFINE_RECORD(AsideFacts, aside_facts,
         FIELD(path, .required = true),
         FIELD(job, .required = true),
         FIELD(bytes),
-        FIELD(usec));
+        FIELD(usec),
+        FIELD(elsewhere, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(JobFacts, job_facts,
         FIELD(job, .required = true),
@@ -40,6 +41,7 @@ DEFINE_RECORD(ScheduleFacts, schedule_facts,
 
 DEFINE_RECORD(NightFacts, night_facts,
         FIELD(doctor_timer),
+        FIELD(backup_timer_age_usec, .empty = EMPTY_OMIT),
         FIELD(notifies),
         FIELD(undelivered),
         FIELD(copies_wanted),

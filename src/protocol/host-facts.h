@@ -27,6 +27,7 @@ DECLARE_RECORD_PART(DirectoryFacts, directory_facts);
 typedef struct AsideFacts {
         const char *path, *job;
         uint64_t bytes, usec;
+        bool elsewhere; /* it is on another file system than etcd's data */
 } AsideFacts;
 DECLARE_RECORD_PART(AsideFacts, aside_facts);
 
@@ -49,7 +50,8 @@ DECLARE_RECORD_PART(ScheduleFacts, schedule_facts);
 
 /* How well the host does without a person. */
 typedef struct NightFacts {
-        bool doctor_timer; /* dhetcd-doctor.timer is enabled */
+        bool doctor_timer;              /* dhetcd-doctor.timer is enabled */
+        uint64_t backup_timer_age_usec; /* since dhetcd-backup.timer was enabled; 0: it is not, or that is unknown */
         bool notifies;
         unsigned undelivered; /* notifications whose delivery has failed */
         unsigned copies_wanted;

@@ -35,6 +35,7 @@ DEFINE_RECORD(JobHost, job_host,
 DEFINE_RECORD(AccountLine, account_line,
         FIELD(label, .empty = EMPTY_NULL),
         FIELD(text, .required = true),
+        FIELD(command),
         FIELD(detail, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(JobView, job_view,
@@ -57,6 +58,9 @@ DEFINE_RECORD(JobView, job_view,
         FIELD(installer_overdue, .empty = EMPTY_OMIT),
         FIELD_RECORD(unfinished_installation, unfinished_installation),
         FIELD(headline),
+        FIELD(warning),
+        FIELD(cause),
+        FIELD(causes, .empty = EMPTY_OMIT),
         FIELD(consequence, .empty = EMPTY_NULL),
         FIELD(failed_step, .empty = EMPTY_NULL),
         FIELD_LIST(account, account_line),
@@ -111,6 +115,7 @@ DEFINE_RECORD(JobEntry, job_entry,
         FIELD(ended_usec),
         FIELD(text, .empty = EMPTY_NULL),
         FIELD(host, .empty = EMPTY_NULL),
+        FIELD(cause),
         FIELD(partial, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(JobList, job_list,
@@ -127,7 +132,7 @@ json_t *job_view_to_json(const JobView *view) {
         return job_view_write(view);
 }
 
-int job_view_add_line(JobView *view, const char *label, const char *fmt, ...) {
+int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...) {
         AccountLine *lines = pool_calloc(&view->pool, view->n_account + 1, sizeof(AccountLine));
         char *text;
         va_list ap;
@@ -141,24 +146,27 @@ int job_view_add_line(JobView *view, const char *label, const char *fmt, ...) {
         text_make_printable(text);
         for (size_t i = 0; i < view->n_account; i++)
                 lines[i] = view->account[i];
-        lines[view->n_account++] = (AccountLine){ .label = label, .text = text };
+        lines[view->n_account++] =
+                (AccountLine){ .label = label, .text = text, .command = pool_strdup(&view->pool, command) };
         view->account = lines;
         return 0;
 }
 
 char *job_view_account_text(const JobView *view) {
-        char *text = strdup("");
+        char *text = NULL;
+        size_t size;
+        FILE *f;
 
-        FOREACH_ITEM (line, view, account) {
-                _cleanup_free_ char *before = text;
+        f = open_memstream(&text, &size);
+        if (!f)
+                return NULL;
 
-                if (!before)
-                        return NULL;
-                if (line->label)
-                        text = format("%s%s: %s\n", before, line->label, line->text);
-                else
-                        text = format("%s  %s\n", before, line->text);
-        }
+        STRV_FOREACH (cause, view->causes)
+                fprintf(f, "Cause: %s\n", *cause);
+        FOREACH_ITEM (line, view, account)
+                fprintf(f, "%s%c %s\n", line->label ?: "", line->label ? ':' : ' ', line->text);
+        if (fclose(f) != 0)
+                free(TAKE_PTR(text));
         return text;
 }
 

@@ -35,7 +35,8 @@ DECLARE_RECORD_PART(JobSnapshots, job_snapshots);
 typedef struct AccountLine {
         const char *label; /* NULL: the line continues the one before */
         const char *text;
-        bool detail; /* the brief form of a job says this elsewhere */
+        const char *command; /* the part of the text that is a command, or NULL */
+        bool detail;         /* the brief form of a job says this elsewhere */
 } AccountLine;
 DECLARE_RECORD_PART(AccountLine, account_line);
 
@@ -48,6 +49,9 @@ typedef struct JobView {
         const char *reason;
         NextCommands next;
         const char *headline;    /* how the job ended, short enough for the subject of a mail */
+        const char *warning;     /* the sentence about Deephaven with which the headline begins, or NULL */
+        const char *cause;       /* of a job that went wrong: one line without advice; else NULL */
+        char *const *causes;     /* with `cause`: one for each finding */
         const char *consequence; /* what the state says about the cluster, or NULL */
         const char *failed_step;
         const AccountLine *account; /* see job-account.h */
@@ -86,10 +90,12 @@ DECLARE_RECORD(JobView, job_view);
 /* Writes the members that such a job has: fewer if it is another host's, unreadable, or of 0.1.0. */
 json_t *job_view_to_json(const JobView *view);
 
-/* Appends a line to the account. `label` is static, or NULL. */
-int job_view_add_line(JobView *view, const char *label, const char *fmt, ...) _printf_(3, 4) _must_check_;
+/* These append a line to the account. `label` is static, or NULL. `command` is NULL, or occurs in the line. */
+#define job_view_add_line(view, label, ...) job_view_add_command(view, label, /* command= */ NULL, __VA_ARGS__)
+int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...)
+        _printf_(4, 5) _must_check_;
 
-/* Returns the lines of the account as "LABEL: TEXT", each with its newline; NULL on OOM. */
+/* Returns the causes and the account as "LABEL: TEXT", each with its newline; NULL on OOM. */
 char *job_view_account_text(const JobView *view);
 
 JobStep *job_view_find_step(const JobView *view, const char *name); /* NULL if it was not begun */
@@ -101,7 +107,8 @@ typedef struct JobEntry {
         const char *state;
         uint64_t queued_usec, ended_usec;
         const char *text, *host;
-        bool partial; /* as in JobView */
+        const char *cause; /* as in JobView */
+        bool partial;      /* as in JobView */
 } JobEntry;
 DECLARE_RECORD_PART(JobEntry, job_entry);
 

@@ -18,6 +18,7 @@ protocol_sources = files(
   'job-view.c',
   'membership-record.c',
   'method-files.c',
+  'explanation.c',
   'next-command.c',
   'probe.c',
   'proof.c',

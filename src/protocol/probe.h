@@ -12,7 +12,8 @@
 typedef struct ProbeRequest {
         Pool *pool;
         bool doctor;
-        bool backups; /* the answer is a Catalog */
+        bool members_only; /* no host is asked about its processes */
+        bool backups;      /* the answer is a Catalog */
 
         const char *resolve; /* the name of a node */
         bool member;         /* it may be a member's name */
@@ -89,6 +90,7 @@ typedef struct PlanAnswer {
         const Forecast *forecast;     /* valid unless the job would be refused */
         bool refused;
         const char *cause;
+        char *const *joined; /* as in Error */
         NextCommands next;
         char *const *nodes;
         char *const *hazards;

@@ -58,6 +58,10 @@ class Mail(DeliveryCase):
             self.assertTrue(mail["Subject"].endswith(end), mail["Subject"])
             self.assertEqual(mail.get_content(), first + "\n")
 
+    def test_a_warning_is_not_cut(self):
+        self.deliver("1-warning-job.mail", "word " * 40 + "end\n", MAIL_TO="root")
+        self.assertRegex(self.mailbox.read_text(), r"(?m)^Subject: \S+ (word ){40}end$")
+
     def test_body(self):
         for text in ("a" + "…" * 1000, "größer " * 500):
             mail = self.mail(text + "\n")

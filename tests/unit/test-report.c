@@ -69,7 +69,7 @@ static void test_nothing_gets_out(void **state) {
         assert_null(strstr(html, "inf"));
 }
 
-static void append_field(void *userdata, const char *name, const char *value) {
+static void append_field(void *userdata, const char *name, const char *value, const char *command) {
         FILE *f = userdata;
 
         fprintf(f, "%s=%s\n", name, value);

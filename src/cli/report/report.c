@@ -52,7 +52,7 @@ static void write_time(FILE *f, int64_t usec) {
         element(f, "td", text);
 }
 
-static void write_field(void *userdata, const char *name, const char *value) {
+static void write_field(void *userdata, const char *name, const char *value, const char *command) {
         FILE *f = userdata;
 
         fputs("<tr>", f);

@@ -322,12 +322,7 @@ int site_gather(Site *site, char **typed) {
 }
 
 int site_report(const SiteHost *h, const Error *why, int error) {
-        fputs("dhetcd: ", stderr);
-        if (h)
-                fprintf(stderr, "%s: ", h->address);
-        print_cause(why, error);
-        fputc('\n', stderr);
-        return EXIT_FAILED;
+        return print_failure(h ? PURPOSE("%s: ", h->address) : "", why, error);
 }
 
 /* ---- one host ---- */

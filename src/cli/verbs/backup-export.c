@@ -197,11 +197,7 @@ int backup_export_verb(const char *job) {
                 return k;
 
         r = export_job(job ?: made, &why);
-        if (r < 0) {
-                fputs("dhetcd: The backup was not exported: ", stderr);
-                print_cause(why, r);
-                fputc('\n', stderr);
-                return EXIT_FAILED;
-        }
+        if (r < 0)
+                return print_failure("The backup was not exported: ", why, r);
         return EXIT_DONE;
 }

@@ -72,20 +72,9 @@ static void print_foreign_endpoints(const ClusterStatus *cluster) {
         }
 }
 
-static void print_clients_behind(const ClusterStatus *cluster) {
-        FOREACH_ITEM (behind, cluster, clients_behind) {
-                _cleanup_free_ char *text = format("On %s, %s. Restart: %s", behind->host ?: "?", behind->text ?: "?",
-                                                   behind->command ?: "?");
-
-                print_clean(stdout, text ?: "?");
-                putchar('\n');
-        }
-}
-
 static void print_cluster_summary(const ClusterStatus *cluster) {
         int64_t tolerance = fault_tolerance(cluster);
 
-        print_clients_behind(cluster);
         printf("%u of %u voters healthy, quorum %u: ", cluster->healthy_voters, cluster->voters, cluster->quorum);
         if (cluster->lost)
                 puts("it is LOST; nothing can be written. Start the members that do not answer. If they are "
@@ -157,7 +146,9 @@ int verb_cluster(int argc, char **argv) {
         k = client_open(&bus);
         if (k != EXIT_DONE)
                 return k;
-        k = client_ask_record(bus, "Probe", NULL, cluster_answer_type(), &answer, &json);
+        /* JSON also has the processes that lack a member, which takes a login to each host. */
+        k = client_ask_record(bus, args.json != JSON_OFF ? "Probe" : "ProbeMembers", NULL, cluster_answer_type(),
+                              &answer, &json);
         if (k != EXIT_DONE)
                 return k;
 

@@ -37,10 +37,9 @@ static char *choose_path(const char *dir) {
 }
 
 static int say_failed(const char *path, const char *what, int error, const Error *why) {
-        fprintf(stderr, "dhetcd: %s %s: ", path, what);
-        print_cause(why, error);
-        fputc('\n', stderr);
-        return EXIT_FAILED;
+        _cleanup_free_ char *prefix = format("%s %s: ", path, what);
+
+        return print_failure(prefix ?: "", why, error);
 }
 
 /* Where the file is not there, but there is one that an earlier installation left, that is the one to begin with. */

@@ -4,9 +4,10 @@
 
 #include <inttypes.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "cli/field.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/table.h"
@@ -34,18 +35,54 @@ static void print_prefixed(const char *before, const char *text) {
         putchar('\n');
 }
 
-static void print_finding_details(const DoctorAnswer *answer) {
-        FOREACH_ITEM (f, answer, findings) {
-                const char *host = f->host, *where = f->where;
+static bool same_row(const FindingRecord *a, const FindingRecord *b) {
+        return streq(a->id, b->id) && streq(a->host, b->host) && streq(a->severity, b->severity) &&
+               streq(a->cause, b->cause);
+}
 
-                printf("\n%s%s%s%s%s: ", colour_on(STDOUT_FILENO, word_colour(f->severity, COLOUR_NONE)), f->id ?: "?",
-                       colour_off(STDOUT_FILENO), host ? " on " : "", host ?: "");
-                print_prefixed("", f->cause ?: "?");
-                print_prefixed("  seen: ", f->evidence ?: "?");
-                if (f->command) {
-                        printf("  fix%s%s", where ? " on " : "", where ?: "");
-                        print_prefixed(": ", f->command);
-                }
+/* Returns the next finding that shares the row of `f`, from `from` on; NULL if there is none. */
+static const FindingRecord *find_in_row(const DoctorAnswer *answer, const FindingRecord *f, const FindingRecord *from) {
+        for (; from < answer->findings + answer->n_findings; from++)
+                if (same_row(f, from))
+                        return from;
+        return NULL;
+}
+
+static void print_fix(FieldLayout *layout, const FindingRecord *f) {
+        const char *command = f->command;
+
+        if (streq(f->id, "version-hazard")) /* Its command fixes nothing, and exists for readers of JSON. */
+                return;
+
+        FOREACH_ITEM (next, &f->next, items) /* the same without its comment */
+                if (strstr(f->command, next->command) == f->command &&
+                    strncmp(f->command + strlen(next->command), " # ", strlen(" # ")) == 0)
+                        command = next->command;
+
+        if (f->where && layout->width > 0) {
+                printf("  fix on %s:\n", SHORT(f->where));
+                field_print(layout, "", f->command, command);
+        } else
+                field_print(layout, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command, command);
+}
+
+static void print_row_details(const DoctorAnswer *answer, const FindingRecord *first) {
+        FieldLayout layout = field_layout(stdout, strlen("  seen"));
+        const FindingRecord *next;
+
+        printf("\n%s%s%s%s%s:", colour_on(STDOUT_FILENO, word_colour(first->severity, COLOUR_NONE)), first->id ?: "?",
+               colour_off(STDOUT_FILENO), first->host ? " on " : "", first->host ?: "");
+        if (layout.width > 0) {
+                putchar('\n');
+                field_print(&layout, "cause", first->cause ?: "?", NULL);
+        } else
+                print_prefixed(" ", first->cause ?: "?");
+
+        for (const FindingRecord *f = first; f; f = next) {
+                next = find_in_row(answer, f, f + 1);
+                field_print(&layout, "seen", f->evidence ?: "?", NULL);
+                if (f->command && !(next && streq(next->command, f->command) && streq(next->where, f->where)))
+                        print_fix(&layout, f);
         }
 }
 
@@ -68,12 +105,17 @@ static size_t count_unchecked(const DoctorAnswer *answer, bool with_notes) {
 static void print_findings_summary(const DoctorAnswer *answer) {
         size_t unchecked = count_unchecked(answer, /* with_notes= */ true);
         size_t n = count(answer, false) - count_unchecked(answer, /* with_notes= */ false);
-        size_t fixable = count(answer, true);
+        size_t fixable = count(answer, true), down = 0;
 
-        if (n == 0 && unchecked == 0)
+        FOREACH_ITEM (f, answer, findings)
+                down += is_note(f) && streq(f->id, "deephaven-down");
+
+        if (n == 0 && unchecked == 0 && down == 0)
                 puts("Nothing is wrong.");
         if (n > 0)
                 printf("%zu thing%s wrong.\n", n, n == 1 ? " is" : "s are");
+        if (down > 0)
+                printf("%zu of Deephaven's processes %s stopped or still starting.\n", down, down == 1 ? "is" : "are");
         if (unchecked > 0)
                 printf("%zu thing%s could not be checked.\n", unchecked, unchecked == 1 ? "" : "s");
         if (fixable > 0)
@@ -87,12 +129,15 @@ static int print_findings(const DoctorAnswer *answer) {
         int k = EXIT_DONE;
 
         FOREACH_ITEM (f, answer, findings)
-                if (json_array_append_new(rows, finding_record_write(f)) < 0)
+                if (find_in_row(answer, f, answer->findings) == f &&
+                    json_array_append_new(rows, finding_record_write(f)) < 0)
                         return client_fail(-ENOMEM);
         if (any)
                 k = table_show(columns, ELEMENTSOF(columns), rows);
 
-        print_finding_details(answer);
+        FOREACH_ITEM (f, answer, findings)
+                if (find_in_row(answer, f, answer->findings) == f)
+                        print_row_details(answer, f);
         if (any)
                 putchar('\n');
         print_findings_summary(answer);
@@ -207,12 +252,8 @@ static int test_notification(void) {
         waiting = waiting_begin("Sending a test message");
         r = send_test_message(&why);
         waiting_end(waiting);
-        if (r < 0) {
-                fputs("dhetcd: The test message was not sent: ", stderr);
-                print_cause(why, r);
-                fputc('\n', stderr);
-                return EXIT_FAILED;
-        }
+        if (r < 0)
+                return print_failure("The test message was not sent: ", why, r);
         if (args.json != JSON_OFF)
                 return print_json_string("event", "test");
         printf("The test message was handed over for every recipient in " NOTIFY_CONF "%s. Check that it arrives.\n",

@@ -17,6 +17,13 @@ static const Column columns[] = {
         { "REQUESTED BY", "by" },
 };
 
+/* A narrow terminal cuts the last column, which must not be the host that has the job's details. */
+#define NARROW_WIDTH 120U
+static const Column narrow_columns[] = {
+        { "WHEN", "when", CELL_TIME },           { "JOB", "job" },   { "RESULT", "outcome" }, { "HOST", "host" },
+        { "REQUESTED BY", "by", .spare = true }, { "WHAT", "what" },
+};
+
 static char *describe_change(const HistoryChange *c) {
         _cleanup_free_ char *nodes = strv_join(c->nodes, " "), *left = NULL;
         _cleanup_strv_ char **others = NULL;
@@ -57,6 +64,7 @@ int verb_history(int argc, char **argv) {
         _cleanup_(history_changes_done) HistoryChanges changes = {};
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_json_ json_t *rows = json_array();
+        size_t width = terminal_width(STDOUT_FILENO);
         json_t *json;
         int k;
 
@@ -77,7 +85,10 @@ int verb_history(int argc, char **argv) {
                 if (json_array_append_new(rows, change_to_row(change)) < 0)
                         return client_fail(-ENOMEM);
 
-        k = table_show(columns, ELEMENTSOF(columns), rows);
+        if (width > 0 && width < NARROW_WIDTH)
+                k = table_show(narrow_columns, ELEMENTSOF(narrow_columns), rows);
+        else
+                k = table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)
                 printf("\n%zu change%s.%s\n", changes.n_items, changes.n_items == 1 ? "" : "s",
                        changes.n_items > 0 ? " For details, on the job's host: dhetcd show JOB" : "");

@@ -33,7 +33,7 @@ static json_t *job_to_row(const JobEntry *job) {
         return json_pack("{ss ss ss? so sI so ss?}", "job", job->job, "state", job->state, "kind", job->kind, "place",
                          job->position > 0 ? json_integer(job->position) : json_null(), "when",
                          (json_int_t) (job->ended_usec ?: job->queued_usec), "nodes", json_from_strv(job->nodes),
-                         "text", job->text);
+                         "text", job->cause ?: job->text);
 }
 
 static int print_jobs(const JobList *jobs) {

@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/command-line.h"
+#include "cli/field.h"
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
@@ -120,30 +121,27 @@ static int print_planned_steps(const PlanAnswer *v) {
 }
 
 static void print_hazards(const PlanAnswer *v) {
-        STRV_FOREACH (text, v->hazards) {
-                if (strv_contains(v->remarks, *text))
-                        continue;
+        FieldLayout layout = field_layout(stdout, 0);
 
-                printf("%sNote:%s ", colour_on(1, COLOUR_YELLOW), colour_off(1));
-                print_clean(stdout, *text);
-                putchar('\n');
-        }
+        STRV_FOREACH (text, v->hazards)
+                if (!strv_contains(v->remarks, *text))
+                        field_print(&layout, "Note", *text, NULL);
 }
 
 /* As it was requested, with its options. */
 static void print_command(const char *kind, const PlanAnswer *v) {
         _cleanup_free_ char *nodes = strv_join(v->nodes, " "), *given = strv_join(args.request, " ");
 
-        if (job_kind_from_string(kind)->nodes_max == 0) {
-                printf("Nothing was changed. To do it: dhetcd %s%s%s\n", kind, args.request ? " " : "", given ?: "");
-                return;
-        }
-
-        printf("Nothing was changed. To do it: dhetcd %s ", kind);
+        printf("Nothing was changed. To do it: dhetcd %s", kind);
         if (args.installer_dir)
-                printf("--installer-dir=%s ", SHELL_QUOTED(args.installer_dir));
-        printf("%s%s%s%s%s\n", given ?: "", args.request ? " " : "", args.old ?: "", args.old ? " " : "",
-               nodes ?: "NODE");
+                printf(" --installer-dir=%s", SHELL_QUOTED(args.installer_dir));
+        if (args.request)
+                printf(" %s", given ?: "");
+        if (args.old)
+                printf(" %s", args.old);
+        if (job_kind_from_string(kind)->nodes_max > 0)
+                printf(" %s", nodes ?: "NODE");
+        putchar('\n');
 }
 
 /* While another job runs; all others are refused then. */
@@ -181,9 +179,8 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
                 return k;
         if (refused && args.json == JSON_OFF) {
                 fflush(stdout);
-                fputs("dhetcd: Preflight failed; nothing was changed: ", stderr);
-                print_clean(stderr, v->cause ?: "?");
-                fputc('\n', stderr);
+                fputs("dhetcd: Preflight failed; nothing was changed.\n", stderr);
+                print_explanation("Cause", &(Error){ .text = v->cause ?: "?", .next = v->next, .joined = v->joined });
         }
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
 }

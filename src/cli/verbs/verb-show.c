@@ -6,14 +6,15 @@
 
 #include "basic/record-array.h"
 #include "basic/string-util.h"
+#include "cli/field.h"
 #include "cli/job-text.h"
 #include "cli/pager.h"
 #include "cli/table.h"
 
-static void print_field(void *userdata, const char *name, const char *value) {
-        printf("%14s%c ", name, *name ? ':' : ' ');
-        print_clean(stdout, value);
-        putchar('\n');
+static void print_field(void *userdata, const char *name, const char *value, const char *command) {
+        FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);
+
+        field_print(&layout, name, value, command);
 }
 
 static const Column columns[] = {
@@ -127,7 +128,7 @@ static bool asks_for_commands(const JobView *job) {
 static void print_state(const char *id, const JobView *job) {
         const char *state = job->record.state ?: "?";
 
-        print_field(NULL, "Job", id);
+        print_field(NULL, "Job", id, NULL);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));
 }
 
@@ -136,7 +137,7 @@ static void print_brief(const char *id, const JobView *job) {
         if (!job->headline || !args.legend)
                 print_state(id, job);
         if (args.legend && asks_for_commands(job))
-                print_field(NULL, "Commands", "type those below in a root shell (sudo -i)");
+                print_field(NULL, "Commands", "type those below in a root shell (sudo -i)", NULL);
 
         job_brief_fields(job, print_field, NULL);
         if (args.legend)

@@ -31,6 +31,7 @@ static const sd_bus_vtable manager_vtable[] = {
         METHOD("Plan", "sasa{sv}t", ARG(kind) ARG(nodes) ARG(options) ARG(flags), "s", ARG(json), manager_method_plan),
         METHOD("Resolve", "sb", ARG(name) ARG(member), "s", ARG(json), manager_method_resolve),
         METHOD("Examine", "", , "s", ARG(json), manager_method_probe),
+        METHOD("ProbeMembers", "", , "s", ARG(json), manager_method_probe),
         METHOD("ListBackups", "", , "s", ARG(json), manager_method_probe),
         METHOD("Schedule", "asa{sv}tss", ARG(nodes) ARG(options) ARG(flags) ARG(on) ARG(until), "", ,
                manager_method_schedule),

@@ -9,7 +9,11 @@
 
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
         const char *method = sd_bus_message_get_member(message);
-        ProbeRequest request = { .doctor = streq(method, "Examine"), .backups = streq(method, "ListBackups") };
+        ProbeRequest request = {
+                .doctor = streq(method, "Examine"),
+                .backups = streq(method, "ListBackups"),
+                .members_only = streq(method, "ProbeMembers"),
+        };
         Manager *m = userdata;
         int r;
 

@@ -27,7 +27,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
 
         view->record.state = job_state_to_string(state);
         view->record.problem = j->problem;
-        if (job_view_add_account(view, /* with_restricted= */ true) < 0 || view->n_account == 0)
+        view->record.text = j->problem->text;
+        if (job_view_add_account(view, /* with_restricted= */ true) < 0 || (view->n_account == 0 && !view->causes))
                 return;
 
         text = job_view_account_text(view);
@@ -53,7 +54,7 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         end = job_describe_end(j->id, state, view.etcd_trouble);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, JOB_CONTEXT(j), "%s: %s",
-                  end ?: j->id, text);
+                  end ?: j->id, view.cause ?: text);
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);

@@ -89,6 +89,7 @@ int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_err
                 JobRecord record = job_to_record(q->jobs[i]);
 
                 list.items[list.n_items] = entry_of(&record, NULL, job_queue_position(q, q->jobs[i]));
+                list.items[list.n_items].cause = job_find_cause(&record, &list.pool);
                 list.items[list.n_items++].partial = is_partial_rehearsal(&m->store, q->jobs[i]);
         }
 

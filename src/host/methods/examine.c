@@ -114,6 +114,14 @@ static bool is_name_of_member(const HistoryEntry *e, const char *hostname) {
         return false;
 }
 
+static uint64_t age_of_link(const char *path) {
+        struct stat st;
+
+        if (lstat(path, &st) < 0 || (uint64_t) st.st_mtime * USEC_PER_SEC > now_real())
+                return 0;
+        return now_real() - (uint64_t) st.st_mtime * USEC_PER_SEC;
+}
+
 static void add_logins(HostFacts *facts) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys keys = {};
@@ -267,6 +275,7 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         night = stored_backups_newest(all, backup_is_verified_night);
         *nights = (NightFacts){
                 .doctor_timer = path_exists(ENABLED_TIMERS "/dhetcd-doctor.timer") > 0,
+                .backup_timer_age_usec = age_of_link(ENABLED_TIMERS "/dhetcd-backup.timer"),
                 .notifies = outbox_has_recipient(),
                 .undelivered = outbox_count_failed(),
                 .copies_wanted = config->backup_copies,

@@ -159,12 +159,7 @@ static Error *advise_on_output(const Config *config, const char *unit, const cha
         if (streq(result, "timeout"))
                 return error_new("If it needs more time, raise StepTimeoutSec= in the section [job] of "
                                  "/etc/dhetcd/dhetcd.conf on the job's host");
-        if (!streq(result, "exit-code"))
-                return NULL;
-
-        /* A script may hide the error of a write, or print it in another language. */
-        return error_new("Scripts see a read-only file system. If it needs to write somewhere, add the line "
-                         "\"WritePaths=PATH\" " IN_SETTINGS);
+        return NULL;
 }
 
 int script_explain_failure(const Call *c, const Config *config, const char *script, const char *unit,

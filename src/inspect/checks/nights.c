@@ -44,6 +44,15 @@ static bool is_new_member(const View *v, const ViewHost *h) {
                h->facts.backup.nightly;
 }
 
+static bool first_night_is_to_come(const View *v) {
+        uint64_t oldest = 0;
+
+        FOREACH_VIEW_HOST (h, v)
+                if (h->facts.nights && h->facts.nights->backup_timer_age_usec > oldest)
+                        oldest = h->facts.nights->backup_timer_age_usec;
+        return oldest > 0 && oldest < NEXT_NIGHT_MAX;
+}
+
 void check_backup_verified(Examiner *e) {
         const ViewHost *newest = view_newest_backup(e->view);
         uint64_t verified = 0;
@@ -56,7 +65,7 @@ void check_backup_verified(Examiner *e) {
                 if (h->facts.nights && h->facts.nights->verified_usec > verified)
                         verified = h->facts.nights->verified_usec;
         }
-        if (!view_has_timers(e->view) || (grown && !holder_of_last_night(e->view)))
+        if (!view_has_timers(e->view) || ((grown || first_night_is_to_come(e->view)) && !holder_of_last_night(e->view)))
                 return;
 
         if (verified == 0)

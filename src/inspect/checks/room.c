@@ -44,10 +44,19 @@ bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes) {
         return free_bytes >= 0;
 }
 
-Phrase *room_hint(const HostFacts *facts) {
+uint64_t room_set_aside(const HostFacts *facts) {
         uint64_t bytes = 0;
 
-        if (facts->n_set_aside == 0)
+        FOREACH_ITEM (folder, facts, set_aside)
+                if (!folder->elsewhere)
+                        bytes += folder->bytes;
+        return bytes;
+}
+
+Phrase *room_hint(const HostFacts *facts) {
+        uint64_t bytes = room_set_aside(facts);
+
+        if (bytes == 0)
                 return NULL;
 
         /* A stuck job's lock keeps "prune-data" out. */
@@ -55,8 +64,6 @@ Phrase *room_hint(const HostFacts *facts) {
                 return as_phrase(error_new(". Data that earlier jobs have set aside may be deleted by hand; %s",
                                            advise("see", "dhetcd doctor")));
 
-        FOREACH_ITEM (folder, facts, set_aside)
-                bytes += folder->bytes;
         return as_phrase(error_new(". Data that earlier jobs have set aside takes %" PRIu64 " MiB. %s", bytes / MIB,
                                    advise("To list and delete it", "dhetcd prune-data")));
 }
@@ -120,7 +127,7 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
                         "the file system of %s has %" PRIu64 " MiB free; etcd needs %" PRIu64
                         " MiB for its WAL files and for its database to grow",
                         facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
-        if (facts->n_set_aside > 0)
+        if (room_set_aside(facts) > 0)
                 finding_command(f, NULL, "dhetcd prune-data # lists the data that jobs have set aside, and asks");
         else
                 finding_command(f, m->address, "df -h %s # free some space%s",

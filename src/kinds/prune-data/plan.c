@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "basic/names.h"
 #include "basic/string-util.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
@@ -34,12 +35,35 @@ DEFINE_RECORD(PruneNotes, prune_notes,
         FIELD(paths));
 /* clang-format on */
 
+/* A node that a job of this host has removed, or has not added after all, keeps that job's data. */
+static int add_nodes_of_job(Work *w, const char *job) {
+        _cleanup_(job_record_done) JobRecord record = {};
+        _cleanup_free_ char *path = format(DHETCD_JOBS_DIR "/%s/job.json", job);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+        if (job_record_load(path, &record, NULL) < 0)
+                return 0;
+
+        r = add_examined_hosts(w, record.order.nodes);
+        if (r < 0)
+                return r;
+
+        return add_examined_hosts(w, (char *[]){ (char *) json_get_string(record.order.options, "old"), NULL });
+}
+
 static int find_hosts(Work *w, Examined *x, Error **reterr) {
         const char *job = OPTIONS(w, prune_options).job;
+        int r;
 
         if (job && !job_id_is_valid(job))
                 return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID; %s", SHORT(job),
                             advise("see", "dhetcd plan prune-data"));
+
+        r = job ? add_nodes_of_job(w, job) : 0;
+        if (r < 0)
+                return r;
 
         return view_gather_installation(w, &x->view, reterr);
 }

@@ -60,6 +60,8 @@ class Copies(NightCase):
 
     def test_1_three_timers_make_one_backup(self):
         self.sh("systemctl enable dhetcd-backup.timer")
+        self.assertEqual(self.findings(), {"notification-unset"})
+        self.sh("touch -h -d '2 days ago' /etc/systemd/system/timers.target.wants/dhetcd-backup.timer")
         self.assertEqual(self.findings(), {"backup-unverified", "notification-unset"})
         self.sh("systemctl disable dhetcd-backup.timer")
         for nights in (1, 2):

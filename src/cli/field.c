@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "field.h"
+
+#include <assert.h>
+
+#include "basic/string-util.h"
+#include "protocol/next-command.h"
+#include "table.h"
+
+#define COMMAND_INDENT 2U
+
+FieldLayout field_layout(FILE *f, size_t label_width) {
+        long columns = strtol(getenv("COLUMNS") ?: "", NULL, 10);
+        size_t width = terminal_width(f == stderr ? STDERR_FILENO : STDOUT_FILENO);
+
+        return (FieldLayout){ f, label_width, columns > 0 ? (size_t) columns : width };
+}
+
+/* A command counts as one word. */
+static size_t word_length(const char *text, const NextCommands *commands) {
+        size_t opening = strspn(text, "\"("), n = 0;
+
+        FOREACH_ITEM (next, commands, items)
+                if (opening + strlen(next->command) > n &&
+                    strncmp(text + opening, next->command, strlen(next->command)) == 0)
+                        n = opening + strlen(next->command);
+        return n + strcspn(text + n, " ");
+}
+
+/* Writes the text from the column `indent` on. Each further line begins with `mark`. */
+static void write_words(const FieldLayout *l, size_t indent, const char *mark, const char *text,
+                        const NextCommands *commands) {
+        size_t column = indent;
+
+        while (*text) {
+                size_t blanks = strspn(text, " "), n = blanks + word_length(text + blanks, commands);
+                size_t needed = text_width(text) - text_width(text + n);
+
+                if (column > indent + strlen(mark) && column + needed > l->width) {
+                        fprintf(l->f, "\n%*s%s%.*s", (int) indent, "", mark, (int) (n - blanks), text + blanks);
+                        column = indent + strlen(mark) + needed - blanks;
+                } else {
+                        fprintf(l->f, "%.*s", (int) n, text);
+                        column += needed;
+                }
+                text += n;
+        }
+}
+
+/* Returns the place of the command if at most a comment follows it. */
+static char *find_final(char *text, const char *command) {
+        for (char *at = command && *command ? strstr(text, command) : NULL; at; at = strstr(at + 1, command)) {
+                const char *rest = at + strlen(command);
+
+                if ((at == text || at[-1] == ' ') && (!*rest || strncmp(rest, " # ", strlen(" # ")) == 0))
+                        return at;
+        }
+        return NULL;
+}
+
+static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const char *command) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        char *final = find_final(text, command);
+        NextCommands commands = {};
+        const char *comment;
+
+        /* Warnings and stored texts have commands without data. A wrong guess only makes a line long. */
+        (void) (next_commands_parse(&commands, &pool, text) < 0);
+        if (command)
+                (void) (next_commands_add(&commands, &pool, (NextCommand){ .command = command }) < 0);
+
+        if (final && final > text)
+                final[-1] = '\0';
+        if (final != text)
+                write_words(l, indent, *text == '|' ? "|   " : "", text, &commands);
+        if (!final)
+                return;
+
+        if (final > text) {
+                indent += COMMAND_INDENT;
+                fprintf(l->f, "\n%*s", (int) indent, "");
+        }
+
+        comment = final + strlen(command);
+        if (!*comment || indent + text_width(final) <= l->width) {
+                fputs(final, l->f);
+                return;
+        }
+
+        fprintf(l->f, "%s\n%*s", command, (int) indent, "");
+        write_words(l, indent, "# ", comment + 1, &commands);
+}
+
+void field_print(void *layout, const char *label, const char *text, const char *command) {
+        _cleanup_free_ char *clean = strdup(text);
+        const FieldLayout *l = layout;
+        int indent;
+
+        assert(label);
+
+        indent = fprintf(l->f, "%*s%c ", (int) l->label_width, label, *label ? ':' : ' ');
+        if (clean && l->width > 0 && indent > 0) {
+                text_make_printable(clean);
+                write_wrapped(l, (size_t) indent, clean, command);
+        } else
+                print_clean(l->f, text);
+        fputc('\n', l->f);
+}

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "account-retry.h"
+
+#include <time.h>
+
+#include "basic/advice.h"
+#include "basic/string-util.h"
+#include "disk/calendar.h"
+#include "kinds/kinds.h"
+
+static void write_time(FILE *f, const char *how, time_t seconds) {
+        char text[64];
+        struct tm tm;
+
+        if (localtime_r(&seconds, &tm) && strftime(text, sizeof(text), how, &tm) > 0)
+                fputs(text, f);
+}
+
+/* The new date has the weekday, the time and the window of the old one. */
+static void write_date(FILE *f, const char *date, const json_t *options) {
+        uint64_t deadline = (uint64_t) json_get_integer(options, "deadline", 0);
+        struct tm tm = {};
+
+        if (strptime(date, CALENDAR_FIXED_DATE, &tm))
+                write_time(f, " --on='%a %H:%M'", timegm(&tm));
+        else
+                fputs(" --on=DATE", f);
+        if (deadline > 0)
+                write_time(f, " --until=%H:%M", (time_t) (deadline / USEC_PER_SEC));
+}
+
+static void write_options(FILE *f, const JobKind *kind, const json_t *options) {
+        for (const JobOption *o = kind->options; o->name; o++) {
+                const json_t *value = json_object_get(options, o->name);
+                const char *text = json_string_value(value);
+
+                if (!o->help && !o->required)
+                        continue;
+                if (json_is_true(value))
+                        fprintf(f, " --%s", o->name);
+                if (text && !streq(text, o->values[0]))
+                        fprintf(f, " --%s=%s", o->name, SHELL_QUOTED(text));
+        }
+}
+
+int account_add_retry(JobView *view) {
+        const JobOrder *order = &view->record.order;
+        const JobKind *kind = job_kind_from_string(order->kind);
+        const char *date = json_get_string(order->options, "scheduled-for");
+        _cleanup_free_ char *command = NULL;
+        size_t size;
+        FILE *f;
+
+        if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
+                return 0;
+        /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
+        if (json_is_true(json_object_get(order->options, "retry")) || (!date && streq(view->record.state, "refused")))
+                return 0;
+
+        f = open_memstream(&command, &size);
+        if (!f)
+                return -ENOMEM;
+
+        fprintf(f, "dhetcd %s", date ? "schedule" : kind->name);
+        write_options(f, kind, order->options);
+        if (date)
+                write_date(f, date, order->options);
+        STRV_FOREACH (node, order->nodes)
+                fprintf(f, " %s", *node);
+        if (fclose(f) != 0)
+                return -ENOMEM;
+
+        return job_view_add_command(view, "Next", command, "When the cause is fixed, %s again: %s",
+                                    date ? "schedule it" : "try", command);
+}
