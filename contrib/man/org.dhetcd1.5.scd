@@ -24,7 +24,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	"add", "rehearse", "grow" and "replace":++
 *wait* (b, default true), *restart* (s), *move-data-aside* (b), *require-odd* (b), *until* (s); or *window* (t), its length in microseconds++
 *wait-timeout* (t): the longest wait in the queue, in microseconds++
-*gather* (b; only "add"): let further nodes join the job, as in *dhetcd-add@.service*(8)++
+*gather* (b; only "add" and "grow"): queue, and let further nodes join the job, as in *dhetcd-add@.service*(8)++
+*timer* (b; the same kinds): the date may repeat, as described there; a job that had nothing to do gets the option *idle*++
 *instance* (s; with *gather*): the name in the caller's unit, if that is not the node's address
 
 	"remove": *force* (b)++
@@ -32,6 +33,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 
 	"install", "grow" and "rehearse":++
 *installer-dir* (s, an absolute path), *no-ssh-check* (b), *ssh-agent* (s, the caller's socket)++
+*announced-version* (s; only "grow"): refuse if the installer brings neither this version nor the installed one++
 *expect* (s; only "install"): "success", the default, or "etcd-setup-check"
 
 	"restore", "rescue" and "verify-backup":++
@@ -51,7 +53,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
 	Returns what *StartJob* would do: *cluster*, *nodes*, *refused*, *cause* (or null), *hazards*, and as *remarks* the hazards that need
-	no action. Unless the job would be refused, it also returns *steps*, *seconds*, *outage_seconds* and *members_after*.
+	no action. Unless the job would be refused, it also returns *steps*, *seconds*, *outage_seconds* and *members_after*. *installs* is the
+	installer's version of Deephaven. *without_etcd* has the nodes that lack etcd or its account, if nothing else refuses the job.
 
 *Probe*() → (_s_ json)
 	Returns the members and their status as *cluster*, or *error* if this host has no root client. The result also has *cluster_id*,
@@ -74,7 +77,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	the option *retry* (b). With *installer-dir* the job is a "grow", which also needs *org.dhetcd1.install*; *ssh-agent* is refused.
 
 *Unschedule*(_s_ node)
-	Removes the schedule that names this node.
+	Removes the schedule that names this node, or stops and disables the node's timer.
 
 *AddScheduled*(_s_ node) → (_s_ job)
 	Starts the job that was scheduled with this first node, for *dhetcd-scheduled@.service*. It needs the action of the job's kind. The job of a due
@@ -83,7 +86,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 *ListSchedules*() → (_s_ json)
 	Returns an array of objects with *nodes*, *options*, *on*, *until*, *uid*, *requested_by* and *next_usec* (0: unknown, or no date is left). *since_usec*
 	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
-	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*.
+	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*. A timer with the admin's own date has its name in *timer*.
 
 *CancelJob*(_s_ job)
 	As *dhetcd cancel*. This method and the next four return at once.

@@ -9,7 +9,7 @@
 
 #include "string-util.h"
 
-#define FIELDS_MAX 64U /* a job has up to two units for each of 16 nodes */
+#define FIELDS_MAX 72U /* a job has up to three units for each of 16 nodes */
 
 bool event_is_warning(EventKind kind) {
         static const bool warnings[_EVENT_KIND_MAX] = {

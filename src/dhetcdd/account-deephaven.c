@@ -222,6 +222,16 @@ static int add_downtime(JobView *view) {
                                  began ?: "?", view->deephaven->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
+static int add_upgrade(JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+        _cleanup_free_ char *hosts = strv_join(note->upgrade.hosts, ", ");
+
+        if (!note->upgrade.to)
+                return 0;
+        return job_view_add_line(view, "New version", "Deephaven went from %s to %s on %s", note->upgrade.from ?: "?",
+                                 note->upgrade.to, hosts ?: "?");
+}
+
 static int add_started(JobView *view) {
         _cleanup_free_ char *list = process_notes_to_string(view->deephaven->started, view->deephaven->n_started);
 
@@ -282,6 +292,7 @@ int account_add_deephaven(JobView *view) {
                 RET_GATHER(r, add_running(view));
                 RET_GATHER(r, add_services(view, LEADING));
                 RET_GATHER(r, add_started(view));
+                RET_GATHER(r, add_upgrade(view));
                 RET_GATHER(r, add_downtime(view));
                 RET_GATHER(r, add_unchecked_hosts(view));
         }

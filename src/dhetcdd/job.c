@@ -105,9 +105,16 @@ int job_list_units(const JobKind *kind, char *const *nodes, const Requester *by,
                         return -ENOMEM;
         }
 
-        if (by->unit && strncmp(by->unit, "dhetcd-", strlen("dhetcd-")) == 0)
-                return strv_append_once(units, by->unit);
-        return 0;
+        if (!by->unit || strncmp(by->unit, "dhetcd-", strlen("dhetcd-")) != 0)
+                return 0;
+
+        if (job_adds_members(kind) && strchr(by->unit, '@')) { /* A timer's instance may be a host name. */
+                _cleanup_free_ char *unit = format("dhetcd-add%s", strchr(by->unit, '@'));
+
+                if (!unit || strv_append_once(units, unit) < 0)
+                        return -ENOMEM;
+        }
+        return strv_append_once(units, by->unit);
 }
 
 int job_set_requester(Job *j, const Requester *by) {

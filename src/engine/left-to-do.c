@@ -9,6 +9,7 @@
 #include "basic/names.h"
 #include "basic/advice.h"
 #include "cnf-status.h"
+#include "deephaven/installer.h"
 #include "former-access.h"
 #include "inspect/running-clients.h"
 #include "notes.h"
@@ -116,6 +117,30 @@ static void leave_replacement(Site *s, const CnfStatus *cnf) {
                   format("dhetcd replace %s %s", old, new));
 }
 
+/* The job has edited the file for nodes that have not become members. A rollback may have undone that edit. */
+static void leave_edit(const Work *w, Site *s, char *const *others) {
+        _cleanup_free_ char *nodes = strv_join(others ?: w->request->named, " "), *remove = NULL, *jar = NULL;
+        _cleanup_(installer_done) Installer i = {};
+
+        if (!nodes)
+                return;
+
+        tasks_add(&s->left, "grow", strdup("Fix the cause, and try again"),
+                  format("dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(s->dir), nodes));
+
+        jar = installer_jar_command(s->dir);
+        remove = cnf_command("remove", s->dir, others);
+        if (others && remove)
+                tasks_add(&s->left, "cnf-remove",
+                          strdup("The installer's next run by hand will fail, because its cluster.cnf has the new "
+                                 "nodes. To give them up"),
+                          format("%s%s%s", remove, jar ? " && " : "", jar ?: ""));
+        else if (installer_find(s->dir, &i, NULL) >= 0 && i.jar)
+                tasks_add(&s->left, "cnf-check",
+                          strdup("The installer's next run by hand will fail until its jar has run again"),
+                          TAKE_PTR(jar));
+}
+
 static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
         _cleanup_strv_ char **removed = NULL, **others = NULL;
         _cleanup_free_ char *hosts = NULL;
@@ -139,6 +164,11 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
                 if (strv_append(removed_by_job(w, cnf, *label) ? &removed : &others, *label) < 0)
                         return;
         leave_surplus(s, removed, "");
+        if (s->job.edited_cnf && !s->job.installer_began && s->dir && txn_is_back(w->transaction) &&
+            !work_is_reverted(w)) {
+                leave_edit(w, s, others);
+                return;
+        }
         if (!others)
                 return;
 
@@ -147,12 +177,9 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
                 tasks_add(&s->left, "add",
                           strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
                           format("dhetcd add %s", hosts));
-        else if (s->job.edited_cnf) {
-                if (hosts && !s->job.installer_began && s->dir)
-                        tasks_add(&s->left, "grow", strdup("Fix the cause, and try again"),
-                                  format("dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(s->dir), hosts));
+        else if (s->job.edited_cnf)
                 leave_surplus(s, others, ", but only if you give the new nodes up");
-        } else
+        else
                 leave_surplus(s, others, ", unless you add them to the cluster first");
 }
 

@@ -44,6 +44,40 @@ EventContext work_context(const Work *w, const Host *h) {
         };
 }
 
+/* Returns whether the text was not logged within the last minute, and marks it as logged. */
+static bool is_due(Work *w, const char *text) {
+        json_int_t now = (json_int_t) now_boot(), last;
+        bool due;
+
+        pthread_mutex_lock(&lock);
+        last = json_get_integer(w->reporter.logged, text, 0);
+        due = last == 0 || now - last >= (json_int_t) LOG_AGAIN_USEC;
+        if (!w->reporter.logged)
+                w->reporter.logged = json_object();
+        if (due)
+                (void) json_object_set_new(w->reporter.logged, text, json_integer(now));
+        pthread_mutex_unlock(&lock);
+        return due;
+}
+
+/* A job with the installer examines everything more than once. Returns whether it has logged this remark before. */
+static bool is_repeated_remark(Work *w, EventKind kind, const Host *h, const char *text) {
+        _cleanup_free_ char *key = NULL;
+        bool repeated;
+
+        if (!text || !event_is_warning(kind) || !w->step || (!w->step->refuses && kind != EVENT_CHECK_WARNING))
+                return false;
+
+        key = format("%s %s", h ? h->address : "", text);
+        if (!key)
+                return false;
+
+        pthread_mutex_lock(&lock);
+        repeated = json_object_get(w->reporter.logged, key);
+        pthread_mutex_unlock(&lock);
+        return repeated || !is_due(w, key);
+}
+
 void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *fmt, ...) {
         EventContext context = work_context(w, h);
         _cleanup_free_ char *text = NULL;
@@ -52,6 +86,8 @@ void work_event(Work *w, EventKind kind, int priority, const Host *h, const char
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
+        if (is_repeated_remark(w, kind, h, text))
+                return;
         if (!w->reporter.warnings)
                 log_event(kind, priority, &context, "%s", text ?: fmt);
         else if (event_is_warning(kind)) { /* a probe writes nothing to the journal */
@@ -71,22 +107,6 @@ void work_status(const Work *w, const char *text) {
         else
                 (void) sd_notifyf(0, "STATUS=[%u/%u] %s: %s", w->reporter.step_index, w->reporter.step_count,
                                   w->step ? w->step->name : "start", text);
-}
-
-/* Returns whether the text was not logged within the last minute, and marks it as logged. */
-static bool is_due(Work *w, const char *text) {
-        json_int_t now = (json_int_t) now_boot(), last;
-        bool due;
-
-        pthread_mutex_lock(&lock);
-        last = json_get_integer(w->reporter.logged, text, 0);
-        due = last == 0 || now - last >= (json_int_t) LOG_AGAIN_USEC;
-        if (!w->reporter.logged)
-                w->reporter.logged = json_object();
-        if (due)
-                (void) json_object_set_new(w->reporter.logged, text, json_integer(now));
-        pthread_mutex_unlock(&lock);
-        return due;
 }
 
 void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text) {

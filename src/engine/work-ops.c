@@ -215,6 +215,8 @@ static int conclude(void *world, TxnState state, Error **reterr) {
                 return 0;
 
         work_no_cancel(w);
+        if (state == TXN_ROLLED_BACK && w->plan->after_rollback)
+                w->plan->after_rollback(w);
         if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
                 etcd_note_trouble(w);
         if (!NOTES(w, engine_notes).deephaven_before)

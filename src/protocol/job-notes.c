@@ -61,6 +61,9 @@ DEFINE_RECORD(DeephavenNote, deephaven_note,
         FIELD(not_started),
         FIELD_LIST(unchecked, process_note),
         FIELD_LIST(outdated, process_note),
+        FIELD(upgrade.from),
+        FIELD(upgrade.to),
+        FIELD(upgrade.hosts, .empty = EMPTY_OMIT),
         FIELD(configuration_server_down, .empty = EMPTY_OMIT),
         FIELD(outdated_known));
 

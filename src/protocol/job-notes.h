@@ -85,6 +85,10 @@ typedef struct DeephavenNote {
         size_t n_unchecked;
         ProcessNote *outdated; /* the processes that began before their host's client files changed */
         size_t n_outdated;
+        struct { /* the installer has switched /usr/illumon/latest between these folders; NULL: it has not */
+                const char *from, *to;
+                char *const *hosts;
+        } upgrade;
         bool configuration_server_down; /* monit lists one, and none runs */
         bool outdated_known;            /* that list is complete */
 } DeephavenNote;

@@ -15,6 +15,7 @@
 #include <systemd/sd-daemon.h>
 
 #include "basic/error.h"
+#include "deephaven/cnf/cnf-undo.h"
 #include "deephaven/installer-answer.h"
 #include "election.h"
 #include "engine/history/keeper.h"
@@ -178,6 +179,19 @@ static int prove_and_report(const char *dir, int cancel_fd) {
         return EXIT_SUCCESS;
 }
 
+static int undo_cnf_and_report(char *const *words) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = cnf_undo_edit(words[0], words[1], words[2], &why);
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return EXIT_FAILURE;
+        }
+
+        return EXIT_SUCCESS;
+}
+
 static int keep_history(void) {
         _cleanup_close_ int cancel_fd = open_cancel_fd();
         _cleanup_free_ Error *why = NULL;
@@ -283,6 +297,8 @@ int main(int argc, char *argv[]) {
         }
         if (argc == 4 && streq(argv[1], "folder"))
                 return installer_answer_print(argv[2], /* need_jar= */ streq(argv[3], "jar"));
+        if (argc == 5 && streq(argv[1], "undo-cnf"))
+                return undo_cnf_and_report(argv + 2);
         if (argc >= 4 && streq(argv[1], "terminal"))
                 return terminal_exec(argv[2], argv + 3);
         if (argc == 4 && streq(argv[1], "elect")) {
@@ -300,6 +316,7 @@ int main(int argc, char *argv[]) {
                                 "       dhetcd-worker checks\n"
                                 "       dhetcd-worker elect CLUSTER-ID MEMBER-ID\n"
                                 "       dhetcd-worker folder DIRECTORY jar|-\n"
+                                "       dhetcd-worker undo-cnf DIRECTORY SHA-256 SHA-256\n"
                                 "       dhetcd-worker terminal DEVICE PROGRAM [ARGUMENT]...\n"
                                 "Started by dhetcdd; see dhetcdd(8).\n");
                 return EXIT_USAGE;

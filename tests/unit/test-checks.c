@@ -1182,6 +1182,64 @@ static void test_schedule_leaves(void **state) {
         }
 }
 
+static void test_timer_of_leaving_member(void **state) {
+        static const struct {
+                const char *words, *schedules;
+        } rows[] = {
+                { "t.timer is set to 'daily'",
+                  "{'schedules':[{'nodes':['10.0.0.2'],'state':'pending','date':'daily','timer':'t.timer'}]}" },
+                { "dhetcd unschedule two.example",
+                  "{'schedules':[{'nodes':['two.example'],'state':'pending','date':'daily','timer':'t'}]}" },
+                { NULL, "{'schedules':[{'nodes':['twofold'],'state':'pending','date':'daily','timer':'t'}]}" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                const Change set[CHANGES_MAX] = { { M "id", "77" },
+                                                  { "leaving", "77" },
+                                                  { F "hostname", "'two'" },
+                                                  { "hosts.0.facts.nights", rows[i].schedules } };
+                _cleanup_free_ char *said = messages_of("timer-left", MOMENT_REMOVAL, set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
+static void test_installer_and_etcd(void **state) {
+        _cleanup_free_ char *role = format("%d", ROLE_JOINING);
+        const struct {
+                const char *id, *words;
+                Moment moment;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "etcd-missing",
+                  "dhetcd grow",
+                  MOMENT_PREFLIGHT,
+                  { { "hosts.1.role", role }, { S "etcd", "{'no_account':true}" } } },
+                { "etcd-missing",
+                  "warned: ",
+                  MOMENT_PREFLIGHT,
+                  { { "hosts.1.role", role },
+                    { S "etcd", "{'no_program':true}" },
+                    { F "scripts_write_elsewhere", "true" } } },
+                { "etcd-missing",
+                  NULL,
+                  MOMENT_PREFLIGHT,
+                  { { "hosts.1.role", role }, { S "etcd", "{'error':'timed out'}" } } },
+                { "installer-dir", "cannot be used: gone", MOMENT_DOCTOR, { { "installer_unusable", "'gone'" } } },
+                { "not-checked",
+                  "the installer's folder",
+                  MOMENT_DOCTOR,
+                  { { "installer_unusable", "'closed'" }, { "installer_denied", "true" } } },
+                { "installer-cnf", "would fail", MOMENT_DOCTOR, { { "installer_cnf", "'it has strangers'" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of(rows[i].id, rows[i].moment, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
 static void test_living_member_is_not_replaced(void **state) {
         static const Change rows[][CHANGES_MAX] = {
                 { { M "health", "'no leader'" } },
@@ -1634,6 +1692,8 @@ int main(void) {
                 cmocka_unit_test(test_slow_disk),
                 cmocka_unit_test(test_node_of_other_side),
                 cmocka_unit_test(test_schedule_leaves),
+                cmocka_unit_test(test_timer_of_leaving_member),
+                cmocka_unit_test(test_installer_and_etcd),
                 cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_running_clients),
                 cmocka_unit_test(test_first_night_after_an_addition),

@@ -217,6 +217,10 @@ void fixture_view(json_t *description, View *ret) {
                         .refusal = read_error(description, "schedule_refusal"),
                 };
         }
+        ret->installer.unusable = pool_take(&ret->pool, read_error(description, "installer_unusable"));
+        ret->installer.denied = json_is_true(json_object_get(description, "installer_denied"));
+        ret->installer.cnf_fault = json_get_string(description, "installer_cnf");
+        ret->installer.cnf_commands = "dhetcd cnf remove";
         if (json_object_get(description, "further_node")) {
                 ret->further_nodes = pool_calloc(&ret->pool, 1, sizeof(DeephavenFacts));
                 assert_non_null(ret->further_nodes);

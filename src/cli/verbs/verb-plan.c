@@ -212,6 +212,9 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         if (use != PLAN_REFUSAL || plan.refused)
                 return show_plan(kind, &plan, json, r >= 0 ? running : "", use);
 
+        if (args.installer_dir)
+                request_set("announced-version", json_string(plan.installs ?: ""));
+
         /* A schedule shows no plan, so the installer's warnings would be seen only at night. */
         if (args.installer_dir && args.json == JSON_OFF && !args.quiet)
                 print_hazards(&plan);

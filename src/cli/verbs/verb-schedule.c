@@ -17,6 +17,7 @@
 #include "cli/pager.h"
 #include "cli/rehearsal.h"
 #include "cli/table.h"
+#include "deephaven/installer.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
@@ -162,6 +163,24 @@ static int request_installer_dir(void) {
         return args.installer_dir ? request_path("installer-dir", args.installer_dir) : EXIT_DONE;
 }
 
+/* For --no-check; otherwise plan_job() announces the version that the installer brings. */
+static void announce_version(void) {
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, args.installer_dir);
+        _cleanup_(installer_done) Installer i = {};
+        const char *version = NULL;
+
+        if (path && cluster_cnf_read(path, &i.cnf, NULL) >= 0)
+                version = installer_version(&i);
+
+        request_set("announced-version", json_string(version ?: ""));
+        if (args.json != JSON_OFF || args.quiet)
+                return;
+        if (version)
+                printf("The installer brings Deephaven %s.\n", version);
+        else
+                puts("The installer's version is unknown. The run is refused if it would change Deephaven's version.");
+}
+
 int verb_schedule(int argc, char **argv) {
         uint64_t dates[DATES], window = 0;
         int n, k;
@@ -199,6 +218,9 @@ int verb_schedule(int argc, char **argv) {
         k = args.check ? plan_job(schedule_kind(args.options), argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
+
+        if (args.installer_dir && !args.check)
+                announce_version();
 
         k = request_schedule(argv + 1);
         if (k != EXIT_DONE)

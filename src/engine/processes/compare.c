@@ -257,6 +257,27 @@ static const char *find_state(const Comparison *c, const DeephavenNote *note) {
         return DEEPHAVEN_UNKNOWN;
 }
 
+static int note_upgrade(const Comparison *c, Pool **pool, DeephavenNote *note) {
+        _cleanup_strv_ char **hosts = NULL;
+
+        for (size_t i = 0; i < c->n; i++) {
+                const char *from = c->before[i].version, *to = c->now[i].version;
+
+                if (!c->installer_ran || !from || !to || streq(from, to))
+                        continue;
+                if (strv_append(&hosts, c->before[i].host) < 0)
+                        return -ENOMEM;
+
+                note->upgrade.from = note->upgrade.from ?: basename(from);
+                note->upgrade.to = note->upgrade.to ?: basename(to);
+        }
+        if (!hosts)
+                return 0;
+
+        note->upgrade.hosts = pool_texts(pool, hosts);
+        return note->upgrade.hosts ? 0 : -ENOMEM;
+}
+
 int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
         size_t n_services = 0;
         int r;
@@ -294,7 +315,7 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
 
         ret->configuration_server_down = configuration_server_is_down(c);
         ret->state = find_state(c, ret);
-        return 0;
+        return note_upgrade(c, pool, ret);
 }
 
 /* ---- putting back ---- */

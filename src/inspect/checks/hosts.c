@@ -88,14 +88,14 @@ static Phrase *advise_installer(const View *v) {
         if (!words)
                 return NULL;
         if (v->job.leaving != 0)
-                return advise("Install etcd by hand, or with the vendor's installer",
+                return advise("Install etcd by hand, or with the installer",
                               "dhetcd cnf add --installer-dir=%s %s && dhetcd install --installer-dir=%s "
                               "--expect=etcd-setup-check",
                               dir, words, dir);
 
         return as_phrase(
                 error_new("%s. %s",
-                          advise("Install etcd by hand, or add the nodes with the vendor's installer",
+                          advise("Install etcd by hand, or add the nodes with the installer",
                                  "dhetcd grow --installer-dir=%s %s", dir, words),
                           advise("To have dhetcd-add@ run the installer too", "dhetcd setup --installer-dir=%s", dir)));
 }
@@ -123,7 +123,8 @@ void check_etcd_missing(Examiner *e) {
                 finding_message(f, "%s. The job goes on, because WritePaths= lets a vendor's script install it",
                                 list ?: "?");
         else
-                finding_message(f, "%s. %s", list ?: "?", advise_installer(e->view));
+                finding_message(f, "%s; the vendor's installer brings that. %s", list ?: "?",
+                                advise_installer(e->view));
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {

@@ -285,7 +285,7 @@ static int trust_new_ca_apply(void *world, Error **reterr) {
         if (!lacks_any(&lacking))
                 return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
-        /* A packager that fails must not have cost a restart. */
+        work_progress(w, "the new nodes unpack the package before any member restarts");
         r = unpack_early(w, reterr);
         if (r < 0)
                 return r;

@@ -27,6 +27,7 @@ const Plan plan_grow = {
         PLAN_STEPS(steps),
         ADDITION_PLAN,
         .state_free = free_members,
+        .after_rollback = install_undo_cnf,
         .missing_after_takeover = install_again_missing,
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,

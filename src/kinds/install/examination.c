@@ -144,6 +144,36 @@ static int find_jar(Work *w, Installer *i, Error **reterr) {
         return folder_inspect(installer_dir(w), /* need_jar= */ true, i, reterr);
 }
 
+static bool has_node(const CnfNodes *nodes, const CnfNode *node) {
+        STRV_FOREACH (address, node->addresses)
+                if (cnf_nodes_find(nodes, *address))
+                        return true;
+        STRV_FOREACH (spelling, node->spellings)
+                if (cnf_nodes_find(nodes, *spelling))
+                        return true;
+        return false;
+}
+
+/* The folder's file may be older than the installed one. A node may also have been dropped on purpose. */
+static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *future) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+
+        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 ||
+            cluster_cnf_nodes(cnf, &cnf_system_resolver, &installed) < 0)
+                return;
+
+        for (const CnfNode *node = installed->items; node < installed->items + installed->n; node++) {
+                const char *name = node->host && cnf_host_is_valid(node->host) ? node->host : "?";
+
+                if (!has_node(future, node))
+                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                                   "%s/" CNF_FILE " lacks the node %s (%s) of " CNF_INSTALLED
+                                   ". The installer will leave that node with its old list of members",
+                                   i->dir, name, node->addresses ? node->addresses[0] : "unresolved");
+        }
+}
+
 int install_examine(Work *w, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(installer_done) Installer i = {};
@@ -170,12 +200,13 @@ int install_examine(Work *w, Error **reterr) {
                         return r;
         }
 
-        if (OPTIONS(w, install_options).no_ssh_check)
-                return 0;
-
         r = list_future_nodes(&i, missing, &nodes, reterr);
         if (r < 0)
                 return r;
+
+        warn_of_dropped_nodes(w, &i, nodes);
+        if (OPTIONS(w, install_options).no_ssh_check)
+                return 0;
 
         return installer_ssh_check(w, &i, nodes, reterr);
 }
@@ -230,12 +261,11 @@ static int check_cnf_fits(Work *w, const Installer *i, char *const *members, Err
         return 0;
 }
 
-int install_examine_cluster(Work *w, Error **reterr) {
-        _cleanup_(installer_done) Installer i = {};
+static int check_folder_fits(Work *w, Installer *ret, Error **reterr) {
         _cleanup_strv_ char **members = NULL;
         int r;
 
-        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, ret, reterr);
         if (r < 0)
                 return r;
 
@@ -243,11 +273,33 @@ int install_examine_cluster(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = check_cnf_fits(w, &i, members, reterr);
+        return check_cnf_fits(w, ret, members, reterr);
+}
+
+int install_examine_cluster(Work *w, Error **reterr) {
+        _cleanup_(installer_done) Installer i = {};
+        int r;
+
+        r = check_folder_fits(w, &i, reterr);
         if (r < 0)
                 return r;
 
         return runs_decide(w, &i, reterr);
+}
+
+int install_examine_again(Work *w, Error **reterr) {
+        _cleanup_(installer_done) Installer i = {};
+        int r;
+
+        r = check_folder_fits(w, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = installer_refuse_upgrade(w, &i, NOTES(w, engine_notes).installs ?: "", reterr);
+        if (r < 0)
+                return r;
+
+        return install_examine(w, reterr);
 }
 
 static bool installation_is_complete(Work *w) {

@@ -8,6 +8,9 @@
 /* Finds the job's nodes that are not etcd nodes of cluster.cnf yet. Fails if "dhetcd cnf add" would refuse them. */
 int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) _must_check_;
 
+/* Repeats the checks of the job's first step, just before the installer may stop Deephaven. */
+int install_examine_again(Work *w, Error **reterr) _must_check_;
+
 /* ---- runs.c ---- */
 
 /* Decides, notes and announces how often the installer runs. The examination has judged the new nodes. */

@@ -7,6 +7,7 @@
 #include "install.h"
 
 #include "basic/advice.h"
+#include "basic/digest.h"
 #include "basic/names.h"
 #include "deephaven/vendor-scripts.h"
 #include "disk/installer-run.h"
@@ -65,14 +66,11 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
 
 /* Adds the missing nodes, and drops the generated part. "dhetcd cnf add" runs as the folder's owner, so that whoever
  * can change the folder gains no other account's rights. */
-static int update_cnf(Work *w, Installer *i, Error **reterr) {
+static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reterr) {
         _cleanup_free_ char *option = format("--installer-dir=%s", i->dir);
-        _cleanup_strv_ char **missing = NULL, **still_missing = NULL, **argv = NULL;
+        _cleanup_strv_ char **still_missing = NULL, **argv = NULL;
         int r;
 
-        r = missing_in_cnf(w, i, &missing, reterr);
-        if (r < 0)
-                return r;
         if (!missing && !i->outdated)
                 return 0;
 
@@ -212,19 +210,56 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         return 0;
 }
 
+/* For install_undo_cnf(). */
+static int note_edit(Work *w, const char *original, const Installer *i, Error **reterr) {
+        char edited[DIGEST_HEX_SIZE];
+        int r;
+
+        r = digest_bytes(i->cnf->text, strlen(i->cnf->text), edited);
+        if (r < 0)
+                return r;
+
+        r = NOTE(w, install_notes, cnf_original, original, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE(w, install_notes, cnf_edited, edited, reterr);
+}
+
 /* Edits cluster.cnf, and runs the jar, as far as either is needed. */
 static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+        _cleanup_strv_ char **missing = NULL;
+        char original[DIGEST_HEX_SIZE];
         int r;
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
         if (r < 0)
                 return r;
 
-        r = update_cnf(w, i, reterr);
+        r = digest_bytes(i->cnf->text, strlen(i->cnf->text), original);
+        if (r < 0)
+                return r;
+
+        r = missing_in_cnf(w, i, &missing, reterr);
+        if (r < 0)
+                return r;
+
+        if (missing && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
+                r = note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = update_cnf(w, i, missing, reterr);
         if (r < 0 || !i->jar)
                 return r;
 
-        return run_jar(w, i, deadline, reterr);
+        r = run_jar(w, i, deadline, reterr);
+        if (r < 0 || !missing)
+                return r;
+
+        return note_edit(w, original, i, reterr);
 }
 
 static int run_all(Work *w, bool expects, Error **reterr) {
@@ -298,7 +333,7 @@ static int prepare_apply(void *world, Error **reterr) {
 
 static void prepare_foresee(void *world, StepForecast *f) {
         f->skipped = !first_run_is_left_out(world);
-        f->why = f->skipped ? RUNS_NEXT : "no rollback undoes these changes of the installer's folder";
+        f->why = f->skipped ? RUNS_NEXT : "a rollback undoes this edit, unless the job is interrupted";
 }
 
 const Step step_prepare_installer = {
@@ -319,8 +354,10 @@ static int install_check(void *world, Error **reterr) {
         if (first_run_is_left_out(w))
                 return skip_step(reterr, NODES_ARE_READY);
 
-        /* A job that adds nodes has examined the installer in its first step. */
-        r = w->request->kind->adds ? 0 : install_examine(w, reterr);
+        if (w->request->kind->adds)
+                r = install_examine_again(w, reterr);
+        else
+                r = install_examine(w, reterr);
         if (r < 0)
                 return r;
 
@@ -397,7 +434,7 @@ const Step step_install = {
         .abandon = abandon,
 };
 
-static int left(const Work *w, int error, const char *cause, Error **reterr) {
+static int left(const Work *w, int error, const Error *cause, Error **reterr) {
         return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s. %s",
                     first_run_is_left_out(w) && NOTES(w, engine_notes).installer_began_usec == 0 ? "run" : "finish",
                     cause, advise("Run it", "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
@@ -407,23 +444,45 @@ Error *install_again_missing(Work *w) {
         Error *why = NULL;
 
         if (!NOTES(w, install_notes).complete)
-                (void) left(w, -EINTR, "the job was interrupted", &why);
+                (void) left(w, -EINTR, PLAIN("the job was interrupted"), &why);
         return why;
+}
+
+/* Returns whether only the installer's last run brings Deephaven back, after this job's first run or an earlier one. */
+static bool deephaven_awaits_last_run(const Work *w) {
+        const EngineNotes notes = NOTES(w, engine_notes);
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+
+        if (!first_run_is_left_out(w))
+                return true;
+
+        FOREACH_ITEM (host, &notes, deephaven_before)
+                if (processes_are_alive(host) || (host->error && !host->monit_down))
+                        return false;
+        return installation_is_unfinished(&earlier);
 }
 
 /* Only the job's first worker starts the installer, and not while it is being stopped. A worker that recovers the job
  * does not, since it may run on another host, or as a part of stopping the first worker. */
 static int install_again_check(void *world, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         Work *w = world;
 
         if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "it has finished");
         if (w->stop_fd < 0 || work_is_stopped(w))
-                return left(w, -ECANCELED, "the job was interrupted", reterr);
+                return left(w, -ECANCELED, PLAIN("the job was interrupted"), reterr);
+
+        if (!deephaven_awaits_last_run(w)) {
+                int r = install_examine_again(w, &why);
+
+                if (r < 0)
+                        return left(w, r, CAUSE(why, r), reterr);
+        }
 
         /* After a first run only the last one brings Deephaven back. Without it, Deephaven is running. */
         if (first_run_is_left_out(w) && w->request->deadline > 0 && now_real() >= w->request->deadline)
-                return left(w, -ETIME, "the maintenance window has ended", reterr);
+                return left(w, -ETIME, PLAIN("the maintenance window has ended"), reterr);
         return 1;
 }
 

@@ -12,4 +12,5 @@ kind_sources += files(
   'run-installer.c',
   'runs.c',
   'state.c',
+  'undo-cnf.c',
 )

@@ -109,7 +109,7 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         if (!runs || !version)
                 return -ENOMEM;
 
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+        work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : LOG_NOTICE, NULL,
                    "%s. The installer may stop Deephaven on every node, until its last run has ended. %s", runs,
                    version);
         r = NOTE(w, engine_notes, installs, installer_version(i), reterr);

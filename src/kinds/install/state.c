@@ -11,5 +11,7 @@ DEFINE_RECORD(InstallOptions, install_options,
 
 DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
+        FIELD(cnf_original, .key = "cnf-original"),
+        FIELD(cnf_edited, .key = "cnf-edited"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

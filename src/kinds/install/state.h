@@ -12,8 +12,9 @@ typedef struct InstallOptions {
 DECLARE_RECORD_PART(InstallOptions, install_options);
 
 typedef struct InstallNotes {
-        bool complete;    /* the installer has run to its end */
-        const char *runs; /* see install_describe_runs() */
+        bool complete;                         /* the installer has run to its end */
+        const char *runs;                      /* see install_describe_runs() */
+        const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
 } InstallNotes;
 DECLARE_RECORD_PART(InstallNotes, install_notes);
 

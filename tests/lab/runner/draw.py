@@ -16,13 +16,14 @@ CORE = {
     "lost host": "test_host_lost.LostOfThree.test_06_add_learner_dh2",
     "every kind": "test_kinds",
     "rights": "test_rights.Rights",
+    "the unit": "test_unit.WholePage",
     "first page": "test_setup.FiveCommands",
 }
 ROTATION = 15  # so many tests are drawn beside the core, or a few more
 
 # Seconds on a fresh machine with two cores and LABS labs at a time. No draw has an estimate beyond BUDGET.
 LABS = 4
-BUDGET = 660
+BUDGET = 690
 RESERVE = 6  # of the budget, for each test that is still to be drawn
 LAB_SECONDS = 10  # to start a lab
 ROOT_SECONDS = 30  # to unpack a root file system

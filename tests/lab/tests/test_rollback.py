@@ -13,6 +13,8 @@ MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 class Faults:
     """Run with both kinds of CA: the undo differs."""
 
+    unpacks = "unpack"  # the step that runs the packager
+
     def check_undone(self, step, inject, fix, expect=ROLLED_BACK, options=(), says=(), stopped=()):
         before, list_before = states(self.lab), members(self.lab)
         with self.lab.writer() as writer:
@@ -106,24 +108,24 @@ class Faults:
 
     # Step 5: only the new node runs these scripts.
     def test_05_unpack_server_fails(self):
-        self.script("unpack", NEW, "config_packager.unpackage-server", "half-fail")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-server", "half-fail")
 
     def test_05_unpack_client_fails(self):
-        self.script("unpack", NEW, "config_packager.unpackage-client", "fail")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-client", "fail")
 
     # Scripts that end without an error: only what they left tells.
     def test_05_unpack_server_half(self):
-        self.script("unpack", NEW, "config_packager.unpackage-server", "half")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-server", "half")
 
     def test_05_unpack_server_does_nothing(self):
-        self.script("unpack", NEW, "config_packager.unpackage-server", "stderr")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-server", "stderr")
 
     def test_05_unpack_client_half(self):
-        self.script("unpack", NEW, "config_packager.unpackage-client", "half",
+        self.script(self.unpacks, NEW, "config_packager.unpackage-client", "half",
                     says=["client/acl-rw/password differs from the file in the package"])
 
     def test_05_unpack_client_does_nothing(self):
-        self.script("unpack", NEW, "config_packager.unpackage-client", "stderr")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-client", "stderr")
 
     def test_05_unpack_leaves_a_key_that_etcd_cannot_read(self):
         script = "/usr/illumon/latest/install/config_packager.sh"
@@ -147,24 +149,24 @@ class Faults:
             self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
             self.lab.exec("dh3", ["mkdir", "-p", state])
             self.lab.exec("dh3", ["mount", "-t", "tmpfs", "-o", "size=2m", "tmpfs", state])
-            events.append(At(self, "run.unpack.before-intent", fill))
-            events.append(When(self.lab, "unpack", "undo", lambda: self.lab.exec("dh3", ["rm", f"{state}/filler"])))
+            events.append(At(self, f"run.{self.unpacks}.before-intent", fill))
+            events.append(When(self.lab, self.unpacks, "undo", lambda: self.lab.exec("dh3", ["rm", f"{state}/filler"])))
 
         def fix():
             for e in events:
                 e.done()
             self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON])
             self.lab.exec("dh3", ["umount", "-l", state])
-        self.check_undone("unpack", inject, fix, says=["No space left"])
+        self.check_undone(self.unpacks, inject, fix, says=["No space left"])
 
     # The new host is off the network just then, and back while the undo waits for it.
     def test_05_unpack_host_unreachable(self):
         events = []
 
         def inject():
-            events.append(At(self, "run.unpack.before-intent", lambda: self.lab.cut_link(NEW)))
-            events.append(When(self.lab, "unpack", "undo", lambda: self.lab.fix_link(NEW)))
-        self.check_undone("unpack", inject, lambda: [e.done() for e in events])
+            events.append(At(self, f"run.{self.unpacks}.before-intent", lambda: self.lab.cut_link(NEW)))
+            events.append(When(self.lab, self.unpacks, "undo", lambda: self.lab.fix_link(NEW)))
+        self.check_undone(self.unpacks, inject, lambda: [e.done() for e in events])
 
     # Step 6: a member is restarted so that it trusts the new CA, and does not come up.
     def test_06_trust_new_ca_member_does_not_start(self):
@@ -292,7 +294,7 @@ class Faults:
             self.lab.exec(NEW, ["rm", "-r", data])
             if not before:
                 self.lab.exec(NEW, ["rmdir", "/var/lib/etcd/dh"])
-        self.check_undone("unpack", inject, fix, says=["is not empty", "--move-data-aside"])
+        self.check_undone(self.unpacks, inject, fix, says=["is not empty", "--move-data-aside"])
 
     def look(self, data):
         """Owner, mode, time and size of all that is in it."""
@@ -387,6 +389,7 @@ class Faults:
 
 class RollbackNewCA(Faults, LabCase):
     seconds, independent = 25, True
+    unpacks = "trust-new-ca"
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "new", "client_auth": "cert"}}
 

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "cnf-undo.h"
+
+#include "basic/digest.h"
+#include "basic/fs.h"
+#include "basic/string-util.h"
+#include "cluster-cnf.h"
+
+static bool has_digest(const char *path, const char *wanted) {
+        char digest[DIGEST_HEX_SIZE];
+
+        return digest_file(path, digest) >= 0 && streq(digest, wanted);
+}
+
+/* The name of a copy begins with that of the file. Caller frees. */
+static char *find_copy(const char *path, const char *digest) {
+        const char *name = strrchr(path, '/') + 1;
+        _cleanup_free_ char *folder = strndup(path, (size_t) (name - path));
+        _cleanup_(closedirp) DIR *d = folder ? opendir(folder) : NULL;
+        const struct dirent *e;
+
+        while (d && (e = readdir(d))) {
+                _cleanup_free_ char *copy = format("%s%s", folder, e->d_name);
+
+                if (copy && strncmp(e->d_name, name, strlen(name)) == 0 && has_digest(copy, digest))
+                        return TAKE_PTR(copy);
+        }
+        return NULL;
+}
+
+int cnf_undo_edit(const char *dir, const char *edited, const char *original, Error **reterr) {
+        _cleanup_free_ char *link = format("%s/" CNF_FILE, dir), *path = NULL, *copy = NULL, *text = NULL;
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        int r;
+
+        if (!link)
+                return -ENOMEM;
+
+        path = realpath(link, NULL);
+        if (!path)
+                return fail(reterr, -errno, "%s: %s", link, strerror(errno));
+
+        copy = find_copy(path, original);
+        if (!copy)
+                return fail(reterr, -ENOENT, "the copy of %s from before the edit was not found", path);
+
+        r = cluster_cnf_read(copy, &cnf, reterr);
+        if (r < 0)
+                return r;
+
+        r = cluster_cnf_add(cnf, &(CnfAddition){}, &text, reterr);
+        if (r < 0)
+                return r;
+
+        if (!has_digest(path, edited))
+                return fail(reterr, -EBUSY, "somebody has changed %s meanwhile", path);
+
+        r = replace_file_durable(path, text, strlen(text));
+        if (r < 0)
+                return fail(reterr, r, "%s cannot be written: %s", path, strerror(-r));
+        return 0;
+}

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* After a rollback the installer's cluster.cnf has etcd nodes that are no members, so the next installation by hand
+ * would stop Deephaven and fail. As long as master_install.sh has not begun, the job can undo its own edit. */
+
+#include "basic/digest.h"
+#include "disk/installer-run.h"
+#include "folder.h"
+#include "install.h"
+#include "run-installer.h"
+#include "state.h"
+#include "systemd/host-state.h"
+
+#define UNDO_TIMEOUT (5 * 60 * USEC_PER_SEC)
+
+/* These programs also run after a cancellation. */
+static int run_as_owner(Work *w, const char *name, const Installer *i, const char *const *argv, uint64_t deadline,
+                        Error **reterr) {
+        _cleanup_(program_end_done) ProgramEnd end = {};
+
+        return program_run(w, &(Program){ name, i, argv, deadline, .is_query = true }, &end, reterr);
+}
+
+static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
+        static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
+        const char *const undo[] = {
+                worker, "undo-cnf", installer_dir(w), notes->cnf_edited, notes->cnf_original, NULL
+        };
+        uint64_t deadline = now_boot() + UNDO_TIMEOUT;
+        _cleanup_(installer_done) Installer i = {};
+        char digest[DIGEST_HEX_SIZE];
+        int r;
+
+        r = folder_inspect(installer_dir(w), /* need_jar= */ true, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = digest_bytes(i.cnf->text, strlen(i.cnf->text), digest);
+        if (r < 0)
+                return r;
+        if (!streq(digest, notes->cnf_edited))
+                return fail(reterr, -EBUSY, "somebody has changed the file meanwhile");
+
+        r = run_as_owner(w, PROGRAM_CNF, &i, undo, deadline, reterr);
+        if (r < 0)
+                return r;
+
+        /* The generated scripts name the nodes too. */
+        r = run_as_owner(w, PROGRAM_JAR, &i, (const char *const[]){ "java", "-jar", i.jar, NULL }, deadline, reterr);
+        if (r < 0)
+                return r;
+
+        installer_done(&i);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+        if (i.jar)
+                return fail(reterr, -EUCLEAN, "the jar has not generated the scripts again");
+        return 0;
+}
+
+static void undo_and_report(Work *w, const InstallNotes *notes) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = undo_edit(w, notes, &why);
+        if (r < 0)
+                work_event(w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
+                           "The job's edit of %s/" CNF_FILE " could not be undone: %s", installer_dir(w),
+                           error_text(why, r));
+        else
+                work_progress(w, "the job's edit of %s/" CNF_FILE " is undone", installer_dir(w));
+}
+
+void install_undo_cnf(Work *w) {
+        const InstallNotes notes = NOTES(w, install_notes);
+
+        if (!notes.cnf_edited || NOTES(w, engine_notes).installer_began_usec > 0 || txn_is_reverted(w->transaction))
+                return;
+
+        if (w->stop_fd < 0) { /* A recovery only ends the programs that the first worker has left. */
+                (void) (program_stop_all(w, NULL) < 0);
+                return;
+        }
+        if (NOTES(w, engine_notes).given_up || host_goes_down())
+                return;
+
+        undo_and_report(w, &notes);
+
+        /* A file that is newer than the record would look like a run of the installer that a person has begun. */
+        (void) (installer_run_renew(w->job, NULL) < 0);
+}
