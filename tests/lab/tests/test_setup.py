@@ -119,7 +119,7 @@ class SetupCase(LabCase):
 
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
 class FiveCommands(SetupCase):
-    """The commands are those of getting-started.md, and README.md has the same first five. The first builds the
+    """The commands are those of getting-started.md, and README.md has the same first six. The first builds the
     package, as the lab has done; tests/lab/vendor-systems types it. Only the time of the schedule and the job's ID
     differ from what is printed for Ubuntu."""
 
@@ -131,18 +131,18 @@ class FiveCommands(SetupCase):
         self.page = FIRST_PAGE.read_text()
         self.assertLess(len(self.page.split()), 680)
         readme = re.findall(BLOCKS, (paths.TREE / "README.md").read_text())
-        self.assertIn("\n".join(first_commands("rpm")[:5]) + "\n", readme)
+        self.assertIn("\n".join(first_commands("rpm")[:6]) + "\n", readme)
         build, *others = first_commands("deb")
         self.assertEqual(build, "contrib/build-package")
         return others
 
-    def on_monday(self, listing, journal, cluster):
+    def on_monday(self, journal, show, cluster):
         """The page and the mail name the same shell for their commands."""
         shell = re.search(r"in a root shell \(`(.*?)`\)", self.page)[1]
         self.assertIn(f"in a root shell ({shell})", self.mailed("dh1"))
         job = self.newest_job()["job"]
-        self.assertIn(job, self.type(f"{shell} {listing}"))
-        said = self.type(f"{shell} {journal}".replace("=JOB", f"={job}"))
+        self.assertIn("The original tarball", self.type(f"{shell} {show}".replace("JOB", job)))
+        said = self.type(f"{shell} {journal}")
         self.assertIn("--no-pager", journal)  # a pager would cut each line before the name of who asked
         for words in ("alice", f"Job {job} is done"):
             self.assertIn(words, said)
@@ -155,7 +155,7 @@ class FiveCommands(SetupCase):
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
 
     def test_from_nothing_to_the_mail(self):
-        install, setup, rehearse, schedule, *monday = self.read_commands()
+        install, setup, rehearse, start, schedule, *monday = self.read_commands()
         self.lab.all(lambda host: host.exec(["sh", "-ec", SERVICE_USER]))
         self.prepare()
         self.lab.all(lambda host: host.exec(["rm", "-r", "/etc/dhetcd"]))
@@ -174,8 +174,8 @@ class FiveCommands(SetupCase):
         self.assertIn("Afterwards: 3 voting members.", said)
         self.assertIn("that outage is not included", said)
         self.assertEqual(said.count("Password for sudo"), 1)
-        self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 40)
-        self.assertEqual([line.strip() for line in said.splitlines()[-2:]], [rehearse, schedule])
+        self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 44)
+        self.assertEqual(re.findall(r"(?m)^  (sudo .*)", said), [rehearse, schedule, start])
         self.assertIn("expected to succeed", self.type(rehearse))
         self.assertRegex(self.type(schedule), "(?s)It installs the present version again.*Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
@@ -189,6 +189,8 @@ class FiveCommands(SetupCase):
         self.assert_voters(3)
         self.lab.check_clients(complete=True)
         self.on_monday(*monday)
+        self.type(start)
+        self.assertIn("already in the etcd cluster", self.newest_job()["text"])
         self.assertIn("already set up", self.type(setup))
         self.assertIn("The access is revoked.", self.type("dhetcd setup --remove --all"))
         self.assertEqual(self.sh("dh2", "find /tmp /var/tmp /home -name 'dhetcd*.deb'").stdout, "")
