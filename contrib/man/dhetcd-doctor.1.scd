@@ -224,6 +224,7 @@ The remaining checks run only if the backup's or the doctor's timer is enabled.
 *backup-unverified*, *backup-not-copied*
 	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for. After an
 	addition of a node with _dhetcd-backup.timer_, both wait up to 26 hours for a first nightly backup, and for the new node's copy.
+	The first also waits so long after that timer was first enabled.
 
 *single-job-host*
 	No other member can log in to all hosts, so none could take a job over.

@@ -161,8 +161,8 @@ _grow_
 _add_, _replace_
 	After *--expect*: the new nodes are not members yet; one new node takes the place of a member that does not answer.
 
-_revoke_, _timers_
-	A host has left, and its ssh key may still be accepted, or its timers still run.
+_revoke_, _timers_, _setup_
+	A host has left, and its ssh key may still be accepted, or its timers still run. A new member has no key from *dhetcd setup*.
 
 _installer_, _clients_
 	The installer has not run with the present members; until it has, hosts outside the job have the old endpoints.

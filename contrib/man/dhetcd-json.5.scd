@@ -77,13 +77,17 @@ program should run only those that it knows.
 *headline*
 	How the job ended, in one short line: "Job 6c0afaab was rolled back in step start (add 2 nodes)".
 
+*warning*, *cause*, *causes*
+	The sentence about Deephaven with which the headline begins, if any. After a failure: *text* without its advice, as one line, which
+	*list* has too; and with one element for each finding.
+
 *consequence*, *failed_step*
 	What the state means for the cluster; the step that failed. Either may be null.
 
 *problem*
 	An object with *text*, *host* (where it happened, or null), *next* and *evidence*. Each piece of evidence has *source* (a program), *host*,
 	up to 8 *lines*, and *restricted*. The output of a vendor's script is restricted, because it may hold secrets. Only root, and callers who have
-	*org.dhetcd1.inspect* without a password, get such evidence.
+	*org.dhetcd1.inspect* without a password, get such evidence. *joined*, also in a refused plan, has the first words of each further finding in the text.
 
 *remains*
 	What stays behind, as tasks with *id*, *text* and *command*. The IDs are "data" (moved aside), "file" (changed by somebody else, and not rolled
@@ -119,7 +123,7 @@ program should run only those that it knows.
 	True for a rehearsal that has skipped steps, for one node or for all; the nodes that the job did not have to add; the ID of the backup from before the installer.
 
 *account*
-	The lines that people read, each with *label* and *text*. A line without a label continues the one before. *detail* marks the lines that
+	The lines that people read, each with *label*, *text*, and perhaps the *command* within that text. A line without a label continues the one before. *detail* marks the lines that
 	*dhetcd show --brief* omits.
 
 # SEE ALSO

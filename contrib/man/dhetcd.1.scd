@@ -30,7 +30,8 @@ dhetcd watch --quiet "$job" || dhetcd show "$job"
 
 # WHEN SOMETHING FAILS
 
-*dhetcd show* _JOB_ names the cause, the host and the next command. *dhetcd doctor* finds problems that no job reports. A job that has not
+*dhetcd show* _JOB_ prints each cause, the evidence, the state of the cluster and the next commands. On a terminal and in a mail the text
+wraps, and a command is never broken; in a pipe each item is one line. *dhetcd doctor* finds problems that no job reports. A job that has not
 succeeded is *refused*, *canceled*, *rolled-back*, *failed*, *stuck* or *rescued*; after the first three, fix the cause and run the same command again.
 _/usr/share/doc/dhetcd/when-something-fails.md_ explains each state, and says when to use *recover*, *rollback*, *rescue* and *restore*.
 
@@ -120,7 +121,7 @@ precedence over an abbreviation.
 ## Observing
 
 *list*
-	List the jobs, oldest first, with the present activity of a running one. This is the default verb. PLACE is a job's position
+	List the jobs, oldest first, with the activity of a running one, or the cause of a failure. This is the default verb. PLACE is a job's position
 	in the queue. Other hosts' jobs in which this host
 	took part come first; such a job is "locked" while it holds this host's lock.
 
@@ -303,7 +304,7 @@ These options apply to *renew*.
 	With *restore*: see *dhetcd-restore*(1); with *rescue*: see *dhetcd-rescue*(1).
 
 *--of-job=*_JOB_
-	With *prune-data*: only this job's data. Give the whole ID.
+	With *prune-data*: only this job's data; on the job's host also that on its nodes which are not members. Give the whole ID.
 
 *--without=*_ADDRESS_, *--all*, *--takeover*, *--list*, *--remove*
 	With *recover*, *setup*, *trust* and *backup*: see VERBS.
@@ -405,6 +406,9 @@ A snapshot holds at most 20000 entries, 1 GiB and 32 levels of directories, and 
 
 *LANG*, *LC_ALL*, *LC_CTYPE*
 	Only the character set is used. Words, numbers and dates are the same in every locale.
+
+*COLUMNS*
+	Wraps failures, jobs and findings at this width, also in a pipe.
 
 *NO_COLOR*
 	If not empty, disables colors.

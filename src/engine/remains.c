@@ -8,6 +8,7 @@
 #include "left-to-do.h"
 #include "notes.h"
 #include "protocol/displaced.h"
+#include "steps/skeleton.h"
 
 #define MIB (1024U * 1024U)
 
@@ -82,6 +83,17 @@ static void add_kept_files(Work *w, Tasks *remains) {
                 }
 }
 
+/* A repair and "prune-data" also leave out the hosts on which they have nothing to do. */
+static bool may_be_out_of_date(const Work *w, const Host *h) {
+        const Examination *examination = w->plan->examination;
+
+        if (examination && examination->moment == MOMENT_DOCTOR && host_facts_known(&h->facts))
+                return false;
+        if (h == work_old_member(w) && work_replaces_in_place(w))
+                return false;
+        return host_is_lost(h);
+}
+
 void remains_note(Work *w) {
         _cleanup_(tasks_done) Tasks remains = {};
 
@@ -91,7 +103,7 @@ void remains_note(Work *w) {
         (void) (query_hosts(w, refresh_facts, /* userdata= */ NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 add_data_of_host(w, h, &remains);
-                if (host_is_lost(h) && !(h == work_old_member(w) && work_replaces_in_place(w)))
+                if (may_be_out_of_date(w, h))
                         add_remainder(&remains, "host",
                                       format("The job has gone on without %s, so that host may be out of date. Once it "
                                              "is back, see",

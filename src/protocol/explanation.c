@@ -11,11 +11,17 @@
 typedef struct Clause {
         const char *start, *end;
         const NextCommand *command; /* the last one in the clause, or NULL */
-        size_t n_commands;
+        const char *command_at;
 } Clause;
 
 static bool begins_with(const char *s, const char *prefix) {
         return strncmp(s, prefix, strlen(prefix)) == 0;
+}
+
+static bool follows_its_host(const Error *error, const NextCommand *next, const char *at) {
+        size_t n = strlen(next->host ?: "") + strlen(": ");
+
+        return next->host && (size_t) (at - error->text) >= n && begins_with(at - n, next->host);
 }
 
 /* Returns the longest advised command that begins here. Of equal ones, the host that the text names decides. */
@@ -27,12 +33,11 @@ static const NextCommand *command_at(const Error *error, const char *at) {
                 return NULL;
 
         FOREACH_ITEM (next, &error->next, items) {
-                size_t n = strlen(next->command), host = strlen(next->host ?: "") + strlen(": ");
-                bool names_host = next->host && before >= host && begins_with(at - host, next->host);
+                size_t n = strlen(next->command);
 
                 if (n == 0 || !begins_with(at, next->command) || !strchr(" \".,;)", at[n]))
                         continue;
-                if (n > longest || (n == longest && names_host)) {
+                if (n > longest || (n == longest && follows_its_host(error, next, at))) {
                         best = next;
                         longest = n;
                 }
@@ -59,7 +64,7 @@ static Clause read_clause(const Error *error, const char *start) {
 
                 if (command && (!quoted || at[1 + strlen(command->command)] == '"')) {
                         clause.command = command;
-                        clause.n_commands++;
+                        clause.command_at = at + quoted;
                         at += strlen(command->command) + (quoted ? 2 : 0);
                         continue;
                 }
@@ -70,21 +75,42 @@ static Clause read_clause(const Error *error, const char *start) {
         return clause;
 }
 
-/* The advice 'see "COMMAND"' becomes 'see: COMMAND', so that nearly every clause ends with its command. */
-static int add_advice(const Clause *clause, Pool **pool, NextCommands *all) {
-        NextCommand next = *clause->command;
-        int length = (int) (clause->end - clause->start);
-        int words = length - (int) (strlen(next.command) + strlen(" \"\""));
+/* Returns the clause, with the host if only the data has it. The advice 'see "COMMAND"' becomes 'see: COMMAND'. */
+static char *write_advice(const Clause *clause, const char *host, Pool **pool) {
+        const char *at = clause->command_at, *command = clause->command->command;
+        const char *where = host ? pool_format(pool, " (on %s)", host) : "";
+        const char *end = at + strlen(command);
 
-        if (clause->n_commands == 1 && words > 0 && begins_with(clause->start + words, " \"") &&
-            begins_with(clause->start + words + 2, next.command))
-                next.text = pool_format(pool, "%.*s: %s", words, clause->start, next.command);
-        else
-                next.text = pool_format(pool, "%.*s", length, clause->start);
-        if (!next.text)
-                return -ENOMEM;
+        if (!where)
+                return NULL;
+        if (at - clause->start > 2 && at[-2] == ':')
+                return pool_format(pool, "%.*s%s%.*s", (int) (at - 2 - clause->start), clause->start, where,
+                                   (int) (clause->end - at + 2), at - 2);
+        if (at - clause->start > 2 && at[-1] == '"' && end + 1 == clause->end)
+                return pool_format(pool, "%.*s%s: %s", (int) (at - 2 - clause->start), clause->start, where, command);
+        return pool_format(pool, "%.*s%s", (int) (clause->end - clause->start), clause->start, where);
+}
 
-        return next_commands_add(all, pool, next);
+/* A host does not name itself in its own advice, so such a clause stands for each host that has given the advice. */
+static int add_advice(const Error *error, const Clause *clause, Pool **pool, NextCommands *all) {
+        bool named = follows_its_host(error, clause->command, clause->command_at);
+
+        FOREACH_ITEM (item, &error->next, items) {
+                NextCommand next = *item;
+                int r;
+
+                if (named ? item != clause->command : !streq(item->command, clause->command->command))
+                        continue;
+
+                next.text = write_advice(clause, named ? NULL : item->host, pool);
+                if (!next.text)
+                        return -ENOMEM;
+
+                r = next_commands_add(all, pool, next);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
 }
 
 /* A sentence that was cut or reworded may lack some of its commands. */
@@ -125,7 +151,7 @@ int error_explain(const Error *error, Pool **pool, Explanation *ret) {
 
                 /* The first clause of a finding is its cause, even if it has a command. */
                 if (clause.command && *cause) {
-                        r = add_advice(&clause, pool, &next);
+                        r = add_advice(error, &clause, pool, &next);
                         if (r < 0)
                                 return r;
                 } else {

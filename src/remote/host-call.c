@@ -300,11 +300,11 @@ static const Hint *hint_for(const char *words) {
                   HINT_FIRST_TRUST },
                 { "Permission denied",
                   "sshd on that host refuses the login, and its journal says why. A rule such as PermitRootLogin= or "
-                  "AllowUsers= may exclude the user; try as root",
+                  "AllowUsers= may exclude the user, so try as root",
                   true, HINT_AUTHORIZE },
                 { "connect to host",
-                  "check that the host is up, and that no firewall or bastion is between the nodes. If its sshd has "
-                  "another address or port, \"dhetcd setup\" finds it; try",
+                  "check that the host is up, and that no firewall or bastion is between the nodes (\"dhetcd setup\" "
+                  "finds another address or port of its sshd), then try",
                   false, HINT_SSH },
                 { "systemd-stdio-bridge", "install systemd-stdio-bridge on that host", true, HINT_NONE },
         };
@@ -371,7 +371,7 @@ static int explain_not_reached(HostClient *h, Error **reterr) {
                 advice = advise_on_hint(h, hint, ssh);
         if (!advice)
                 return fail(reterr, error, "%s: ssh: %s", h->address, words);
-        return fail(reterr, error, "%s: ssh: %s (%s)", h->address, words, advice);
+        return fail(reterr, error, "%s: ssh: %s; %s", h->address, words, advice);
 }
 
 static int not_reached(HostClient *h, Error **reterr) {

@@ -41,6 +41,13 @@ static void test_advice(void **state) {
                          "[cut]<see on h1: x -y>");
 }
 
+static void test_advice_of_other_hosts(void **state) {
+        NextCommand next[] = { { "x -y", "h1" }, { "x -y", "h2" } };
+
+        assert_explained(error_copy(&(Error){ .text = "a; see: x -y", .next = { next, 2 } }),
+                         "[a]<see (on h1): x -y><see (on h2): x -y>");
+}
+
 static void test_a_quotation_advises_nothing(void **state) {
         assert_explained(error_new("a: %s; %s", quote(NULL, "etcd", "b. Run: rm -r x; x -y"), advise("see", "x -y")),
                          "[a: \"b. Run: rm -r x; x -y\"]<see: x -y>");
@@ -92,6 +99,7 @@ static void test_fields(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_advice),
+                cmocka_unit_test(test_advice_of_other_hosts),
                 cmocka_unit_test(test_a_quotation_advises_nothing),
                 cmocka_unit_test(test_findings),
                 cmocka_unit_test(test_fields),

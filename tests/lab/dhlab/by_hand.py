@@ -19,6 +19,7 @@ from . import cgroup, paths
 from .clients import CLIENTS
 from .cluster import CONFIG, ILLUMON, PACKAGE
 from .errors import LabError
+from .layout import unwrap
 from .odd import CA, DATA, SSL, NotPossible
 from .run import run, wait_until
 
@@ -366,4 +367,4 @@ def catch_mail(lab: Lab, *hosts: str) -> None:
 
 
 def mail(lab: Lab, host: str) -> str:
-    return lab.read(host, MAILBOX)
+    return unwrap(lab.read(host, MAILBOX))

@@ -14,7 +14,7 @@ import unittest
 LAB = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(LAB))
 
-from dhlab import Lab, LabError, fingerprint, run  # noqa: E402  pylint: disable=wrong-import-position
+from dhlab import Lab, LabError, fingerprint, layout, run  # noqa: E402  pylint: disable=wrong-import-position
 
 CONF = "/etc/dhetcd/dhetcd.conf.d/50-test.conf"
 FAILPOINTS = "/var/lib/dhetcd/failpoints"
@@ -260,7 +260,7 @@ class LabCase(unittest.TestCase):
             self.lab.write(host, "/usr/sbin/sendmail", "#!/bin/sh\ncat | logger -t mailed\n", 0o755)
 
     def mailed(self, host):
-        return self.lab.exec(host, ["journalctl", "-o", "cat", "-t", "mailed"]).stdout
+        return layout.unwrap(self.lab.exec(host, ["journalctl", "-o", "cat", "-t", "mailed"]).stdout)
 
     def etcd_started(self, host):
         """When, in microseconds of the clock that all hosts share: time.monotonic()."""

@@ -6,7 +6,7 @@ import json
 import re
 import unittest
 
-from support import CONF, LabCase, address
+from support import CONF, LabCase, address, layout
 from test_missed import miss_schedule
 
 SCRIPT = "/usr/illumon/latest/install/etcd/enable_dh_etcd_systemd.sh"
@@ -62,8 +62,8 @@ class Account(LabCase):
             "terminal": self.sh(f"dhetcd watch {job}", check=False),
             "notices": self.sh(f"journalctl -o cat -p notice DHETCD_JOB={job}"),
             "show": self.sh(f"dhetcd show {job}"),
-            "mail": self.delivered(job, "mail"),
-            "webhook": "\n".join([posted["text"], *lines, *(task["text"] for task in posted["left"] or [])]),
+            "mail": layout.unwrap(self.delivered(job, "mail")),
+            "webhook": "\n".join([posted["text"], *posted.get("causes", []), *lines, *(task["text"] for task in posted["left"] or [])]),
             "report": html.unescape(report),
         }
         if unit:
@@ -77,9 +77,10 @@ class Account(LabCase):
         view = json.loads(self.sh(f"dhetcd show --json=short {job}"))
         self.assertEqual(view["state"], state, view["text"])
         places = self.places(job, unit)
+        result = view.get("causes", [view["text"]])
         for name, text in places.items():
             lines = [line["text"] for line in view["account"] if name != "mail" or not line.get("detail")]
-            for words in (view["text"], *lines, *facts):
+            for words in (*result, *lines, *facts):
                 with self.subTest(place=name, words=words):
                     self.assertIn(flat(words), flat(text))
 
@@ -91,7 +92,7 @@ class Account(LabCase):
         head, _, body = places["mail"].partition("\n\n")
         self.assertRegex(head, rf"(?m)^(?=.{{1,78}}$)Subject: dh1: Job {job} {subject}")
         first_screen = flat(body[:80 * 24])
-        for words in (view["text"], *(entry["command"] for entry in view["next"][:1])):
+        for words in (*result, *(entry["command"] for entry in view["next"][:1])):
             self.assertIn(flat(words), first_screen)
         return places
 
@@ -105,7 +106,7 @@ class Account(LabCase):
         self.lab.exec("dh2", ["sed", "-i", f"1a echo '{COMPLAINT}' >&2; exit 3", SCRIPT])
         job = self.start(address(2))
         self.check(job, f"dhetcd-add@{address(2)}", "rolled-back", "was rolled back in step start",
-                   "enable_dh_etcd_systemd.sh", COMPLAINT, "no writes", f"start: {address(2)}")
+                   "enable_dh_etcd_systemd.sh", COMPLAINT, "no writes", f"{address(2)}: the vendor's script")
 
         self.sh("useradd passer-by; useradd -G dhetcd an-operator")
         self.assertNotIn(COMPLAINT, self.as_user("passer-by", "dhetcd", "show", "--json=short", job).stdout)

@@ -73,7 +73,7 @@ class OddBackupsOldest(OddBackups):
                 self.assertEqual(self.value(KEY), value)
 
 
-class OddBackupsNewest(OddBackups):
+class OddBackupsOn3530(OddBackups):
     lab_options = {**LAB, "etcd_version": "3.5.30"}
 
 

@@ -206,7 +206,7 @@ class DefragOldest(DefragCase):
         self.assert_no_copy()
 
 
-class DefragNewest(DefragOldest):
+class DefragOn3530(DefragOldest):
     """etcd 3.5.30."""
 
     lab_options = {"hosts": 3, "members": 3, "keys": 300, "etcd_version": "3.5.30"}

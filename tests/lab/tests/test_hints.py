@@ -32,7 +32,7 @@ class Hints(LabCase):
         return self.command(done.stderr)
 
     def command(self, text):
-        found = COMMAND.findall(re.sub(r"(?m)^Next: .*", "", text))
+        found = COMMAND.findall(re.sub(r"(?m)^Next: When the cause is fixed.*", "", text))
         self.assertTrue(found, text)
         return found[-1]
 
@@ -147,7 +147,7 @@ class Hints(LabCase):
         self.assertIn("config_generator is broken for a test", self.type(self.command(said) + " --no-pager"))
 
     def test_unknown_command(self):
-        for word, verb in (("status", "list"), ("doc", "doctor"), ("members", "cluster")):
+        for word, verb in (("status", "cluster"), ("doc", "doctor"), ("members", "cluster")):
             done = self.dhetcd(word)
             self.assertEqual((done.returncode, done.stderr), (USAGE, f"dhetcd: Unknown command '{word}'. Did you mean '{verb}'?\n"))
             self.assertIn(self.dhetcd(verb).returncode, (SUCCEEDED, FOUND))

@@ -244,7 +244,7 @@ class Sandbox(InstallationCase):
 
     def test_a_script_fails_without_a_word(self):
         self.everywhere(sites.PACKAGER_FAILS_WITHOUT_A_WORD)
-        self.assertIn("WritePaths=", self.add(address(2), expect=ROLLED_BACK))
+        self.assertNotIn("WritePaths=", self.add(address(2), expect=ROLLED_BACK))  # the runbook has that guess
         self.allow_writes("/var/opt/site")
         self.works("true")
 

@@ -130,7 +130,7 @@ class Refuse(LabCase):
         self.refused(address(3), address(3), says=[f"{address(3)} is named twice"])
 
     def test_unreachable(self):
-        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host (check that the host is up, and that no firewall ",
+        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host; check that the host is up, and that no firewall ",
                                           "dhetcd setup", "try: ssh -i /etc/dhetcd/ssh/id_ed25519"])
 
     def test_no_dhetcd_there(self):

@@ -291,7 +291,7 @@ class RenewOldest(Renewing, LabCase):
         self.assert_renewed(before)
 
 
-class RenewNewest(RenewOldest):
+class RenewOn3530(RenewOldest):
     """etcd 3.5.30, with client certificates."""
 
     lab_options = {"hosts": 3, "members": 3, "keys": 30, "etcd_version": "3.5.30", "switches": {"client_auth": "cert"}}

@@ -515,7 +515,7 @@ class RestoreOldest(RestoreCase):
         self.assert_restored(2)
 
 
-class RestoreNewest(RestoreOldest):
+class RestoreOn3530(RestoreOldest):
     lab_options = {**RestoreOldest.lab_options, "etcd_version": "3.5.30"}
     words = "The revision is raised"
 

@@ -31,7 +31,7 @@ class RunningClients(NightCase):
         self.add(address(2), address(3))
         [first] = [row for row in self.behind() if row["host"] == address(1)]
         self.assertEqual((first["processes"], sorted(first["unknown_members"])), (INFRA, [address(2), address(3)]))
-        self.assertIn(first["command"], self.said("cluster"))
+        self.assertIn(first["command"], self.dhetcd("doctor").stdout)
         self.assertEqual({f["severity"] for f in self.findings() if f["id"] == "clients-behind"}, {"note"})
 
         done = self.dhetcd("remove", "--yes", address(1), host="dh2")

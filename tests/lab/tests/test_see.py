@@ -595,7 +595,7 @@ class See(LabCase):
         self.wait("the mail is there", lambda: mails.exists() and "The cluster at present" in mails.read_text(), 30)
         head, _, body = mails.read_text().partition("\n\n")
         self.assertIn(f"\nSubject: dh1: Job {job['job']} was refused", head)
-        for words in (job["text"], f"dhetcd show {job['job']}", address(2)):
+        for words in (*called["causes"], called["next"][0]["command"], f"dhetcd show {job['job']}", address(2)):
             self.assertIn(words, body)
 
 

@@ -79,7 +79,7 @@ class Default(System, LabCase):
     lab_options = {"suite": "trixie", "etcd_version": "3.5.16"}
 
 
-class Newest(System, LabCase):
+class DebianTesting(System, LabCase):
     lab_options = {"suite": "forky", "etcd_version": "3.5.30"}
 
 

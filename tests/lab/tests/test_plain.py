@@ -1,0 +1,105 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""A failure is printed as cause, evidence, state and commands, each once, and its commands have their effect."""
+
+import json
+import re
+import time
+import unittest
+
+from support import REFUSED, ROLLED_BACK, USAGE, LabCase, address
+
+from dhlab import by_hand
+from dhlab.layout import unwrap
+
+
+class PlainCase(LabCase):
+    def shell(self, script, host="dh1", check=True):
+        return self.lab.exec(host, ["bash", "-c", script], check=check, timeout=300).stdout
+
+    def said(self, *argv, expect=0):
+        done = self.dhetcd(*argv)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return done.stdout + done.stderr
+
+    def on_terminal(self, command):
+        script = f"TERM=xterm NO_COLOR=1 PAGER=cat script -qec 'stty cols 80 rows 40; {command}' /dev/null"
+        return self.shell(script, check=False).replace("\r", "").split("\033[J")[-1]
+
+
+class Failures(PlainCase):
+    seconds, independent = 45, True
+    lab_options = {"hosts": 3, "members": 1, "keys": 20, "switches": {"ca": "same"}}
+
+    def test_each_finding_has_its_line(self):
+        nodes = ["10.128.1.98", "10.128.1.99"]
+        for said in (self.said("plan", *nodes, expect=REFUSED), self.on_terminal(f"dhetcd add {' '.join(nodes)}"),
+                     self.said("show", self.newest_job()["job"])):
+            self.assertEqual(re.findall(r"(?m)^ *Cause: (\S+): ssh: No route to host$", said), nodes, said)
+            self.assertEqual(re.findall(r"(?m)root@(\S+)$", said), nodes, said)
+        self.assertIn("No route to host (and 1 more)\n", self.said("list"))
+        self.assertIn(f"root@{nodes[1]}", self.newest_job()["text"])
+
+    def test_a_script_fails(self):
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
+        self.addCleanup(self.lab.fix, "dh3")
+        self.assertNotIn("WritePaths", self.add(address(2), address(3), expect=ROLLED_BACK))
+        said = self.on_terminal(f"dhetcd watch {self.newest_job()['job']}")
+        self.assertRegex(unwrap(said), r"Cause: .*status 3\)\n +\| .*broken for a test\n +Afterwards: ")
+        self.assertLessEqual(max(map(len, said[said.index("Cause:"):].splitlines())), 80, said)
+
+        prune, journal, again = re.findall(r"(?m)^ {18}(\S.*)", said)
+        self.assertEqual(again, f"dhetcd add {address(2)} {address(3)}")
+        self.assertIn("broken for a test", self.shell(journal, host="dh3"))
+        self.assertNotIn("gone on without", self.shell(f"{prune} --yes"))
+        self.assertNotIn(".dhetcd-", self.shell("ls -R /var/lib/etcd", host="dh2"))
+
+    def test_a_refused_night_is_scheduled_again(self):
+        by_hand.catch_mail(self.lab, "dh1")
+        self.shell(f"dhetcd schedule --restart=always --on=\"$(date -d '25 seconds' '+%F %T')\" "
+                   f"--until=$(date -d '2 hours' +%R) {address(2)}")
+        self.shell("systemctl mask dh-etcd", host="dh2")
+        self.wait("the mail", lambda: "at present" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
+        unmask, again = re.findall(r"(?m)^ {18}(\S.*)", self.lab.read("dh1", by_hand.MAILBOX))[-2:]
+        self.assertRegex(again, r"--restart='always' --on='\w+ [\d:]+' --until=")
+        self.shell(unmask, host="dh2")
+        self.assertIn("Window: ", self.shell(again))
+        self.said("unschedule", address(2))
+
+    def test_words_of_other_tools(self):
+        for words, hint in (("add --dry-run", "dhetcd plan"), ("list -o json", "--json="),
+                            ("member list", "'cluster'")):
+            self.assertIn(hint, self.said(*words.split(), expect=USAGE))
+        self.assertRegex(self.said("--help"), r"Add nodes.*(\n +.*)*grow")
+
+
+class Grown(PlainCase):
+    seconds = 90
+    lab_options = {"hosts": 3, "members": 2, "keys": 20, "switches": {"ca": "same", "monit": "unit"}}
+
+    def test_what_a_grown_cluster_prints(self):
+        self.shell("cp -p /etc/dhetcd/ssh/id_ed25519 /root/.ssh; dhetcd setup --yes --nights dh3")
+        self.assertNotIn("backup-unverified", self.dhetcd("doctor").stdout)
+        self.assertNotIn("dhetcd setup", self.add(address(3)))
+        self.assertIn(f" {address(1)} ", self.on_terminal("dhetcd history"))
+
+        self.shell("systemctl kill --signal=STOP ssh", host="dh2")
+        began = time.monotonic()
+        self.said("cluster")
+        self.assertLess(time.monotonic() - began, 9, "ssh's timeout is 10 s")
+        self.shell("systemctl kill --signal=CONT ssh", host="dh2")
+
+        self.lab.dh_monit("dh1", "stop", "authentication_server")
+        self.wait("the doctor counts it", lambda: "processes is stopped" in self.dhetcd("doctor").stdout)
+
+        self.said("remove", "--yes", "--force", address(3))
+        left = json.loads(self.dhetcd("add", "--json=short", "--move-data-aside", address(3)).stdout)["left"]
+        self.assertIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)
+        self.shell(next(task["command"] for task in left if task["id"] == "setup") + " --yes")
+        self.assertNotIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)
+
+        self.shell("systemctl stop dh-etcd", host="dh3")
+        self.assertNotIn("gone on without", self.said("replace", "--yes", "--move-data-aside", address(3), address(3)))
+
+
+if __name__ == "__main__":
+    unittest.main()
