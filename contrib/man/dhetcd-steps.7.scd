@@ -6,12 +6,10 @@ dhetcd-steps - the steps of dhetcd's jobs
 
 # DESCRIPTION
 
-*dhetcd add* runs THE STEPS in their order. Each quotation is the instruction of the vendor's procedure "Add etcd nodes" that the step carries
-out.
+*dhetcd add* runs THE STEPS in order. The quotations are from the vendor's procedure "Add etcd nodes".
 
-The procedure unpacks the new configuration package on every host, but dhetcd only on the new nodes: *an existing member keeps its
-config.yaml, its certificates and its keys*. Before the promotion, a member at most learns to trust a new CA. Clients that know only the old CA can
-use the old members throughout.
+*An existing member keeps its config.yaml, its certificates and its keys*. Before the promotion it at most learns to trust a new CA, so clients
+that know only the old CA can use it throughout.
 
 ## The vendor's scripts
 
@@ -20,15 +18,15 @@ replaces each changed file with one rename. Any mixture of old and new files wor
 installs on its own host is discarded.
 
 A script can also write _/var/log/deephaven_, the logs of *sudo*(8), _/run/lock_ and a private _/tmp_. It sees the folders of _/var/lib/etcd_
-without their content. Any other write fails, and the job names the *WritePaths=* of *dhetcd.conf*(5) that allows it. A script has root's login
-environment and a terminal. Its output goes to the journal, and after a failure its last lines go into the job's account.
+without their content. Any other write fails, and the job names the *WritePaths=* of *dhetcd.conf*(5) that allows it. Its output goes to the
+journal, and after a failure its last lines go into the job's summary.
 
 ## Rollback
 
-A failure before the last promotion rolls the job back, without restarting any member. First the new nodes leave the member list, newest
-first and while they are alive; a leader among them transfers its leadership. Then all hosts return to their first snapshot: each file, the data
-directory, and whether *dh-etcd* is running and enabled. A new node's data is moved aside, and _/var/lib/etcd/dh_ is kept for it. A file that
-somebody else has changed keeps that change, and is reported.
+A failure before the last promotion rolls the job back, without restarting any member. First the new nodes leave the member list, newest first and
+while they are alive; a leader among them transfers its leadership. Then all hosts return to their first snapshot: each file, the data directory,
+and whether *dh-etcd* is running and enabled. A new node's data is moved aside, below _/var/lib/etcd/dh_. A file that somebody else has changed
+keeps that change, and is reported.
 
 *dhetcd rollback* undoes a finished addition in the same way. It first runs the checks on the files as it would leave them, and again before it
 unlocks the hosts. A new finding then fails the job.
@@ -57,16 +55,15 @@ that user gets the data directory, and a failed script is run once more.
 	_disk-slow_ reports a node whose median is above 30 ms, and above three times that of the members. Such a node refuses the job if its median
 	is also above _heartbeat-interval_, and that of the members is not.
 
-	The step also looks at the next boot. A new node with an enabled _etcd.service_ refuses the job. The warning _next-boot_ reports a member whose
-	*dh-etcd* is not enabled, data on a tmpfs or on a file system that nothing mounts at boot, and a disabled _dhetcd-recover.service_. Temporary
-	firewall rules and addresses are not detected.
+	A new node with an enabled _etcd.service_ refuses the job. The warning _next-boot_ reports a member whose *dh-etcd* is not enabled, data on a
+	tmpfs or on a file system that nothing mounts at boot, and a disabled _dhetcd-recover.service_. Temporary firewall rules and addresses are not
+	detected.
 
 *lock*
 	Locks every host for this job, and takes its first snapshot.
 
 *backup*: "an etcd backup is strongly recommended"
-	Saves a backup, which is kept even after a rollback. The step never uses disk space that this host's etcd needs. If the connection fails, it is
-	retried for 15 seconds.
+	Saves a backup, which is kept even after a rollback. It leaves this host's etcd enough disk space. A failed connection is retried for 15 seconds.
 
 *generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
 	Runs on the job's host, once for all nodes, with the present configuration ID. Members keep their node numbers, and new nodes get free ones.
@@ -97,9 +94,9 @@ that user gets the data directory, and a failed script is run once more.
 	This script runs on the host itself, and can write only unit files and _/etc/etcd/dh_. A rollback puts back the units with "etcd" in their name,
 	and removes the new ones. It keeps a copy of each file that it displaces; see *WritePaths=* in *dhetcd.conf*(5).
 
-	As long as data arrives, the job waits up to *SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*.
-	A learner that receives a raft snapshot often waits 7 seconds more, so the job restarts it once. It does not if the transfer took more than 3.5
-	seconds, or if a running unit would stop with *dh-etcd*.
+	As long as data arrives, the job waits up to *SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*. A
+	learner that receives a raft snapshot often waits 7 seconds more, so the job restarts it once, unless the transfer took more than 3.5 seconds or
+	a running unit would stop with *dh-etcd*.
 
 *sync*: "Once the new node's RAFT INDEX is within one step"
 	Waits until the learner has caught up, and confirms that with a request through the leader's log.
@@ -112,12 +109,11 @@ that user gets the data directory, and a failed script is run once more.
 	The new node must have the members' settings and minor version. A new finding that lasts 10 seconds rolls the job back, and so does a check that
 	cannot be made.
 
-	A learner whose own metrics show slow syncs of its WAL is a warning, by the limits of _disk-slow_. It is promoted all the same.
+	Slow WAL syncs in the learner's own metrics are only a warning, by the limits of _disk-slow_.
 
 	If another node follows, and this promotion makes the number of voters even, the job spends etcd's 5 seconds here, before the node votes.
 
-	The last promotion is *the point of no return*. If a promotion was requested and has not taken effect, a rollback removes the learner at once,
-	so that the request cannot take effect later.
+	The last promotion is *the point of no return*. A rollback removes the learner at once, so that a pending promotion cannot take effect later.
 
 *finish*: "change initial-cluster-state back to new"
 	Every member's _initial-cluster_ lists all members, with the state _new_. Every host gets the new configuration package, and its clients get
@@ -172,15 +168,15 @@ one of them fails. All that it writes is discarded, also in *WritePaths=*; only 
 	Saves etcd's data from before the installer, under an ID of its own.
 
 *prepare-installer*: "java -jar ./Installer-VERSION.jar"
-	Edits _cluster.cnf_ and runs the jar, if every new node is ready. Otherwise the next step does that.
+	Edits _cluster.cnf_ and runs the jar, if the next step is skipped.
 
 *install*: "./master_install.sh"
-	The first run, before the steps of the addition. It is skipped if every new node is ready. It is the only step of *dhetcd install*.
+	The first run, and the only step of *dhetcd install*.
 
 *install-again*: "re-run the installer to complete the install"
 	The last step of *dhetcd grow*. It is skipped if the first run was complete.
 
-The installer is neither undone nor retried; see *dhetcd-install*(1).
+See *dhetcd-install*(1) for when the first run is skipped.
 
 # REMOVING A MEMBER
 
@@ -254,20 +250,22 @@ The cluster takes no writes while a voter restarts that the quorum needs. *dhetc
 before each restart, and records any outage. If a restart would cost the quorum only because another voter has stopped answering, the job waits 15
 seconds for that voter, and then fails the step without restarting.
 
-The predicted pause is an upper bound for a host that is not overloaded. For each restart it counts 2 seconds, two election timeouts, and a second for
-each 10 MiB of the database. It assumes that clients hold watches: except from 3.5.8 to 3.5.17, a stopping etcd waits 5 seconds and two more election
-timeouts for them, and takes no new call meanwhile. A Java client may take some seconds longer to reconnect.
+The predicted pause is an upper bound for a host that is not overloaded. For each restart it counts 2 seconds, two election timeouts, and a second
+for each 10 MiB of the database. It also counts etcd's wait for open watches; see STOPPING A MEMBER in *dhetcdd*(8). A Java client may take some
+seconds longer to reconnect.
 
-A restart can cost a client its lease, and a dispatcher of Deephaven then ends all its workers. The plan and the job say which client is at risk: in a
-pause every one, and otherwise one that knows no other member. From 3.4.42, 3.5.28 and 3.6.9 on, etcd also refuses to renew a lease with a token
-that the member has forgotten, and jetcd logs in again only after another kind of call.
+A restart can cost a client its lease, and a dispatcher of Deephaven then ends all its workers. The plan and the job say which client is at risk:
+in a pause every one, and otherwise one that knows no other member. From 3.4.42, 3.5.28 and 3.6.9 on, etcd also refuses to renew a lease with a
+token that the member has forgotten, and jetcd logs in again only after another kind of call. So a client that only renews its lease can lose it
+in any restart or removal; whether a dispatcher makes other calls is not documented. A Java client that reconnects also loses a watch whose last
+event etcd has compacted.
 
 # THE INSTALLED ETCD
 
-An update of packages replaces etcd's program while the old one goes on running. A job that may restart a member is refused if that would start
-another minor version, because no rollback undoes an upgrade of the data. Install the running version again, or finish the upgrade yourself. A
-stopped member is compared with one that runs; if none runs, the installed version is started. If the unit starts a wrapper, the job warns that the
-version is unknown.
+A package update replaces etcd's program while the old one runs. A job that may restart a member is refused if that would start another minor
+version, because no rollback undoes an upgrade of the data. Install the running version again, or finish the upgrade yourself. A stopped member is
+compared with one that runs; if none runs, the installed version is started. If the unit starts a wrapper, the job warns that the version is
+unknown.
 
 # SETTINGS
 
