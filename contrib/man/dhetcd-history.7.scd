@@ -25,10 +25,10 @@ away, the unit tries its ssh port every few seconds. Both ends of a connection l
 
 Outside a job, a host changes for only two reasons: it recovers the job whose lock it holds, or it carries out an order.
 
-A node undoes an addition only if it is known not to be a member, since a person may have added it meanwhile. The node keeps the job's lock
-until a quorum has given it the member list. A host that fails to finish or undo a job keeps the lock too. It tries again, and *dhetcd doctor* reports the cause
-as _host-behind_. That lock does not keep out a *restore*, or a *remove* or *replace* of the host's member. Before any other job, mend the
-cause, or drop the lock with the doctor's command, which leaves the host's files as they are.
+A node undoes an addition only if it is known not to be a member, since a person may have added it meanwhile. The node keeps the job's lock until
+a quorum has given it the member list. A host that fails to finish or undo a job keeps the lock too. It tries again, and *dhetcd doctor* reports
+the cause as _host-behind_. That lock does not keep out a *restore*, or a *remove* or *replace* of the host's member. Before any other job, fix
+the cause, or drop the lock with the doctor's command, which leaves the host's files as they are.
 
 # ORDERS
 
@@ -41,23 +41,23 @@ A job that leaves out a member gives it an order, and the plan says so:
 
 The host carries out the order only if all of this is known to be true at that moment:
 
-. The history is not a clone's. It leads back to an entry or a member that the host knows, and no later entry
-  replaces all members, except by a node that they were adding.
-. The host's data belongs to the member that the order names: etcd's WAL has the cluster ID and the member ID that the job recorded. If a job without a quorum recorded
-  only the cluster ID, the host's _initial-cluster_ must name a member that stayed. No IDs are needed while the host has the lock of that job,
-  or of a stuck job that was ended by it. Otherwise the order waits while _config.yaml_ or the data directory cannot be read.
+. The order comes from this host's cluster, not from a clone: the history has an entry or a member that the host knows, and each later entry keeps
+  a member, or a node that was being added.
+. The host still has that member's data: its WAL has the recorded cluster ID and member ID. A job without a quorum may have recorded only the
+  cluster ID; then _initial-cluster_ must name a remaining member. If _config.yaml_ or the data is unreadable, the order waits. This check is
+  skipped while the host is locked by that job, or by a stuck job that it ended.
 . The cluster that gave the order has a quorum, and its member list agrees. Until that cluster answers, the order waits.
 . The order is still open: neither the host nor the cluster has recorded it as done or as obsolete.
 
 The host then logs *MEMBER_STOPPED* or *HOST_RESTORED*, and sends a notification. Both name the job, who requested it, and the commands that
 undo the order. One of these, *dhetcd-host put-back* _JOB_ _STEP_, puts back the files that nobody has changed since.
 
-A former member without a valid order is reported, but never changed. An example is a machine that is reverted to an image from before its
-order. If it could form a cluster, it is one side of a split; if etcd has removed it, the report has the command that disables it. A host that
-was added again by hand, or that now belongs to another installation, is left alone.
+A former member without a valid order, such as a machine reverted to an earlier image, is only reported. If it could form a cluster, it is one
+side of a split; if etcd has removed it, the report has the command that disables it. A host that was added again by hand, or that now belongs to
+another installation, is left alone.
 
-A former member's clients get no later changes; run the installer for them. To stop waiting for a former member that will never return, run
-*dhetcd abandon* _ADDRESS_ on a member.
+A former member's clients get no later changes; run the installer for them. *dhetcd abandon* _ADDRESS_ stops the wait for one that will never
+return.
 
 # JOBS THAT WERE INTERRUPTED
 
@@ -92,10 +92,10 @@ side has a quorum. But if a job has changed the abandoned side meanwhile, even i
 A member whose machine is reverted to a state from before an addition may serve without the added members. That is a split too, even while
 their etcd is stopped. The reverted member keeps its older history, and they cannot be added again until one side is given up.
 
-A rescue without a backup keeps the cluster ID. Old members that reach the rescued member therefore learn from etcd that they were removed,
-and exit with their data in place. If you keep their side, *abandon* starts them again. If a start fails, and the running members are too
-few for a quorum and do not serve, it restarts those too. It counts the members that the history names, and asks them from the job's host.
-So if you have changed the members by hand, and a firewall also hides their client ports from that host, it can restart members that serve.
+A rescue without a backup keeps the cluster ID. So etcd tells old members that reach the rescued one that they were removed, and they exit,
+keeping their data. If you keep their side, *abandon* starts them again. If that fails, and the side neither has a quorum running nor responds, it
+restarts the running members too. This can hit healthy members if you have changed the member list by hand, and a firewall hides their client
+ports from the job's host.
 
 To continue with the old members while the rescued one is off, first run *dhetcd remove* for it on their side. After that, the rescued
 member may exit in the same way when it starts.
@@ -103,8 +103,8 @@ member may exit in the same way when it starts.
 A restore or rescue gives no order if it was done by hand, or if its entry was lost. The doctor on an old member still finds both sides, by cluster
 IDs and member lists, and *abandon* works.
 
-One cluster in use shows no sign: it was cut off during the rescue, ran on without a boot or a job, and lost its quorum or restarted
-just before the sides met. It is stopped, and its data is kept.
+dhetcd misses a cluster in use if it was cut off during the rescue, ran on without a boot or a job, and lost its quorum or restarted just before
+the sides met. It is stopped, and its data is kept.
 
 # CLONES
 
