@@ -24,13 +24,13 @@ and asks. Then it takes each step on all hosts before the next:
 
 It ends with the plan's verdict and the next command. A second run changes nothing.
 
-A key has the options *restrict*, *command="systemd-stdio-bridge"* and *from=*, with its host's addresses. Run setup again if those or sshd's
-port change. *Such a key equals root*: it can make dhetcd replace etcd's files and run the vendor's scripts.
+A key has the options *restrict*, *command="systemd-stdio-bridge"* and *from=*, with its host's addresses. Run setup again if those or sshd's port
+change. *Such a key equals root.*
 
 If *User=* in *dhetcd.conf*(5) is not root, that account accepts the keys, and joins the group *dhetcd-ssh*. The doctor cannot read its keys.
 
-A host keeps the settings in its own files. *IdentityFile=* and *KnownHostsFile=* are not copied. *CAFile=*, *CertFile=*,
-*KeyFile=* and *Directory=* are copied only to hosts that have the path. No file that a setting names is copied.
+A host keeps the settings in its own files. *IdentityFile=* and *KnownHostsFile=* are not copied. *CAFile=*, *CertFile=*, *KeyFile=* and the
+backups' *Directory=* are copied only to hosts that have the path. No file that a setting names is copied.
 
 # YOUR LOGIN
 
@@ -69,8 +69,8 @@ After Ctrl-Z and *fg* it repeats its question.
 After a failure or an interruption, the same command continues. Setup edits only its own lines in _authorized_keys_, and a host switches to its
 new key only after that has worked everywhere. A package's installation runs to its end.
 
-A repository that does not answer matters only if the host lacks a package. Setup then names that package and its repository.
-For a closed port it prints the command of the host's firewall, if that is firewalld or ufw.
+A repository that does not answer matters only if the host lacks a package. Setup then names that package and its repository. For a closed port it
+prints firewalld's or ufw's command.
 
 Nothing is changed if the login to a _NODE_ fails, a bastion is in the way, or sshd does not read the account's _.ssh/authorized_keys_. Any
 other unreachable host is left out. If its etcd is down too, setup prepares _NODE_ as its replacement.
@@ -87,8 +87,8 @@ A rollback, rescue or restore revokes no key. To add a former member again, set 
 
 # EXIT STATUS
 
-0 if all living members and each _NODE_ are set up, and the plan is not refused or a new node still lacks Deephaven; 2 for invalid usage;
-otherwise 1.
+0 on success; 2 for invalid usage; 1 if a living member or a _NODE_ was not set up, or the addition would be refused. A new node may still lack
+Deephaven or etcd.
 
 # FILES
 
