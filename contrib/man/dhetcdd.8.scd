@@ -15,10 +15,11 @@ dhetcdd, dhetcdd.service, dhetcd-host, dhetcd-recover.service, dhetcd-recover.ti
 On the job's host it keeps the queue, and starts a *dhetcd-worker*(8) for each job. It reads the outcome from the job's log once the worker's unit
 has ended, so it may be killed, restarted or upgraded at any time.
 
-On each host it checks a call's rights and the host's lock, and runs the call in a sandboxed transient unit:
+On each host it checks a call's rights and the host's lock, and runs a call that only reads as a child process. Changes and the following tasks
+get sandboxed transient units:
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
-	One call, which continues if the connection is lost. A repeated call waits for the unit, or gets its stored answer.
+	One change, which continues if the connection is lost. A repeated call waits for the unit, or gets its stored answer.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
 	One of the vendor's scripts; see *dhetcd-steps*(7). If systemd cannot set up the unit's mounts, the script is not run.
@@ -57,19 +58,17 @@ indirectly. *dhetcd plan* names them. The host notes them in _/var/lib/dhetcd/ho
 that has not started after 3 seconds causes only a warning. An interrupted *Type=oneshot* service is not run again. On a removed member these units
 stay stopped, with a warning.
 
-A stopping etcd closes its client listeners one after another. At each it waits 5 seconds and two election timeouts for open watches, and then
-closes them. *dhetcd-close-connections.service* ends that wait in every stop and restart by a job: about a quarter of a second after a listener
-has closed, it resets that listener's connections through *sock_diag*(7). etcd is not killed. A call that is still under way ends with an
-unknown outcome. etcd 3.5.8 to 3.5.17 does not wait at a TLS port that also serves HTTP, and is left alone there.
+A stopping etcd closes its client listeners one after another. At each it waits 5 seconds and two election timeouts for open watches, taking no
+new call, and then closes them. *dhetcd-close-connections.service* ends that wait in every stop and restart by a job: about a quarter of a second
+after a listener has closed, it resets that listener's connections through *sock_diag*(7). etcd is not killed. A call that is still under way ends
+with an unknown outcome. etcd 3.5.8 to 3.5.17 does not wait at a TLS port that also serves HTTP, and is left alone there.
 
 The unit closes only sockets of etcd's account at the addresses of _listen-client-urls_ and _listen-client-http-urls_. It needs *CAP_NET_ADMIN*,
-and a kernel with *CONFIG_INET_DIAG_DESTROY*. If it is refused or masked, the host logs *ETCD_SLOW*, and the job waits for etcd. The pause that
-*dhetcd plan* foresees includes that wait.
+and a kernel with *CONFIG_INET_DIAG_DESTROY*. If it is refused or masked, the host logs *ETCD_SLOW*, and the job waits for etcd.
 
 # AFTER A CRASH
 
-No configuration file is ever half written, so nothing has to be repaired before etcd starts. If the worker dies, systemd starts the recovery, which
-reads the log and the member list, and completes the job or rolls it back. Temporary files are removed when the host is unlocked.
+If the worker dies, systemd starts the recovery, which completes the job or rolls it back. Temporary files are removed when the host is unlocked.
 
 *dhetcd-recover.service* runs *dhetcd recover --all* at boot, and every 5 minutes by *dhetcd-recover.timer*. systemd skips it if no job is
 unfinished. Either way it pulls in *dhetcd-history.service*. The package enables both units by _80-dhetcd.preset_; an upgrade leaves a disabled unit
@@ -97,8 +96,8 @@ _/var/lib/dhetcd/host/JOB_
 	folder has etcd's keys, so only root can read it.
 
 _/var/lib/dhetcd/displaced/JOB/STEP_
-	The files that a rollback has removed or replaced where a vendor's script had written in place, each below its own path. A step's second
-	run of a script has _STEP.2_. Only *dhetcd prune-data* deletes them.
+	The files that a rollback has displaced; see *WritePaths=* in *dhetcd.conf*(5). A step's second run of a script has _STEP.2_. Only
+	*dhetcd prune-data* deletes them.
 
 At an unlock and at its start, *dhetcdd* removes the records and snapshots beyond *KeepJobs=* or *KeepDays=*. It keeps those of the job that holds the
 lock, and any that it cannot read; see _/usr/share/doc/dhetcd/upgrading.md_.
