@@ -12,11 +12,11 @@ dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
 
 # DESCRIPTION
 
-The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an
-earlier one, and an empty value resets a name or path to its default. Names of sections and settings are not case-sensitive.
-The settings *HostName=*, *HostPort=*, *Environment=* and *Answer=* are lists: each line adds to the list, and an empty value clears it.
-A comment begins with _#_ or _;_, at the start of a line or after a space or tab. A line has at most 198 characters; a backslash at its
-end continues it. Booleans and times are written as for systemd (_yes_, _90_, _5min_). Times run from 1 to 31622400 seconds unless stated otherwise.
+The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an earlier one, and an empty
+value resets a name or path to its default. Names of sections and settings are not case-sensitive. *HostName=*, *HostPort=*, *Environment=*
+and *Answer=* are lists: each line adds to the list, and an empty value clears it. A comment begins with _#_ or _;_, at the start of a line or
+after a space or tab. A line has at most 198 characters; a backslash at its end continues it. Booleans and times are written as for systemd
+(_yes_, _90_, _5min_). Times run from 1 to 31622400 seconds unless stated otherwise.
 
 A job keeps the settings that its host had when it was requested; each host reads its own *DataDirectory=* and [SCRIPTS].
 An invalid value refuses the job. *dhetcd config* shows the effective values, and reports unknown settings and repeated lines that drop a value.
@@ -31,9 +31,8 @@ login shell before the connection is established is ignored.
 	The user on the other hosts. It must be root, or in the group *dhetcd-ssh* there, as the account *dhetcd-ssh* is. Default: root.
 
 *IdentityFile=*
-	The private key. Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, otherwise _id_ecdsa_ or _id_rsa_ in the
-	same folder, otherwise ssh's own default. Ed25519 does not work if any host is in FIPS mode: then keep only one of the other
-	two in that folder.
+	The private key; not Ed25519 if any host is in FIPS mode. Default: the first of _id_ed25519_, _id_ecdsa_ and _id_rsa_ in _/etc/dhetcd/ssh_,
+	otherwise ssh's own.
 
 *KnownHostsFile=*
 	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
@@ -86,15 +85,15 @@ login shell before the connection is established is ignored.
 	As *--require-odd* of *dhetcd*(1). Default: no.
 
 *EarlyElection=*
-	Whether the only member of a cluster is told to elect itself at once when a job restarts it. That shortens the
-	outage by 1 to 2 seconds, but does not use etcd's public API; see *trust-new-ca* in *dhetcd-steps*(7). Default: no.
+	Shortens the outage of a single member's restart by 1 to 2 seconds, without etcd's public API; see *trust-new-ca* in *dhetcd-steps*(7).
+	Default: no.
 
 *KeepJobs=*, *KeepDays=*
 	The record of a finished job is removed when *KeepJobs=* newer jobs (1 to 10000) have ended in the same state, or when it
 	ended more than *KeepDays=* days (1 to 36500) before the two newest jobs. Refused or canceled jobs therefore never displace a
 	successful one that could still be rolled back. Stuck jobs are kept. Defaults: 20 and 90.
 
-	A notification needs the job's record. So with *KeepJobs=1*, the first of two jobs that are refused within a moment may not be reported.
+	A notification needs the record, so *KeepJobs=1* may lose the first of two quick refusals.
 
 	A host applies its own values to its records and snapshots of other hosts' jobs.
 
@@ -130,10 +129,10 @@ login shell before the connection is established is ignored.
 	More files and directories that the vendor's scripts may change, separated by spaces. A rollback puts them back. For a file, or a path
 	that does not exist yet, the parent directory is writable, but only the path itself is put back. Default: none.
 
-	The generator and the packager write to copies of these directories, which are discarded if the script fails. The script that enables
-	etcd writes in place, and so does any script to a single file or a new directory. These paths are then compared just before and after the
-	script's run, and a rollback puts every difference back, also one that another program has made in that time. It keeps each file that it
-	removes or replaces in _/var/lib/dhetcd/displaced/JOB_, and names it. A file that changed after the script had ended stays.
+	The generator and the packager write to copies of these directories, which are discarded if the script fails. The script that enables etcd writes
+	in place, and so does any script to a single file or a new directory. These paths are compared just before and after the script's run. A rollback
+	undoes every difference, even another program's, and keeps each file that it removes or replaces in _/var/lib/dhetcd/displaced/JOB_. Later
+	changes stay.
 
 	If the script was interrupted, the second comparison takes place at the retry or the rollback. A file that was written after the host's
 	next boot stays.
@@ -146,10 +145,9 @@ login shell before the connection is established is ignored.
 	discarded. Default: none.
 
 *WritableByOthers=*
-	Whether the vendor's scripts may be owned by, or writable by, users other than root. The scripts run as root, so
-	whoever can write to _install_, _bin_ or _lib_ below _/usr/illumon/latest_ can become root. With _no_, such a host is
-	refused before anything is changed. Set _yes_ if you accept that, for example because DH_ADMIN_USER owns the installation
-	and may run these scripts with *sudo* anyway. Default: no.
+	Whether the vendor's scripts may be owned by, or writable by, users other than root. Whoever can write _install_, _bin_ or _lib_ below
+	_/usr/illumon/latest_ can become root, so _no_ refuses such a host. Set _yes_ if, for example, DH_ADMIN_USER owns them and may run them with
+	*sudo* anyway. Default: no.
 
 *LoginEnvironment=*
 	Whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
