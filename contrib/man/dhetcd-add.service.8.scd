@@ -10,8 +10,8 @@ systemctl start dhetcd-add@_ADDRESS_...
 
 # DESCRIPTION
 
-The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs
-no escaping. The exit status is that of *dhetcd*(1).
+The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs no
+escaping. The exit status is *dhetcd*(1)'s.
 
 *journalctl -u dhetcd-add@*_ADDRESS_ is the audit of every job that adds that node, however it was started: who asked, each step, the summary
 and the outcome, with the fields of *dhetcd-journal*(7). The output of scripts is only in *journalctl DHETCD_JOB=*_JOB_.
@@ -19,7 +19,7 @@ and the outcome, with the fields of *dhetcd-journal*(7). The output of scripts i
 *systemctl start* fails if the node was not added. *systemctl status* shows the present step or the job ahead in the queue, and finally the
 outcome. *systemctl stop* acts as *dhetcd cancel*, and waits for the job's end.
 
-The job itself runs in *dhetcd-job-*_JOB_*.service*, so it continues if this unit is killed. After a reboot it is recovered.
+The job runs in *dhetcd-job-*_JOB_*.service*, so it survives this unit.
 
 # THE INSTALLER
 
@@ -36,12 +36,12 @@ Units that are started together are one job: either all nodes are added or none,
 
 # THE TIMER
 
-Give _dhetcd-add@ADDRESS.timer_ an *OnCalendar=* with *systemctl edit*, and start it with *systemctl enable --now*. It starts
-*dhetcd-scheduled@*_ADDRESS_*.service*, which asks as *dhetcd-add@* does, so timers with one date are one job. It has no window, and dhetcd does not
-catch up on it. *dhetcd schedule* lists it, and *dhetcd unschedule* stops and disables it.
+Give _dhetcd-add@ADDRESS.timer_ an *OnCalendar=* with *systemctl edit*, and start it with *systemctl enable --now*. It
+starts *dhetcd-scheduled@*_ADDRESS_*.service*, which asks as *dhetcd-add@* does, so timers with one date are one job. It has no window, and a
+missed date is skipped. *dhetcd schedule* lists it, and *dhetcd unschedule* stops and disables it.
 
-The date may repeat. For a member the job changes nothing. It refuses a node that was removed, and runs no installer while an installation is
-unfinished.
+The date may repeat. Each date retries a failed addition, with its restarts. For a member the job changes nothing. It refuses a node that was
+removed, and runs no installer while an installation is unfinished.
 
 # SCHEDULES
 
