@@ -115,9 +115,10 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	newer record is "unreadable".
 
 *GetJob*(_s_ job) → (_s_ json)
-	Returns *job*, *kind*, *nodes*, *options*, *uid*, *user*, *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*, *recover*,
-	*without*, *position*, *unit*, *reason*, *steps*, *backup*, *cluster_id* (the configuration ID) and *hosts*. *dhetcd-json*(5) describes *next* and
-	the fields of the account. Another host's job has *host*, and only the fields that this host knows. *unreadable* names a record that cannot be read.
+	Returns *job*, *kind*, *nodes*, *options*, *uid*, *user*, *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*,
+	*recover*, *without*, *position*, *unit*, *reason*, *steps*, *backup*, *cluster_id* (the configuration ID) and *hosts*. *dhetcd-json*(5)
+	describes *next* and the fields of the summary. Another host's job has *host*, and only the fields that this host knows. *unreadable* names a
+	record that cannot be read.
 
 	*uid* and *user* are the caller, which is root for a unit. *requested_by* and *taken_over_by* are for the audit: each has the calling *unit* and
 	the person as *user*, and either may be null. The person is the owner of the caller's login session, even after *sudo*; or else root's audit login ID;
@@ -145,8 +146,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	"content", "owner", "mode" or similar), *paths* and *diff* (or null).
 
 *GetCommands*(_s_ message) → (_s_ json)
-	An error on the bus is only a text. Given the text of an error that this daemon has just returned, this method returns it as *error*, with the
-	commands that it advises as *next*.
+	Given the text of an error that this daemon has just returned, returns it as *error*, with its commands as *next*.
 
 # THE HOST INTERFACE
 
@@ -178,8 +178,8 @@ Root may call one method by hand:
 # SIGNALS
 
 *JobChanged*(_s_ job, _s_ state, _s_ text)
-	The state is "queued", "running", "succeeded", or one of those under WHEN SOMETHING FAILS in *dhetcd*(1). All but the first two are final, except
-	that a stuck job may be recovered and a successful one rolled back.
+	The state is "queued", "running", "succeeded", "refused", "canceled", "rolled-back", "failed", "stuck" or "rescued". All but the first two are
+	final, except that a stuck job may be recovered and a successful one rolled back.
 
 # PROPERTIES
 
