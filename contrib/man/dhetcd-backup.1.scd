@@ -57,8 +57,8 @@ steps; other backups have only the first.
 *replaced*
 	The data that a restore has replaced. It is removed with the job's record, and never counts as the last good backup.
 
-A host's newest verified backup is never pruned, nor is a backup of another installation (with another configuration ID). Another
-installation's backup never counts as the newest, nor does one dated more than a day ahead.
+A host's newest verified backup is never pruned, nor is a backup with another configuration ID. The latter never counts as the newest, nor does
+one dated more than a day ahead.
 
 # THE LIST
 
@@ -85,7 +85,7 @@ _/var/lib/dhetcd/backups/JOB_
 	A nightly backup, or a copy of one.
 
 _/var/lib/dhetcd/jobs/JOB_
-	Any other backup. With *Directory=*, all backups are there instead.
+	Any other backup. With *Directory=* in [backup], all backups are there instead.
 
 Only root can read a backup. A folder that another account could have made or changed is ignored.
 
