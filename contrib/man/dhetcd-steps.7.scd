@@ -251,7 +251,7 @@ before each restart, and records any outage. If a restart would cost the quorum 
 seconds for that voter, and then fails the step without restarting.
 
 The predicted pause is an upper bound for a host that is not overloaded. For each restart it counts 2 seconds, two election timeouts, and a second
-for each 10 MiB of the database. It also counts etcd's wait for open watches; see STOPPING A MEMBER in *dhetcdd*(8). A Java client may take some
+for each 10 MiB of the database. It also counts etcd's wait for open watches; see *dhetcdd*(8). A Java client may take some
 seconds longer to reconnect.
 
 A restart can cost a client its lease, and a dispatcher of Deephaven then ends all its workers. The plan and the job say which client is at risk:
