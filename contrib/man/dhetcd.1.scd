@@ -10,11 +10,11 @@ dhetcd - add nodes to the etcd cluster of a Deephaven installation
 
 # DESCRIPTION
 
-*dhetcd* asks this host's *dhetcdd*(8) to run a job, such as the addition of etcd nodes, and shows the result. The job continues if
-*dhetcd* exits or the terminal is closed. Run it on a member. Only one job runs at a time.
+*dhetcd* asks this host's *dhetcdd*(8) to run a job, such as the addition of etcd nodes, and shows the result. The job survives a closed terminal.
+Run it on a member. Only one job runs at a time.
 
-Either every new node becomes a healthy voter and every host has the new configuration, or the job puts the member list and all
-configuration back, byte for byte. This also holds after a crash of any process or host.
+An addition makes every new node a healthy voter, or rolls etcd's members and configuration back, even after a crash. If neither is possible, the
+job is stuck or has failed. No rollback undoes the vendor's installer.
 
 The manual is in _/usr/share/doc/dhetcd_. Begin with _getting-started.md_; _glossary.md_ has the terms. *dhetcdd*(8) lists the right
 that each verb needs.
@@ -30,10 +30,8 @@ dhetcd watch --quiet "$job" || dhetcd show "$job"
 
 # WHEN SOMETHING FAILS
 
-*dhetcd show* _JOB_ prints each cause, the evidence, the state of the cluster and the next commands. On a terminal and in a mail the text
-wraps, and a command is never broken; in a pipe each item is one line. *dhetcd doctor* finds problems that no job reports. A job that has not
-succeeded is *refused*, *canceled*, *rolled-back*, *failed*, *stuck* or *rescued*; after the first three, fix the cause and run the same command again.
-_/usr/share/doc/dhetcd/when-something-fails.md_ explains each state, and says when to use *recover*, *rollback*, *rescue* and *restore*.
+*dhetcd show* _JOB_ prints each cause, the evidence, the state of the cluster and the next commands. On a terminal and in a mail the text wraps,
+and a command is never broken; in a pipe each item is one line. See _/usr/share/doc/dhetcd/when-something-fails.md_.
 
 # NAMING NODES
 
@@ -75,11 +73,10 @@ precedence over an abbreviation.
 ## Changing the members
 
 *plan* [_VERB_] _ARGUMENT_..., *check* [_VERB_] _ARGUMENT_...
-	Show what _VERB_ would do with the same options: every step with its hosts, the restarts, the expected time and
-	outage, and the known defects of this etcd. _VERB_ is *remove*, *replace*, *defrag*, *renew*, *restore*, *prune-data* or *abandon*;
-	without it, the plan is that of *add*. "perhaps" marks what depends on the vendor's generator. The outage is an upper bound; see
-	OUTAGES in *dhetcd-steps*(7). *--json* adds each step's rollback. Nothing is changed. The exit code is 1 if the job would
-	be refused, and 75 if another job is the cause.
+	Show what _VERB_ would do with the same options: every step with its hosts, the restarts, the expected time, an upper bound of the outage, and
+	the known defects of this etcd. _VERB_ is *grow*, *remove*, *replace*, *defrag*, *renew*, *restore*, *prune-data* or *abandon*; without it, the
+	plan is that of *add*. "perhaps" marks what depends on the vendor's generator. *--json* adds each step's rollback. Nothing is changed. The exit
+	code is 1 if the job would be refused, and 75 if another job is the cause.
 
 *rehearse* _NODE_...
 	Try *add* without changing or restarting a member; see REHEARSING in *dhetcd-steps*(7). The exit code is the one expected of the
@@ -97,8 +94,8 @@ precedence over an abbreviation.
 	Run *add* at a date, or with *--installer-dir=* run *grow*. The checks run now, without your ssh agent, and again at the date. The
 	schedule survives a reboot, and is removed when its job has started; see *dhetcd-add@.service*(8). Without _NODE_, list the schedules.
 
-	The command says when these nodes were last rehearsed. Only the host that ran the rehearsal knows its result. It also prints the
-	installer's version of Deephaven. The job is refused if the installer would bring neither that nor the installed one; unknown is a warning.
+	It prints when these nodes were last rehearsed, and the result if this host knows it. It also prints the installer's version of Deephaven. If the
+	installer later brings neither that nor the installed one, the job is refused; an unknown version is a warning.
 
 *unschedule* _NODE_
 	Remove the schedule that names this node, for all of its nodes, and stop and disable their timers.
@@ -109,9 +106,9 @@ precedence over an abbreviation.
 	remaining members would not be a healthy quorum. If the dead host has an unfinished job, take that job over first. A removal cannot be
 	rolled back, but the host can be added again.
 
-	A Java client reads its endpoints once. So while the member serves, the job is refused if a process of Deephaven began before all the
-	remaining members were added: restart it first, or add *--force*. Where that is unknown, or a service of monit has none of the vendor's names,
-	the job warns. The same holds for *replace*; for the only member, use *add*, the restart and *remove* instead.
+	A Java client reads its endpoints once. So while the member is up, the job is refused if a process of Deephaven began before all the remaining
+	members were added: restart it first, or add *--force*. Where that is unknown, or a service of monit has none of the vendor's names, the job
+	warns. The same holds for *replace*; for the only member, use *add*, the restart and *remove* instead.
 
 *replace* _OLD_ _NEW_
 	Replace a member with a new node. A living member is removed once the new node votes. A dead member is removed first, because etcd
@@ -126,9 +123,9 @@ precedence over an abbreviation.
 	took part come first; such a job is "locked" while it holds this host's lock.
 
 *show* _JOB_
-	Show a job: its state and account, who requested it, its options, the members before and after, the steps, the backup, and where the
-	snapshots and the original tarball are. Root and operators also see the last lines of a failed script, and the files that a successful job has changed, with a diff of _config.yaml_,
-	_endpoints_ and _dh-etcd.service_. Passwords, keys and certificates are left out of the diff.
+	Show a job: its state and summary, who requested it, its options, the members before and after, the steps, the backup, and where the snapshots
+	and the original tarball are. Root and operators also see the last lines of a failed script, and the files that a successful job has changed,
+	with a diff of _config.yaml_, _endpoints_ and _dh-etcd.service_. Passwords, keys and certificates are left out of the diff.
 
 *watch* [_JOB_]
 	Follow a job from its start to its end; by default the running job. ^C stops watching, but not the job, as with *rollback* and
@@ -136,22 +133,22 @@ precedence over an abbreviation.
 	shown. The exit code is the job's.
 
 *report* _JOB_
-	Print a report as one self-contained HTML page without scripts: the result and account, a timeline with outages and fault tolerance,
-	every step with its hashes, the changed files, and the job's journal if you may read it.
+	Print a self-contained HTML page without scripts: the summary, a timeline with outages and fault tolerance, every step with its hashes, the
+	changed files, and the job's journal if you may read it.
 
 *cluster*
-	Show each member's role, version, database size, raft index and health, and when the first server certificate expires. Health is
-	"healthy", "no answer", "not started", "no leader", "lagging" (by more than 1000 entries), "alarm", or "other member" (a different
-	member answers at that address). Causes and fixes follow the table.
+	Show each member's role, version, database size, raft index and health, the fault tolerance, and when the first server certificate expires.
+	Health is "healthy", "no answer", "not started", "no leader", "lagging" (by more than 1000 entries), "alarm", or "other member" (a different
+	member answers at that address).
 
-	The quorum counts as lost only if most voters answer at none of their URLs. Then the list comes from a single member or, if none
-	answers, from this host's files. The exit code is 0 if all members are healthy, otherwise 1.
+	The quorum counts as lost only if most voters answer at none of their URLs. Then the list comes from a single member or, if none answers, from
+	this host's files. The exit code is 1 unless all members are healthy and connected, without an alarm or an endpoint of another cluster.
 
 *doctor*
 	Find problems of the cluster and its hosts, each with its fix. See *dhetcd-doctor*(1).
 
 *history*
-	List every change of the cluster: when, what, how it ended, from which host and by whom. See *dhetcd-history*(7).
+	List every change of the cluster, and who requested it. See *dhetcd-history*(7).
 
 ## Maintenance
 
@@ -160,7 +157,7 @@ precedence over an abbreviation.
 	locked. See *dhetcd-backup*(1).
 
 *defrag*
-	Free the unused space in the databases, stopping one member at a time. A cluster of one or two takes no writes meanwhile.
+	Free the unused space in the databases, stopping one member at a time.
 
 *renew*
 	Give all members, and the clients on their hosts, new certificates from the vendor's generator. A finished renewal cannot be rolled
@@ -189,8 +186,7 @@ _/usr/share/doc/dhetcd/maintenance.md_ describes the last three.
 	Complete or roll back a stuck job now. First fix the cause that *show* names.
 
 *recover --without=*_ADDRESS_ _JOB_
-	End a stuck job without a host that is permanently lost. This is refused if the host answers. A lost new node needs no command: its
-	job continues without it after *BudgetSec=*.
+	End a stuck job without a host that is permanently lost. This is refused if the host answers.
 
 *recover --takeover* _JOB_
 	End a job whose own host is permanently lost. Run this on another member that took part in the job and has the root client. An
@@ -241,10 +237,9 @@ These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 	Refuse an even number of members, which is otherwise a warning.
 
 *--until=*_HH:MM_[_:SS_]
-	End the maintenance window the next time that this host's clock shows this time. A step starts only if it and all steps up to the
-	last promotion are expected to fit. If not all nodes vote at the end of the window, the job is rolled back, or stops waiting for
-	another job. The steps after the last promotion, and the installer, have no deadline; but *grow* adds no node if the installer's
-	first run uses up the window, and without a first run it begins no installer after it.
+	End the maintenance window the next time that this host's clock shows this time. A step starts only if it and all steps up to the last promotion
+	are expected to fit. If not all nodes vote at the end of the window, the job is rolled back, or stops waiting for another job. Later steps have
+	no deadline; for the installer, see *dhetcd-install*(1).
 
 *--policy=*_all_|_keep_
 	Deprecated; see _/usr/share/doc/dhetcd/upgrading.md_.
@@ -319,7 +314,7 @@ These options apply to *renew*.
 	With *setup*: see *dhetcd-setup*(1).
 
 *--installer-dir=*_DIR_
-	With *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*: the folder of the vendor's installer.
+	With *setup*, *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*: the folder of the vendor's installer.
 
 *--no-ssh-check*
 	With *install*, *grow*, *plan*, *rehearse* and *schedule*: do not try the installer's ssh and sudo beforehand.
@@ -350,9 +345,9 @@ These options apply to *renew*.
 	Print neither a job's progress nor its end.
 
 *-H*, *--host=*[_USER_@]_HOST_
-	Connect to another host's *dhetcdd* with your ssh login, as *systemctl -H* does. Host keys of *trust* are accepted too. Only a job's
-	state is followed, because its journal is remote. *report*, *rescue*, *config*, *trust*, *cnf*, *install*, *grow* and *schedule --on=*
-	must be run on that host.
+	Connect to another host's *dhetcdd* with your ssh login, as *systemctl -H* does. Host keys of *trust* are accepted too. Only a job's state is
+	followed, because its journal is remote. *setup*, *report*, *rescue*, *config*, *trust*, *cnf*, *schedule --on=*, *--export=*,
+	*--test-notification* and anything with the installer must be run on that host.
 
 *--no-pager*, *--no-legend*, *--no-ask-password*
 	Use no pager; print no headings and hints; fail instead of asking for a password.
