@@ -36,33 +36,31 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	The vendor's steps 2 and 8: run the installer's jar if _cluster.cnf_ lacks its generated part, and then _master_install.sh_. Both run as
 	the owner of _DIR_, with a terminal on which *Answer=* of *dhetcd.conf*(5) replies. Their output goes to the journal.
 
-	The job succeeds if the installer exits with 0, unless this host is a node and its installed _cluster.cnf_ still has other etcd nodes.
-	With *--expect* a failure counts as a success too, if the etcd nodes of _cluster.cnf_ differ from the members, the new nodes have Deephaven by
-	then, and the installer did not fail after an unanswered question. The installer's words are not judged. In any other case the job has failed,
-	and the installer's changes stay. Processes that the installer has started outlive it, in a unit _deephaven-\*.scope_, unless it is canceled or
-	times out.
+	The job succeeds if the installer exits with 0, unless this host is a node and its installed _cluster.cnf_ still has other etcd nodes. With
+	*--expect* a failure counts as a success too, if the etcd nodes of _cluster.cnf_ differ from the members, the new nodes have Deephaven by then,
+	and the installer did not fail after an unanswered question. In any other case the job has failed, and the installer's changes stay. Processes
+	that the installer has started outlive it, in a unit _deephaven-\*.scope_, unless it is canceled or times out.
 
 *grow* *--installer-dir=*_DIR_ _NODE_...
-	Make the checks below and a backup; then run *cnf add*, *install --expect*, *add* and *install*, all as one job. It adds those nodes that are
-	not members yet, and its rollback removes only those. If all are members, and the installation is complete, the installer is not run. So
-	after a failure the same command does the rest. For other roles, run *cnf add --role=* first.
+	In one job: the checks below, a backup, *cnf add*, a first run of the installer if needed, *add*, and the last run. Nodes that are members
+	already are skipped, and survive a rollback. If all are members, and the installation is complete, the installer is not run. So after a failure
+	the same command does the rest. For other roles, run *cnf add --role=* first.
 
-	The first run of _master_install.sh_ is left out if every new node is ready: it has the members' version of Deephaven, etcd and etcd's
-	account, and _DH_VERSION_ in _cluster.cnf_ is the installed version. A failed addition has then stopped no process. If the window has ended
-	after the last promotion, the installer does not begin: the job has failed, the nodes stay members, and the account has the command.
+	The first run is skipped if every new node is ready: it has the members' version of Deephaven, etcd and etcd's account, and _DH_VERSION_ in
+	_cluster.cnf_ is the installed version. A failed addition then stops no process. If the window has ended by the last run, that run is omitted,
+	and the job fails.
 
-	Where the first run is made, the job waits up to 60 seconds for etcd afterwards, and is rolled back unless that run has brought what the nodes
-	lacked. The last run then follows a promotion also after the window's end.
+	After a first run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still not ready, or the window has ended. Once the
+	nodes vote, the last run ignores the window.
 
 	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, and runs the jar again. It does
 	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
 	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
 
 *plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
-	Make the checks below, say how often the installer will run, and show or rehearse the addition. If a new node lacks something that the first run
-	brings, the rehearsal is partial; see REHEARSING in *dhetcd-steps*(7).
+	Make the checks below, say how often the installer will run, and show or rehearse the addition. See REHEARSING in *dhetcd-steps*(7).
 
-The installer's host may be outside the cluster. Then run *cnf* and *install* there, and *add* on a member; *grow* needs both on one host.
+*grow* needs the installer and the root client on one host; *cnf* and *install* also work outside the cluster.
 
 # BEFORE THE INSTALLER RUNS
 
@@ -100,37 +98,38 @@ setting overrides the caller's agent.
 Before and after its changes, every job runs "dh_monit status" on each of its hosts; a backup and a rehearsal do not. A service is _wanted_ if
 monit monitors it, before the job or after it, whatever its type. While an installation is unfinished, so is each service that was wanted before it.
 
-A wanted service that is not OK leads the account and the mail's subject, with its host and a command. One that was no better before the job is only
-listed. Neither changes the job's state or its exit status. The job waits up to 20 minutes while monit is starting services: for 5 minutes without
-progress, and 150 seconds for a service that fails. After the installer it looks again 20 seconds later, and a process with another ID is not up.
-A daemon that monit calls "Waiting" has not been checked since its start. After 150 seconds it is reported as unknown.
-The downtime that it reports counts from the installer's start, and so is an upper bound.
+A wanted service that is not OK comes first in the summary and the mail's subject, unless it had already failed before the job. It changes neither
+the job's state nor its exit status. The job waits up to 20 minutes while monit is starting services: for 5 minutes without progress, and 150
+seconds for a service that fails. After the installer it checks again 20 seconds later; a changed process ID counts as a failure. A daemon that
+monit calls "Waiting" has not been checked since its start. After 150 seconds it is reported as unknown. The reported downtime counts from the
+installer's start.
 
-*dh_monit* runs as _DH_ADMIN_USER_. It is not run if that is root, or if another account than that one or root can change it, _dh_users_, or a file that
-_dh_users_ sources, names as an argument, or reads by a redirection from a literal path. The processes are then unknown, as they are without *dh_monit*. After the installer, that leads too.
+*dh_monit* runs as _DH_ADMIN_USER_. That account must not be root, and no third account may be able to change *dh_monit*, _dh_users_, or a file
+that _dh_users_ sources, names as an argument, or redirects from by a literal path. Otherwise, or without *dh_monit*, the processes are unknown.
+After the installer, the summary then begins with "Deephaven may not be running".
 
 ## Nodes without dhetcd
 
-*grow* and *install* answer for every node of _cluster.cnf_. They reach one that is not a host of the job through the installer's own login, as the
+*grow* and *install* check every node of _cluster.cnf_. They reach one that is not a host of the job through the installer's own login, as the
 owner of _DIR_. There they read _/usr/illumon/latest_ and the process IDs, and run "sudo -n -u _ADMIN_ dh_monit" with *status*, *summary*, *start*
 or *monitor*. _ADMIN_ is the account that was checked on the job's host. *plan* and *rehearse* ask in the same way; a takeover, a later *rollback*
 and the doctor do not.
 
 ## What a job starts
 
-The installer may stop Deephaven until its last run has ended. When the addition of a *grow* has been rolled back after a first run, the job has monit
-monitor again what it monitored before: _configuration_server_, then _authentication_server_, then the others. It does so only if
+The installer may stop Deephaven until its last run has ended. If *grow* is rolled back after a first run, it brings back the services that monit
+monitored before: _configuration_server_, then _authentication_server_, then the others. It does so only if
 
 - it was neither canceled nor interrupted, nor is it rolled back by *dhetcd rollback*;
-- etcd has the members from before the job, and each one serves; and
+- etcd has the members from before the job, and each one responds; and
 - _/usr/illumon/latest_ has changed on no node, and is known on each host of the job that ran a process.
 
 A service that ran or was starting gets *start*, unless it is passive. Any other gets *monitor*, and monit decides. A node whose monit has not
 answered before, or whose version is unknown, gets only a printed command. So does a service with the word "all", "up" or "down" in its name, or a
 word that begins with a dash. Where monit itself is stopped on a host with dhetcd, the job runs "dh_monit up", if that starts only what it may start.
 
-A member that ran before a run of the installer and is stopped after it is started once, as where monit supervises etcd. The job must not be canceled
-and the host not locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
+If the installer has stopped a member, as where monit supervises etcd, the job starts it once. The job must not be canceled and the host not
+locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
 
 In every other case dhetcd starts and stops none of Deephaven's processes.
 
@@ -139,9 +138,9 @@ In every other case dhetcd starts and stops none of Deephaven's processes.
 The window's end does not stop the installer. If it is still running then, the job sends a notification at once, with what is down, and the doctor
 reports both. *TimeoutSec=* in the section [install] of *dhetcd.conf*(5), or *dhetcd cancel*, ends it.
 
-dhetcd never runs the installer again by itself, so the installation stays unfinished. The account and the finding *installation-unfinished* have the
-command that finishes it, and the commands that give the new nodes up and remove their schedule. Both run the installer, and so complete an upgrade.
-The backup from before the installer has an ID of its own, and is kept as long as the job.
+dhetcd never runs the installer again by itself, so the installation stays unfinished. The summary and the finding *installation-unfinished* have
+the command that finishes it, and the commands that give the new nodes up and remove their schedule. Both run the installer, and so complete an
+upgrade. The backup from before the installer is kept as long as the job.
 
 # WHAT A JOB LEAVES TO DO
 
