@@ -30,10 +30,9 @@ host's findings with the same ID.
 	The cluster has no quorum, or no member answers; etcd has raised an alarm, such as NOSPACE. An alarm needs no rescue.
 
 *cluster-split*
-	An endpoint of the root client, or a member's URL, answers for another cluster. dhetcd uses the cluster of this host's own member; if that
-	member is not running, jobs are refused. In a split each side is a finding; see *dhetcd-history*(7). A member's machine may have been reverted
-	to a state from before an addition. So the doctor also asks the hosts that are set up or scheduled as new nodes here, and those whose etcd
-	connects to this host's peer port.
+	An endpoint of the root client, or a member's URL, answers for another cluster. dhetcd uses the cluster of this host's own member; if that member
+	is not running, jobs are refused. In a split each side is a finding; see *dhetcd-history*(7). To detect a machine reverted to before an addition,
+	the doctor also asks the hosts that are set up or scheduled as new nodes here, and those whose etcd connects to this host's peer port.
 
 *voter-silent*, *voter-behind*
 	A member has its data but does not answer; a member has no leader, or lags by more than 1000 entries. An election is waited for, up to
@@ -69,8 +68,7 @@ host's findings with the same ID.
 ## Data
 
 *data-differs*
-	The voters' hashes differ at one revision. The finding names the member that differs from the majority, but either side may lack
-	writes. Its command saves a backup of each side.
+	The voters' hashes differ at one revision. Either side may lack writes. Its command saves a backup of each side.
 
 *data-damaged*
 	A member does not start, and its journal reports a damaged database or WAL.
@@ -93,17 +91,11 @@ host's findings with the same ID.
 *config-list*
 	_initial-cluster_ does not match the voters. It is not judged while a voter's peer URL is in doubt.
 
-*config-state*
-	_initial-cluster-state_ is still _existing_.
+*config-state*, *config-strict*, *config-force*
+	_initial-cluster-state_ is still _existing_; _strict-reconfig-check_ is off; _force-new-cluster_ is on.
 
 *config-own*
 	The name, peer URL or token in config.yaml is not the member's.
-
-*config-strict*
-	_strict-reconfig-check_ is off.
-
-*config-force*
-	_force-new-cluster_ is on.
 
 *settings-differ*, *setting-ignored*
 	A shared key of config.yaml, or a file that it names, differs from most members'; a repeated or misspelled line of a configuration file has no effect.
@@ -138,8 +130,7 @@ host's findings with the same ID.
 	the end of its job's window. See *dhetcd-install*(1).
 
 *clients-behind*
-	A note: running processes began before a job added some of the members, and use only the others until they are restarted. *dhetcd
-	cluster* says so too, while all members work.
+	A note: running processes began before a job added some of the members, and use only the others until they are restarted.
 
 *deephaven-down*
 	monit does not report a service as OK. It is only a note if the service is starting; or if it was stopped, others on its host run, and the
@@ -195,8 +186,8 @@ host's findings with the same ID.
 	stays until you remove it. Jobs that restart members are refused meanwhile.
 
 *key-of-former-member*, *key-of-new-node*
-	The account *dhetcd-ssh* of a member accepts the key of a host that has left, or of one that is not added yet. Such a key equals root. A key
-	that was added by hand is recognized by the host name in its comment.
+	The account *dhetcd-ssh* of a member accepts the key of a host that has left, or of one that is not added yet. A key that was added by hand is
+	recognized by the host name in its comment.
 
 *schedule-missed*, *schedule-stopped*
 	A scheduled addition did not start at its date; its timer is stopped or masked.
@@ -222,9 +213,9 @@ host's findings with the same ID.
 The remaining checks run only if the backup's or the doctor's timer is enabled.
 
 *backup-unverified*, *backup-not-copied*
-	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for. After an
-	addition of a node with _dhetcd-backup.timer_, both wait up to 26 hours for a first nightly backup, and for the new node's copy.
-	The first also waits so long after that timer was first enabled.
+	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for. After an addition of
+	a node with _dhetcd-backup.timer_, both wait up to 26 hours for a first nightly backup, and for the new node's copy. The first also waits after
+	that timer is enabled.
 
 *single-job-host*
 	No other member can log in to all hosts, so none could take a job over.
