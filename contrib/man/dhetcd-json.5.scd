@@ -72,7 +72,7 @@ commands of that refusal.
 The commands are dhetcd's own, never taken from a quoted log. But they are often alternatives, and some discard data. Show them to a person; a
 program should run only those that it knows.
 
-# THE ACCOUNT OF A JOB
+# THE SUMMARY OF A JOB
 
 *headline*
 	How the job ended, in one short line: "Job 6c0afaab was rolled back in step start (add 2 nodes)".
@@ -106,8 +106,8 @@ program should run only those that it knows.
 	If the installer has changed the version, *upgrade* has *from*, *to* and *hosts*.
 
 *etcd_trouble*
-	Present if etcd was not in order after a rollback or a run of the installer. *state* is "down", "degraded" or "unknown". *members* lists those that do
-	not serve, as *missing* lists processes.
+	Present if etcd was not in order after a rollback or a run of the installer. *state* is "down", "degraded" or "unknown". *members* lists those
+	that are down, as *missing* lists processes.
 
 *installer_overdue*
 	True while the installer of a running job has outlasted the window. *deephaven* then says what was down at the window's end.
