@@ -12,7 +12,7 @@ _/etc/dhetcd/notify.conf_ has the format of systemd's *EnvironmentFile=*. If a U
 *MAIL_TO=*
 	Addresses for *sendmail*(8), separated by commas or spaces. A name before an address in angle brackets is ignored. A job's mail has
 	*dhetcd show --brief*, the warnings of a success, and *dhetcd cluster*; its subject is the host and the job's headline. That begins with the
-	worst fact about Deephaven or etcd, which is never cut. A job whose installer outlasts its window is reported twice: then, and at its end.
+	worst fact about Deephaven or etcd, which is never cut.
 
 *WEBHOOK=*
 	One URL to which *curl*(1) posts JSON. Its *text* is for people. A job is sent as *dhetcd show* prints it. Any other
@@ -82,7 +82,7 @@ Alert rules are in _/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
 ## dhetcd.prom, whenever the state of a job changes
 
 *dhetcd_jobs{state}*
-	The number of jobs that this host has records of, by state.
+	This host's jobs, by state.
 
 *dhetcd_last_backup_timestamp_seconds*
 	When the last successful *dhetcd backup* on this host ended; 0 if there is none.
