@@ -38,13 +38,8 @@ if the other members regain a quorum. A crash while etcd is starting counts as a
 
 # MEMBERS THAT RETURN
 
-A lost member that returns is stopped and disabled; see *dhetcd-history*(7). If no ssh login works between it and the cluster, do that on its
-host. The second command is needed only if a stuck _JOB_ had locked that host:
-
-```
-systemctl disable --now dh-etcd.service
-busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB
-```
+A lost member that returns is stopped and disabled; see *dhetcd-history*(7). If no ssh login works between it and the cluster,
+run *systemctl disable --now dh-etcd* there. If a stuck job had locked that host, also call *Unlock* of *org.dhetcd1*(5).
 
 To add it again, run *dhetcd add --move-data-aside* _NODE_ on the rescued host.
 
