@@ -66,11 +66,10 @@ as *SCRIPT_OUTPUT*.
 
 # EVENTS
 
-Each event has its message ID, and a description where its name is not enough. *journalctl --dump-catalog* _ID_ explains it in full.
+*journalctl --dump-catalog* _ID_ explains each of these message IDs.
 
 *JOB_QUEUED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01++
-Job JOB was requested, or another node has joined it.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01 (also when another node joins the job)
 
 *JOB_WAITING*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a02
@@ -91,12 +90,10 @@ Job JOB was requested, or another node has joined it.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a07
 
 *TXN_RECOVERING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0d++
-Job JOB is being recovered.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0d
 
 *STEP_STARTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0e++
-Step STEP has started. It has no *DHETCD_JOB*; see above.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0e (has no *DHETCD_JOB*)
 
 *STEP_DONE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0f
@@ -111,19 +108,16 @@ Step STEP has started. It has no *DHETCD_JOB*; see above.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12
 
 *STEP_UNDOING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a13++
-Job JOB is being rolled back from step STEP.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a13
 
 *STEP_UNDONE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a14++
-The changes of job JOB were undone.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a14 (the whole job is undone)
 
 *UNDO_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a15
 
 *WARNING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16++
-dhetcd has met a problem that does not stop the job. The following kinds explain most warnings.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a16 (one without a kind of its own)
 
 *EVEN_MEMBERS*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa0
@@ -132,45 +126,37 @@ dhetcd has met a problem that does not stop the job. The following kinds explain
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1
 
 *JOB_NOTE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2++
-Job JOB has a consequence that you should know.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2
 
 *CERTIFICATE_NOTE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa3++
-A certificate on HOST needs manual care.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa3
 
 *HOST_LEFT_OUT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa4++
-Job JOB could not update HOST.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa4
 
 *STEP_RETRIED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa5
 
 *FILE_KEPT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa6++
-A file on HOST was left unchanged.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa6 (a file was left unchanged)
 
 *BACKUP_INCOMPLETE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa7++
-A backup may not be enough for a restore.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa7
 
 *REPORT_INCOMPLETE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa8
 
 *RECORD_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa9++
-dhetcdd could not read, write or remove one of its records.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa9 (dhetcdd could not read, write or remove a record)
 
 *SETTING_IGNORED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aaa
 
 *CALL_FAILED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aab++
-A request of job JOB failed on this host.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aab
 
 *ETCD_SLOW*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aac++
-etcd on HOST is slow to start or stop.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aac (to start or stop)
 
 *WORKER_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aad
@@ -179,15 +165,13 @@ etcd on HOST is slow to start or stop.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17
 
 *HOST_RESTORED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18++
-The files of HOST were put back, or HOST has returned after job JOB left it out.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18 (its files were put back, or it has returned)
 
 *SCRIPT_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19
 
 *UNIT_CHANGED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1b++
-dh-etcd.service was started, stopped or changed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1b (the unit is dh-etcd.service)
 
 *HOST_CHANGED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1c
@@ -199,72 +183,58 @@ dh-etcd.service was started, stopped or changed.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1e
 
 *RESCUE_PLAN*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1f++
-The plan of a rescue or restore.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1f (also of a restore)
 
 *MEMBER_STOPPED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71++
-A former member has returned, and its etcd was stopped.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a71 (a former member has returned)
 
 *CLUSTER_SPLIT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72++
-The cluster is split, and a person has to choose a side.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a72
 
 *RESCUE_NEXT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20++
-A member that was left out must not rejoin with its old data.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a20 (a left-out member must not rejoin with its old data)
 
 *REHEARSAL_PROBLEM*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a90
 
 *REHEARSAL_UNTRIED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91++
-The rehearsal JOB could not test something.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a91
 
 *JOB_ACCOUNT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61++
-The account of job JOB, directly before its end, with the last lines of a failed script. *dhetcd-add@.service* logs it too.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61 (the job's summary, with the last lines of a failed script; a warning if the job has failed)
 
 *PROCESS_MISSING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad0++
-A process of Deephaven does not run after job JOB.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad0
 
 *PROCESSES_STARTED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1
 
 *INSTALLER_OVERDUE*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3++
-The installer of job JOB is still running after its window.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3
 
 *INSTALLATION_UNFINISHED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2
 
 *LEFT_TO_DO*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60++
-Job JOB leaves something for the operator to do. See *dhetcd-install*(1).
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60
 
 *JOB_TAKEN_OVER*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a21
 
 *TXN_FOLLOWED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a22++
-Job JOB was ended by another host.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a22 (another host has ended the job)
 
 *TXN_REVERT_REFUSED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a41++
-The rollback of job JOB was refused.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a41 (a rollback was refused)
 
 *JOB_REVERTING*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a42++
-Job JOB is being rolled back.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a42 (a rollback was requested)
 
 *HOST_TRUSTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a30++
-The ssh host key of HOST is trusted.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a30 (its ssh host key)
 
 *HOST_DISTRUSTED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a31++
-The ssh host key of HOST is no longer trusted.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a31
 
 *HOST_KEY_CHANGED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a32
@@ -276,15 +246,13 @@ The ssh host key of HOST is no longer trusted.
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a34
 
 *JOB_MISSED*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35++
-The scheduled addition of etcd node NODE was not started.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35 (a scheduled run did not start)
 
 *JOB_FAILED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a36
 
 *INSTALLER_OUTPUT*
-	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38++
-Output of the Deephaven installer. After a failure its last lines are in *JOB_ACCOUNT*, which is a warning for a job that has failed.
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38
 
 # SEE ALSO
 
