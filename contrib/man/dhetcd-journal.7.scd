@@ -6,8 +6,7 @@ dhetcd-journal - what dhetcd writes to the journal
 
 # DESCRIPTION
 
-Every line that dhetcd logs has a *MESSAGE_ID* for its kind of event. *journalctl -x* explains each kind. The first command below shows a job's request, warnings and end; the
-second adds a line for each step:
+The first command shows a job's request, warnings and end, and the second also each step. *-x* explains each line.
 
 	journalctl -p notice DHETCD_JOB=60a00d4f++
 journalctl DHETCD_JOB=60a00d4f
@@ -16,8 +15,6 @@ On any other host, the same filter shows what the job did on that host. A failur
 The start of a step is logged only in the journal of the job's worker, _dhetcd-job-60a00d4f.service_.
 
 # FIELDS
-
-A field is absent where it does not apply.
 
 *MESSAGE_ID*
 	The kind of event; see EVENTS.
@@ -28,18 +25,12 @@ A field is absent where it does not apply.
 *DHETCD_STEP*, *DHETCD_STEP_INDEX*, *DHETCD_STEP_COUNT*
 	The step, its position in the plan (from 1), and the number of steps.
 
-*DHETCD_NODE*
-	The address of the node that is added. Absent if the event is about several.
-
-*DHETCD_HOST*
-	The address of the host that the event is about.
+*DHETCD_NODE*, *DHETCD_HOST*, *DHETCD_UNIT*
+	The node that is added (absent for several); the host and the unit that the event is about. Nodes and hosts are addresses.
 
 *DHETCD_PHASE*
 	The phase of a step: intent, done, skipped, failed, progress, outage, restarting, restarted (with *DHETCD_HOST*), undo, undone,
 	undo-failed or retry. "outage" is logged before the restart of a member that the quorum needs.
-
-*DHETCD_UNIT*
-	The unit that the event is about.
 
 *OBJECT_SYSTEMD_UNIT*
 	Once for each unit under which *journalctl -u* shows the event; see *dhetcd-add@.service*(8).
@@ -60,13 +51,12 @@ A field is absent where it does not apply.
 *ERRNO*
 	The error number.
 
-The vendor's scripts run as the units *dhetcd-exec-\**. On the host where a script ran, its output has *DHETCD_JOB*,
-*DHETCD_STEP*, *DHETCD_HOST* and *DHETCD_UNIT*, but no message ID. Its last 499 lines are also copied to the journal of the job's host,
-as *SCRIPT_OUTPUT*.
+On the host where a vendor's script ran, its output has *DHETCD_JOB*, *DHETCD_STEP*, *DHETCD_HOST* and *DHETCD_UNIT*, but no message ID. Its last
+499 lines are also copied to the journal of the job's host, as *SCRIPT_OUTPUT*.
 
 # EVENTS
 
-*journalctl --dump-catalog* _ID_ explains each of these message IDs.
+To explain an ID, run *journalctl --dump-catalog* _ID_.
 
 *JOB_QUEUED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a01 (also when another node joins the job)
