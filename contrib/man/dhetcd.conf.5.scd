@@ -31,8 +31,8 @@ login shell before the connection is established is ignored.
 	The user on the other hosts. It must be root, or in the group *dhetcd-ssh* there, as the account *dhetcd-ssh* is. Default: root.
 
 *IdentityFile=*
-	The private key; not Ed25519 if any host is in FIPS mode. Default: the first of _id_ed25519_, _id_ecdsa_ and _id_rsa_ in _/etc/dhetcd/ssh_,
-	otherwise ssh's own.
+	The private key; not Ed25519 if any host is in FIPS mode. Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, else _id_ecdsa_ or _id_rsa_ there,
+	else ssh's own.
 
 *KnownHostsFile=*
 	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
@@ -78,11 +78,8 @@ login shell before the connection is established is ignored.
 *WaitTimeoutSec=*
 	How long a job may wait in the queue. Default: 86400.
 
-*MoveDataAside=*
-	As *--move-data-aside* of *dhetcd*(1). Default: no.
-
-*RequireOdd=*
-	As *--require-odd* of *dhetcd*(1). Default: no.
+*MoveDataAside=*, *RequireOdd=*
+	As *--move-data-aside* and *--require-odd* of *dhetcd*(1). Default: no.
 
 *EarlyElection=*
 	Shortens the outage of a single member's restart by 1 to 2 seconds, without etcd's public API; see *trust-new-ca* in *dhetcd-steps*(7).
