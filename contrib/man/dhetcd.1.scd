@@ -33,15 +33,13 @@ dhetcd watch --quiet "$job" || dhetcd show "$job"
 *dhetcd show* _JOB_ prints each cause, the evidence, the state of the cluster and the next commands. On a terminal and in a mail the text wraps,
 and a command is never broken; in a pipe each item is one line. See _/usr/share/doc/dhetcd/when-something-fails.md_.
 
-# NAMING NODES
+# NAMING NODES AND JOBS
 
 A _NODE_ is an IPv4 or IPv6 address, or a host name. *remove*, *replace* and *--without=* also take a member's name in etcd, such as
 "etcd-2", or its ID in hexadecimal or decimal.
 
 *dhetcdd* resolves a name once; jobs and schedules store only the address. A name that has several addresses or matches two members is
 refused, and so is an IPv4 address with leading zeros.
-
-# NAMING JOBS
 
 A _JOB_ is a job's ID, or at least its first four digits if they are unambiguous. Where a backup may be a file, an existing file takes
 precedence over an abbreviation.
@@ -64,11 +62,8 @@ precedence over an abbreviation.
 *config*
 	Show every setting of *dhetcd.conf*(5) with its value, file and line. An invalid value gives exit code 1.
 
-*cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...
-	Show, check and edit the installer's _cluster.cnf_. See *dhetcd-install*(1).
-
-*install* *--installer-dir=*_DIR_
-	Run the vendor's installer. See *dhetcd-install*(1).
+*cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...; *install* *--installer-dir=*_DIR_
+	Show, check and edit _cluster.cnf_; run the vendor's installer. See *dhetcd-install*(1).
 
 ## Changing the members
 
@@ -118,9 +113,8 @@ precedence over an abbreviation.
 ## Observing
 
 *list*
-	List the jobs, oldest first, with the activity of a running one, or the cause of a failure. This is the default verb. PLACE is a job's position
-	in the queue. Other hosts' jobs in which this host
-	took part come first; such a job is "locked" while it holds this host's lock.
+	The default verb. List the jobs, oldest first, with the activity of a running one, or the cause of a failure. PLACE is the position in the queue.
+	Other hosts' jobs come first, and are "locked" while they hold this host's lock.
 
 *show* _JOB_
 	Show a job: its state and summary, who requested it, its options, the members before and after, the steps, the backup, and where the snapshots
@@ -230,8 +224,7 @@ These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 	Restart members only if they have to trust a new CA; or restart all, as the vendor's procedure does.
 
 *--move-data-aside*
-	If a new node has etcd data, move it aside instead of refusing. The data of a side of a split is refused all the same; see
-	*dhetcd-history*(7).
+	If a new node has etcd data, move it aside instead of refusing. The data of a side of a split is still refused.
 
 *--require-odd*
 	Refuse an even number of members, which is otherwise a warning.
@@ -304,14 +297,11 @@ These options apply to *renew*.
 *--without=*_ADDRESS_, *--all*, *--takeover*, *--list*, *--remove*
 	With *recover*, *setup*, *trust* and *backup*: see VERBS.
 
-*--nightly*, *--export=*_FILE_, *--verify*
-	With *backup*: see *dhetcd-backup*(1).
+*--nightly*, *--export=*_FILE_, *--verify*; *--package=*_FILE_, *--mail=*_ADDRESS_, *--nights*
+	With *backup*: see *dhetcd-backup*(1); with *setup*: see *dhetcd-setup*(1).
 
 *--fingerprint=*_SHA256:…_
 	With *trust*: accept only the key with this fingerprint of *ssh-keygen -l*, without asking.
-
-*--package=*_FILE_, *--mail=*_ADDRESS_, *--nights*
-	With *setup*: see *dhetcd-setup*(1).
 
 *--installer-dir=*_DIR_
 	With *setup*, *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*: the folder of the vendor's installer.
