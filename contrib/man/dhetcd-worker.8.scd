@@ -10,10 +10,10 @@ dhetcd-worker, dhetcd.slice - run a job
 
 # DESCRIPTION
 
-*dhetcdd*(8) starts this program in transient units in _dhetcd.slice_. It is not meant for the command line.
+*dhetcdd*(8) starts this program in transient units in _dhetcd.slice_. It is internal.
 
-If a connection is lost during a call, the worker reconnects for 15 seconds, and lets the last attempt run to its *ConnectTimeoutSec=*. A short
-network outage therefore does not roll a job back. The worker does not reconnect if ssh refuses the login, or during a shutdown.
+If a connection is lost during a call, the worker reconnects for 15 seconds, and lets the last attempt run to its *ConnectTimeoutSec=*. It does
+not reconnect if ssh refuses the login, or during a shutdown.
 
 *run* _JOB_
 	The main process of _dhetcd-job-JOB.service_. Runs the job's steps. Before the point of no return, a failure or SIGTERM rolls the job back.
