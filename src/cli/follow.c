@@ -378,16 +378,21 @@ static void cancel(Follow *f) {
                 (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
 }
 
-/* Returns whether a cancellation may end the installer, or keep its last run from bringing Deephaven back. */
+/* Returns whether a cancellation may end the installer, or leave out its run after the last promotion. */
 static bool cancel_may_hit_installer(const Follow *f) {
         _cleanup_(job_view_done) JobView job = {};
         const JobStep *first_run;
+        size_t n;
 
         if (!f->bus || client_get_job(f->bus, f->job, &job, NULL) != EXIT_DONE)
                 return true;
 
         first_run = job_view_find_step(&job, "install");
-        return (first_run && streq(first_run->state, "running")) || job_view_find_step(&job, "finish");
+        if (first_run && streq(first_run->state, "running"))
+                return true;
+
+        n = strv_length(job.record.order.nodes) - strv_length(job.already_members);
+        return job_view_find_step(&job, n > 1 ? PURPOSE("promote-%zu", n) : "promote");
 }
 
 static int leave_to_installer(Follow *f) {

@@ -74,6 +74,14 @@ static int relay(Work *w, Host *h, const char *step, const char *script) {
         return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;
 }
 
+/* A step may do the work of the next one early, as "trust-new-ca" does for "unpack". */
+static bool may_have_run(const Work *w, size_t i) {
+        if (txn_was_begun(w->transaction, w->steps.steps[i]))
+                return true;
+        return w->reporter.undoing && i > 0 && w->steps.steps[i]->node == 0 &&
+               txn_was_begun(w->transaction, w->steps.steps[i - 1]);
+}
+
 static int relay_host(Work *w, Host *h, Error **reterr) {
         int r = 0;
 
@@ -82,7 +90,7 @@ static int relay_host(Work *w, Host *h, Error **reterr) {
                         json_deep_copy(json_object_get(NOTES(w, engine_notes).relayed, h->address)) ?: json_array();
         for (size_t i = 0; i < w->steps.n && r >= 0; i++) {
                 const Step *s = w->steps.steps[i];
-                const char *const *script = work_changes(s, h) && txn_was_begun(w->transaction, s) ? s->scripts : NULL;
+                const char *const *script = work_changes(s, h) && may_have_run(w, i) ? s->scripts : NULL;
 
                 for (; script && *script && r >= 0; script++)
                         r = relay(w, h, s->name, *script);

@@ -12,7 +12,7 @@ typedef struct Query {
         const InspectedHost *asked;
         ViewHost *host;
         HostDetail detail;
-        bool admin_user;
+        bool admin_user, schedules;
         int result;
 } Query;
 
@@ -53,7 +53,7 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
         return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
-/* Only Examine tells the schedules, which leave with their host. Its other facts must not refuse the job. */
+/* Only Examine tells the schedules and timers, which matter when a member leaves. Its other facts must not refuse the job. */
 static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         NightFacts *nights;
@@ -100,7 +100,7 @@ static int query_host(const Query *query) {
         if (r < 0)
                 return r;
 
-        if (h->role == ROLE_LEAVING && query->detail != DETAIL_EXAMINE) {
+        if (query->schedules && query->detail != DETAIL_EXAMINE) {
                 r = ask_for_schedules(h, host);
                 if (r < 0)
                         return r;
@@ -150,6 +150,7 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
                         .host = host,
                         .detail = detail,
                         .admin_user = needs_admin_user(v, host, detail),
+                        .schedules = v->job.leaving != 0,
                 };
         }
         run_in_parallel(run_query, queries, hosts->n_items, sizeof(Query));

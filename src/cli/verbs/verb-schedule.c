@@ -178,7 +178,7 @@ static void announce_version(void) {
         if (version)
                 printf("The installer brings Deephaven %s.\n", version);
         else
-                puts("The installer's version is unknown. The run is refused if it would change Deephaven's version.");
+                puts("The installer's version is unknown. The run is refused if its cluster.cnf names a new one.");
 }
 
 int verb_schedule(int argc, char **argv) {
@@ -235,10 +235,12 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
         return client_ask_array(bus, "ListSchedules", schedule_list_type(), ret, ret_json);
 }
 
-static void print_remarks(const ScheduleEntry *entry) {
+static void print_remarks(const ScheduleList *schedules, const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
-        if (args.legend && entry->timer)
+        if (args.legend && entry->timer && !schedule_list_find(schedules, node)->timer)
+                printf("%s starts no job while a schedule names its node.\n", entry->timer);
+        else if (args.legend && entry->timer)
                 printf("%s has its date from systemd: it has no window, and dhetcd does not catch up on it.\n",
                        entry->timer);
         if (!args.legend || address_check(node) < 0)
@@ -279,7 +281,7 @@ int schedules_print(const ScheduleList *schedules) {
                 return k;
 
         FOREACH_ITEM (entry, schedules, items)
-                print_remarks(entry);
+                print_remarks(schedules, entry);
         return EXIT_DONE;
 }
 

@@ -439,6 +439,40 @@ static int set_up(Site *site) {
         return verdict_print(site);
 }
 
+/* With nothing but --installer-dir=, no other host is asked, and this host keeps its login. */
+static int set_installer_dir(Site *site) {
+        _cleanup_free_ Error *why = NULL;
+        int k, r;
+
+        FOREACH_SITE_HOST (h, site) {
+                if (!h->this_host)
+                        continue;
+
+                h->keep_login = true;
+                r = site_open_host(site, h, &why);
+                if (r < 0)
+                        return report_stop(h, why, r, PASS_PLAN);
+
+                r = plan_action(site, h, SETUP_CONFIGURE, &why);
+                if (r < 0)
+                        return report_stop(h, why, r, PASS_PLAN);
+        }
+        if (!args.quiet || !args.yes)
+                print_changes(site);
+
+        k = confirm("The installer runs as the owner of its folder, and may stop Deephaven.");
+        if (k != EXIT_DONE)
+                return k;
+
+        k = apply_to_hosts(site, SETUP_CONFIGURE);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (!args.quiet)
+                fputs("The installer's folder is set.\n", stderr);
+        return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
+}
+
 /* ---- revoking ---- */
 
 static int revoke_on_host(Site *site, SiteHost *h) {
@@ -578,6 +612,9 @@ int verb_setup(int argc, char **argv) {
         k = site_gather(&site, argv + 1);
         if (k != EXIT_DONE)
                 return k;
+
+        if (args.installer_dir && !argv[1] && !args.package && !args.mail && !args.nights)
+                return set_installer_dir(&site);
 
         k = open_hosts(&site);
         if (k != EXIT_DONE)

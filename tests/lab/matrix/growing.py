@@ -295,6 +295,9 @@ class Grow:
             need("installation-unfinished" in found, f"the installation is unfinished, and the doctor finds {found}")
         if state in ("succeeded", "refused", "canceled") or state == "rolled-back" and lab.runs == 1:
             need("installation-unfinished" not in found, f"it is {state}, and the doctor finds {found}")
+        if lab.added[0].name in lab.read(lab.roles.job, f"{DIR}/cluster.cnf") and state == "rolled-back":
+            need(bool(found & {"installer-cnf", "installation-unfinished", "cnf-stale"}),
+                 f"the installer's cluster.cnf has kept the new node, and the doctor finds {found}")
 
     @staticmethod
     def start_missing(lab: Growing, account: night.Account) -> None:

@@ -58,7 +58,14 @@ class TrustIsProved(AdditionCase):
     def test_before_the_restart(self):
         trusted = "/etc/etcd/dh/latest/ssl/ca.crt"
         old = self.lab.read("dh1", trusted)
-        fault = At(self, "host.Configure.ended", lambda: self.lab.exec("dh1", ["tee", trusted], input=old))
+
+        def overwrite():
+            """The first Configure is the trial of "unpack", and the second adds the CA."""
+            self.wait_at("host.Configure.ended")
+            self.wait("the CA is added", self.is_reached)
+            self.lab.exec("dh1", ["tee", trusted], input=old)
+
+        fault = At(self, "host.Configure.ended", overwrite)
         output = self.add(address(2), expect=ROLLED_BACK)
         fault.done()
         self.assertIn(f"{address(1)}: the trusted-ca-file of peer-transport-security lacks the new CA", output)

@@ -23,7 +23,7 @@ class InstallerSurprises(SiteCase):
         """Returns a job whose generator is running."""
         self.lab.break_script("dh1", "config_generator", mode)
         job = self.said("grow", AT, "--no-block", *NEW).split()[0]
-        self.wait("the generator runs", lambda: self.pids("config_generator.sh"), 200)
+        self.wait("the generator runs", lambda: self.pids("[c]onfig_generator.sh"), 200)
         return job
 
     def cnf_commands(self):

@@ -62,9 +62,9 @@ class WholePage(Units, SiteCase):
         self.assertEqual(self.etcd_started("dh1"), started)
         refused = self.audit(NEW[0])
         self.assertEqual(int(refused[-1]["PRIORITY"]), ERROR)
-        self.assertIn(f"dhetcd grow --installer-dir='{DIR}' {NEW[0]}", str([e["MESSAGE"] for e in refused]))
+        self.assertIn(f"dhetcd grow --installer-dir='{DIR}' {NEW[0]}", " ".join(e["MESSAGE"] for e in refused))
 
-        self.set_directory(f"{DIR}/")
+        self.said("setup", "--yes", f"{AT}/")
         self.assertEqual(self.start(NEW[0], "dh3"), 0, self.status(NEW[0]))
         self.assert_voters(3)
         self.lab.check_clients(complete=True)
@@ -95,6 +95,7 @@ class UnitOnSite(Units, SiteCase):
 
     def test_setting_and_refusals(self):
         self.assertIn("cluster.cnf does not exist", self.said("setup", "--yes", "--installer-dir=/opt", expect=REFUSED))
+        self.typed("cp /etc/dhetcd/ssh/id_ed25519 /root/.ssh")
         said = self.said("setup", "--yes", AT, *NEW)
         for words in ("whoever may start dhetcd-add@", "etcd is not on", f"systemctl start dhetcd-add@{NEW[0]}"):
             self.assertIn(words, said)
@@ -120,7 +121,7 @@ class UnitOnSite(Units, SiteCase):
         self.set_directory()
         self.lab.break_script("dh1", "master_install", "hang")
         self.start(NEW[0], options=["--no-block"])
-        self.wait("the installer hangs", lambda: self.pids("master_install.sh") and self.lab.installer_runs(), 200)
+        self.wait("the installer hangs", lambda: self.pids("[m]aster_install.sh") and self.lab.installer_runs(), 200)
         job = self.newest_job()["job"]
 
         self.start(NEW[1], options=["--no-block"])
@@ -130,10 +131,10 @@ class UnitOnSite(Units, SiteCase):
 
         self.systemctl("stop", f"dhetcd-add@{NEW[0]}")
         self.assertIn(f"dhetcd cancel {job}", self.status(NEW[0]))
-        self.assertEqual((self.job(job)["cancel"], bool(self.pids("master_install.sh"))), (False, True))
+        self.assertEqual((self.job(job)["cancel"], bool(self.pids("[m]aster_install.sh"))), (False, True))
         self.said("cancel", job)
         self.wait("the job has ended", lambda: self.job(job)["ended_usec"])
-        self.assertEqual(self.pids("master_install.sh"), [])
+        self.assertEqual(self.pids("[m]aster_install.sh"), [])
 
         self.assertIn("a timer does not run the installer again", self.elapse(NEW[0])["text"])
         self.assertEqual(self.lab.installer_runs(), 1)
@@ -182,6 +183,7 @@ class AdminsTimer(Units, NightCase):
             self.assertIn("requested by root", entries[0]["MESSAGE"])
             self.assertEqual([e["DHETCD_HOST"] for e in entries if e.get("DHETCD_PHASE") == "failed"], [NEW[1]])
             self.assertEqual(int(entries[-1]["PRIORITY"]), WARNING)
+        self.assertIn(f"{NEW[0]}: Unpacked", self.lab.journal("dh1", f"DHETCD_JOB={self.newest_job()['job']}"))
 
         # A node whose addition was rolled back does not count as removed.
         self.lab.fix("dh3")

@@ -67,6 +67,27 @@ class UpgradeFrom120(Upgrade):
     packages = (release, "present")
 
 
+class ScheduleOf150(UpgradeCase):
+    release = "1.5.0"
+    packages = (release, "present")
+    seconds = 80
+    lab_options = {"hosts": 2, "members": 1, "keys": 30, **SHAPE}
+
+    def test_runs_with_any_version(self):
+        folder = "/opt/deephaven/installer"
+        self.lab.exec("dh1", ["cp", "/etc/sysconfig/deephaven/cluster.cnf", folder])
+        self.ok("schedule", "--no-check", f"--installer-dir={folder}", address(2), "--on=2098-01-01")
+        self.upgrade()
+        self.lab.exec("dh1", ["sh", "-ec", f"""
+            sed -i 's/^DH_VERSION=.*/DH_VERSION=9.9/' {folder}/cluster.cnf
+            sed -i "s/2098-01-01 00:00:00/$(date -u -d +10sec '+%F %T')/" /etc/systemd/system/dhetcd-add@*.d/*.conf
+            systemctl daemon-reload
+            systemctl restart dhetcd-add@{address(2)}.timer"""])
+        self.wait("the job has ended", lambda: self.job_files("dh1") and self.newest_job()["ended_usec"], 300)
+        self.assertIn("another version, 9.9", self.lab.journal("dh1", "-u", f"dhetcd-add@{address(2)}"))
+        self.assertEqual(self.newest_job()["state"], "succeeded")
+
+
 class HistoryOf120(UpgradeCase):
     seconds = 75
     release = "1.2.0"

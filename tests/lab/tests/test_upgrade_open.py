@@ -87,6 +87,13 @@ class OpenNight140(OpenJobs):
         self.lab.check_clients(*self.voters_after, complete=True)
 
 
+class OpenNight150(OpenNight140):
+    """Its record names no units, and its log has no digests of cluster.cnf."""
+
+    release = "1.5.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 
