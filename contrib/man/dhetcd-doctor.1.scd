@@ -85,17 +85,14 @@ host's findings with the same ID.
 
 ## Configuration
 
-*config-unusable*
-	A member's config.yaml is missing or unreadable.
+*config-unusable*, *config-own*
+	A member's config.yaml is missing or unreadable; its name, peer URL or token is not the member's.
 
 *config-list*
 	_initial-cluster_ does not match the voters. It is not judged while a voter's peer URL is in doubt.
 
 *config-state*, *config-strict*, *config-force*
 	_initial-cluster-state_ is still _existing_; _strict-reconfig-check_ is off; _force-new-cluster_ is on.
-
-*config-own*
-	The name, peer URL or token in config.yaml is not the member's.
 
 *settings-differ*, *setting-ignored*
 	A shared key of config.yaml, or a file that it names, differs from most members'; a repeated or misspelled line of a configuration file has no effect.
@@ -157,14 +154,11 @@ host's findings with the same ID.
 
 ## Hosts and jobs
 
-*host-silent*
-	A host is unreachable. The evidence has ssh's message.
+*host-silent*, *dhetcd-version*
+	A host is unreachable; it has another version of dhetcd.
 
 *not-checked*
 	A check could not be made, and the evidence says why. No other finding is derived from such a gap.
-
-*dhetcd-version*
-	The hosts' versions of dhetcd differ.
 
 *history-damaged*, *host-behind*
 	A host's history is unreadable; a host has missed a job, and has not caught up.
