@@ -129,8 +129,7 @@ that user gets the data directory, and a failed script is run once more.
 *unlock*
 	A host that was left out and has returned gets the *finish* that it missed. The job records the changed files, and unlocks every host.
 
-With several nodes, the steps from *add-learner* to *promote* repeat for each, as *add-learner-2* and so on. If a later node fails, the earlier
-ones are removed too.
+The steps from *add-learner* to *promote* repeat for each node, as *add-learner-2* and so on. If one node fails, all are removed.
 
 # REHEARSING
 
@@ -190,7 +189,7 @@ moves its data aside, if its host answers. *finish*, *remove-verify* and *unlock
 *promote*. *remove-dead* removes a dead member before *add-learner*; if that member is running again, the job is rolled back instead.
 
 With four members and a new CA, *remove-dead-early* removes the dead member before *trust-new-ca*, since each restart would otherwise stop all
-writes. A dead member is never added again, so a job that is rolled back after its removal has failed.
+writes.
 
 In a removal and a replacement, the warning _schedule-leaves_ names each schedule on the host that leaves, and _timer-left_ each timer for that member.
 
@@ -263,9 +262,8 @@ event etcd has compacted.
 # THE INSTALLED ETCD
 
 A package update replaces etcd's program while the old one runs. A job that may restart a member is refused if that would start another minor
-version, because no rollback undoes an upgrade of the data. Install the running version again, or finish the upgrade yourself. A stopped member is
-compared with one that runs; if none runs, the installed version is started. If the unit starts a wrapper, the job warns that the version is
-unknown.
+version, because no rollback undoes an upgrade of the data. A stopped member is compared with one that runs; if none runs, the installed version
+is started. If the unit starts a wrapper, the job warns that the version is unknown.
 
 # SETTINGS
 
