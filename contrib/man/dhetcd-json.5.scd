@@ -14,8 +14,8 @@ A verb that runs a job, and *watch*
 	The result of *GetJob* at the job's end. *watch* prints null if no job is running, *doctor --fix* the findings if there is nothing to fix,
 	and *recover --all* an array of jobs.
 
-*cancel*, and any verb with *--no-block*
-	An object with *job*.
+*cancel*, and any verb with *--no-block*; *unschedule*
+	An object with *job*; with *node*.
 
 *show*
 	The result of *GetJob*, with that of *GetChanges* as *changes* (null if the user may not see it).
@@ -35,9 +35,6 @@ A verb that runs a job, and *watch*
 	The result of *ListSchedules*. With _NODE_: an object with *node*, *on*, *dates_usec*, *window_usec* (0 without *--until*) and *rehearsal*
 	(the last one of these nodes, with *job*, *state*, *partial* and *ended_usec*; or null). The *state* of another host's rehearsal is "unknown". If the job
 	would be refused, the result of *Plan*.
-
-*unschedule*
-	An object with *node*.
 
 *report*
 	An object with *job*, *lines*, *gaps*, *tolerance* and *changes*. *tolerance* is an array of periods with *from_usec*, *until_usec*,
