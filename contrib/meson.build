@@ -19,6 +19,10 @@ install_data('notify/dhetcd-notify', install_dir : share / 'dhetcd/notify', inst
 configure_file(input : 'notify/dhetcd-notify@.service.in', output : 'dhetcd-notify@.service',
   configuration : { 'SHARE' : share }, install_dir : share / 'dhetcd/notify')
 
+# The man pages cite the manual by these paths.
+install_subdir('docs', strip_directory : true, install_dir : share / 'doc/dhetcd')
+install_data('../README.md', '../NEWS.md', install_dir : share / 'doc/dhetcd')
+
 # Page: the scdoc source, whose titles cannot hold an '@'.
 man_pages = {
   'dhetcd.1' : 'dhetcd.1.scd',

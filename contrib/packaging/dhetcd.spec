@@ -106,7 +106,6 @@ fi
 
 %files
 %license LICENSE
-%doc README.md NEWS.md contrib/docs/*.md
 %config(noreplace) /etc/dhetcd/dhetcd.conf
 %dir /etc/needrestart
 %dir /etc/needrestart/conf.d
@@ -127,6 +126,7 @@ fi
 /usr/share/zsh/site-functions/_dhetcd
 /usr/share/dbus-1/system-services/org.dhetcd1.service
 /usr/share/dhetcd
+/usr/share/doc/dhetcd
 /usr/share/dbus-1/system.d/org.dhetcd1.conf
 /usr/share/polkit-1/actions/org.dhetcd1.policy
 /usr/share/polkit-1/rules.d/60-dhetcd.rules
