@@ -47,11 +47,11 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	the same command does the rest. For other roles, run *cnf add --role=* first.
 
 	The first run is skipped if every new node is ready: it has the members' version of Deephaven, etcd and etcd's account, and _DH_VERSION_ in
-	_cluster.cnf_ is the installed version. A failed addition then stops no process. If the window has ended by the last run, that run is omitted,
-	and the job fails.
+	_cluster.cnf_ is the installed version. A failed addition then stops no process, and no installer begins after the window: the job fails instead,
+	and the nodes stay members.
 
 	After a first run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still not ready, or the window has ended. Once the
-	nodes vote, the last run ignores the window.
+	nodes vote, the last run then ignores the window.
 
 	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, and runs the jar again. It does
 	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
