@@ -27,13 +27,6 @@ void forecast_learn(Work *w, const View *v) {
                 without_token += version_renews_without_token(m->status.version);
         }
 
-        FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                const ViewMember *m = h->client ? view_member_at(v, h->address) : NULL;
-
-                if (m)
-                        host_client_set_stops_at_once(h->client, version_stops_at_once(m->status.version));
-        }
-
         w->db_size = view_db_size(v);
         w->elects_early = v->cluster.n_members == 1 && early_election_applies(w, v->cluster.members->status.version);
         w->stops_at_once = known > 0 && at_once == known;
