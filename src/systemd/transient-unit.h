@@ -13,8 +13,8 @@
 /* The struct owns nothing. Lists end with NULL. A member that is NULL or 0 leaves systemd's default. */
 typedef struct TransientUnit {
         const char *name, *description, *documentation;
-        /* "oneshot", "notify", or NULL for "simple". Never "exec": before systemd 249, PID 1 spins for ever if such a unit starts
-         * a second process just after its main process has ended, and any drop-in may add one. */
+        /* "oneshot", "notify", or NULL for "simple". Never "exec": before systemd 249, PID 1 spins for ever if such a
+         * unit starts a second process just after its main process has ended, and any drop-in may add one. */
         const char *type;
 
         const char *const *argv;

@@ -92,6 +92,13 @@ class InstalledEtcd(RealHostCase):
         self.assertEqual(self.dhetcd("plan", "defrag", "--force").returncode, SUCCEEDED)
         self.check_writes()
 
+    def test_the_way_to_3_6_is_said(self):
+        self.lab.write("dh2", "/usr/bin/new", "#!/bin/sh\necho 'etcd Version: 3.6.18'\n", 0o755)
+        self.lab.exec("dh2", ["mv", "/usr/bin/new", "/usr/bin/etcd"])
+        done = self.dhetcd("plan", "renew")
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertRegex(" ".join((done.stdout + done.stderr).split()), "restart each once more.*too many learner")
+
     def test_nor_without_a_quorum(self):
         self.lab.cut_power("dh2")
         self.install("dh1", "3.4.23")
