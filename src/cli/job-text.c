@@ -80,13 +80,17 @@ char *job_change(const FileChange *change) {
 /* ---- all of it ---- */
 
 /* A task that repeats a command of the account would read as a further step. */
-static bool is_offered_by_account(const JobView *job, const char *command) {
+static bool is_offered_by_account(const JobView *job, const LeftTask *task) {
+        const char *command = task->command;
         const UnfinishedInstallation *unfinished = job->unfinished_installation;
 
-        if (!command || !unfinished)
+        if (!command)
                 return false;
-        return streq(unfinished->finish, command) ||
-               (!streq(job->record.state, "succeeded") && strstr(unfinished->give_up ?: "", command));
+
+        FOREACH_ITEM (line, job, account)
+                if (streq(line->command, command) || (streq(task->id, "grow") && streq(line->label, "To retry")))
+                        return true;
+        return unfinished && !streq(job->record.state, "succeeded") && strstr(unfinished->give_up ?: "", command);
 }
 
 static void print_left_to_do(const JobView *job, JobField on_field, void *userdata) {
@@ -94,7 +98,7 @@ static void print_left_to_do(const JobView *job, JobField on_field, void *userda
                 const char *command = item->command;
                 _cleanup_free_ char *line = format("%s%s%s", item->text ?: "?", command ? ": " : "", command ?: "");
 
-                if (line && !is_offered_by_account(job, command))
+                if (line && !is_offered_by_account(job, item))
                         on_field(userdata, "Left to do", line, command);
         }
 }

@@ -2,6 +2,7 @@
 
 #include "account-retry.h"
 
+#include <fnmatch.h>
 #include <time.h>
 
 #include "basic/advice.h"
@@ -44,10 +45,20 @@ static void write_options(FILE *f, const JobKind *kind, const json_t *options) {
         }
 }
 
+static void write_command(FILE *f, const JobKind *kind, const JobOrder *order, const char *date) {
+        fprintf(f, "dhetcd %s", date ? "schedule" : kind->name);
+        write_options(f, kind, order->options);
+        if (date)
+                write_date(f, date, order->options);
+        STRV_FOREACH (node, order->nodes)
+                fprintf(f, " %s", *node);
+}
+
 int account_add_retry(JobView *view) {
         const JobOrder *order = &view->record.order;
         const JobKind *kind = job_kind_from_string(order->kind);
         const char *date = json_get_string(order->options, "scheduled-for");
+        const char *unit = order->requested_by ? order->requested_by->unit : NULL;
         _cleanup_free_ char *command = NULL;
         size_t size;
         FILE *f;
@@ -55,22 +66,23 @@ int account_add_retry(JobView *view) {
         if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
                 return 0;
         /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
-        if (json_is_true(json_object_get(order->options, "retry")) || (!date && streq(view->record.state, "refused")))
+        if (json_is_true(json_object_get(order->options, "retry")) ||
+            (!date && !unit && streq(view->record.state, "refused")))
                 return 0;
 
         f = open_memstream(&command, &size);
         if (!f)
                 return -ENOMEM;
 
-        fprintf(f, "dhetcd %s", date ? "schedule" : kind->name);
-        write_options(f, kind, order->options);
-        if (date)
-                write_date(f, date, order->options);
-        STRV_FOREACH (node, order->nodes)
-                fprintf(f, " %s", *node);
+        if (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0) {
+                fputs("systemctl start", f);
+                STRV_FOREACH (node, order->nodes)
+                        fprintf(f, " dhetcd-add@%s", *node);
+        } else
+                write_command(f, kind, order, date);
         if (fclose(f) != 0)
                 return -ENOMEM;
 
-        return job_view_add_command(view, "Next", command, "When the cause is fixed, %s again: %s",
-                                    date ? "schedule it" : "try", command);
+        return job_view_add_command(view, "To retry", command, "fix the cause, then %s again: %s",
+                                    date ? "schedule it" : "start it", command);
 }

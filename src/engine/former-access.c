@@ -158,7 +158,7 @@ static void leave_missing_keys(Work *w, char *const *members, Tasks *left) {
                 return;
 
         STRV_FOREACH (node, w->request->nodes) {
-                bool has_key = false;
+                bool has_key = address_is_local(*node) > 0; /* No host needs its own key. */
 
                 FOREACH_ITEM (key, &keys, items)
                         has_key = has_key || streq(key->address, *node);

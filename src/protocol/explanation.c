@@ -106,6 +106,12 @@ static int add_advice(const Error *error, const Clause *clause, Pool **pool, Nex
                 if (!next.text)
                         return -ENOMEM;
 
+                /* Of two clauses with one command, the longer has the condition or the reason. */
+                FOREACH_ITEM (known, all, items)
+                        if (streq(known->command, next.command) && streq(known->host, next.host) &&
+                            strlen(known->text) < strlen(next.text))
+                                known->text = next.text;
+
                 r = next_commands_add(all, pool, next);
                 if (r < 0)
                         return r;

@@ -32,7 +32,7 @@ class Hints(LabCase):
         return self.command(done.stderr)
 
     def command(self, text):
-        found = COMMAND.findall(re.sub(r"(?m)^Next: When the cause is fixed.*", "", text))
+        found = COMMAND.findall(re.sub(r"(?m)^To retry: .*", "", text))
         self.assertTrue(found, text)
         return found[-1]
 
