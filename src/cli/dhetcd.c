@@ -320,14 +320,16 @@ static int run_verb(int argc, char **argv) {
         v = verb_find(verbs, v0_verb(argv[0]));
         if (!v)
                 return unknown_verb(argv[0]);
+
+        k = options_check(v->name);
+        if (k != EXIT_DONE)
+                return k;
+
         if (argc - 1 < v->min || (v->max >= 0 && argc - 1 > v->max)) {
                 fprintf(stderr, "dhetcd: Too %s arguments. Usage: dhetcd %s\n", argc - 1 < v->min ? "few" : "many",
                         v->synopsis);
                 return EXIT_USAGE;
         }
-        k = options_check(v->name);
-        if (k != EXIT_DONE)
-                return k;
 
         k = check_host_for_verb(v->name);
         if (k != EXIT_DONE)

@@ -295,7 +295,7 @@ static void report_unknown_option(const char *word) {
 
         fprintf(stderr, "dhetcd: Unknown option '--%s'", SHORT(nearest.word));
 
-        if (has_word("dry-run dryrun check noop simulate", nearest.word)) {
+        if (has_word("dryrun check noop simulate", nearest.word)) {
                 fputs(". To see what a job would do: dhetcd plan VERB ...\n", stderr);
                 return;
         }
@@ -356,11 +356,16 @@ int options_parse(int argc, char **argv) {
 }
 
 int options_check(const char *verb) {
+        const JobKind *kind = job_kind_from_string(verb);
+
         for (size_t i = 0; options[i].name; i++)
                 if (given[i] && options[i].verbs && !has_word(options[i].verbs, verb)) {
                         fprintf(stderr, "dhetcd: \"%s\" does not take --%s, which is an option of: %s\n", verb,
                                 options[i].name, options[i].verbs);
                         v0_print_replacement(verb, options[i].name);
+                        if (options[i].set == &args.dry_run && kind && kind->previews)
+                                fprintf(stderr, "To see what it would do, put \"plan\" before it: dhetcd plan %s ...\n",
+                                        verb);
                         return EXIT_USAGE;
                 }
         return EXIT_DONE;

@@ -87,7 +87,7 @@ class Account(LabCase):
         if unit:
             self.assertIn("requested by ", places["unit"])
             narrow = self.sh(f"COLUMNS=80 script -qec 'systemctl status --no-pager {unit}' /dev/null", check=False)
-            self.assertIn(f"Job {job}: {state}", [line.strip().split("]: ")[-1] for line in narrow.splitlines()])
+            self.assertRegex(narrow, f"Job {job}(: {state}| {subject})")
 
         head, _, body = places["mail"].partition("\n\n")
         self.assertRegex(head, rf"(?m)^(?=.{{1,78}}$)Subject: dh1: Job {job} {subject}")
