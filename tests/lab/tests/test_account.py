@@ -63,7 +63,8 @@ class Account(LabCase):
             "notices": self.sh(f"journalctl -o cat -p notice DHETCD_JOB={job}"),
             "show": self.sh(f"dhetcd show {job}"),
             "mail": layout.unwrap(self.delivered(job, "mail")),
-            "webhook": "\n".join([posted["text"], *posted.get("causes", []), *lines, *(task["text"] for task in posted["left"] or [])]),
+            "webhook": "\n".join([posted["text"], *posted.get("causes", []), *lines,
+                                  *(task["text"] for task in posted["left"] or [])]),
             "report": html.unescape(report),
         }
         if unit:

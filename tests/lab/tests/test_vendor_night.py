@@ -180,7 +180,8 @@ class ReadyNodes(SiteCase):
         self.wait("the mail", lambda: "at present" in by_hand.mail(self.lab, "dh1"), 200)
         mail = by_hand.mail(self.lab, "dh1")
         self.assertRegex(night.subject_of(mail),
-                         r"^Deephaven: \d+ processes not running, and the installer is still running after the window\.")
+                         r"^Deephaven: \d+ processes not running, and the installer is still running "
+                         r"after the window\.")
         self.assertRegex(mail, rf"Not running: .*db_merge_server.* on {address(4)}")
         said = self.said("doctor", expect=FOUND)
         self.assertIn(f"the installer of job {job} is still running", said)
