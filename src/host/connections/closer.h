@@ -8,6 +8,6 @@
 
 #define CLOSER_FAILED "etcd may wait for open watches when it stops, because its client connections cannot be closed"
 
-/* "dhetcd-host close UID URLS JOB STEP HOST", the main process of dhetcd-close-connections.service. It reports readiness once it knows
- * that account's listeners at those URLs, and exits once they and their connections are gone. */
+/* "dhetcd-host close UID URLS JOB STEP HOST", the main process of dhetcd-close-connections.service. It reports
+ * readiness once it knows that account's listeners at those URLs, and exits once their connections are gone. */
 int closer_main(const char *uid, const char *urls, const EventContext *context);
