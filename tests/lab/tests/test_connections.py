@@ -145,8 +145,10 @@ class OtherConnections(ConnectionCase):
 
 
 class ConnectionsOldest(ConnectionCase):
+    """The oldest systemd, with an etcd that waits."""
+
     seconds = 25
-    lab_options = {"hosts": 2, "members": 1, "keys": 100, **OLDEST}
+    lab_options = {"hosts": 2, "members": 1, "keys": 100, **OLDEST, "etcd_version": "3.5.30"}
 
     def test_an_addition_does_not_wait(self):
         hold_watch(self.lab.host("dh1"))
@@ -168,7 +170,7 @@ class ConnectionsKept(ConnectionCase):
 
 
 class HundredRestarts(ConnectionCase):
-    seconds = 150
+    seconds = 120
     lab_options = Connections.lab_options
 
     def test_no_write_is_lost(self):
