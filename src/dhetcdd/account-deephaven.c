@@ -115,7 +115,8 @@ static int add_services_of_host(JobView *view, size_t condition, const Services 
                            &(ProcessNote){ s->items->host, list, status, loop ?: s->items->command });
 }
 
-/* A few services get a line each, and many a line for each host. */
+/* A few services get a line each, and many a line for each host. So do those of a host that could not be asked, which
+ * share their reason and their command. */
 static int add_services(JobView *view, size_t condition) {
         _cleanup_(services_done) Services all = select_services(view, condition, /* host= */ NULL);
         int r = 0;
@@ -123,7 +124,7 @@ static int add_services(JobView *view, size_t condition) {
         FOREACH_ITEM (process, &all, items) {
                 _cleanup_(services_done) Services there = select_services(view, condition, process->host);
 
-                if (all.n_items <= LINES_MAX || there.n_items <= 1)
+                if ((all.n_items <= LINES_MAX && !process->unknown) || there.n_items <= 1)
                         RET_GATHER(r, add_service(view, conditions[condition].label, process));
                 else if (process->name == there.items->name)
                         RET_GATHER(r, add_services_of_host(view, condition, &there));

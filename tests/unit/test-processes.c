@@ -49,7 +49,9 @@ static void test_as_before(void **state) {
         const DeephavenFacts before[] = { HOST("a", RUNS("x"), RUNS("y"), STOPPED("z")), { .host = "bare" } };
         _cleanup_free_ char *text = account_of(&(Comparison){ before, before, 2, true }, DEEPHAVEN_AS_BEFORE, "");
 
-        assert_string_equal(text, "Deephaven: all 2 processes that ran before the job are running\n");
+        assert_string_equal(
+                text,
+                "Deephaven: all 2 processes that ran before the job are running, on the hosts that were checked\n");
 }
 
 static void test_configuration_server_comes_first(void **state) {
