@@ -8,6 +8,7 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "basic/untrusted-path.h"
 
 /* A message under construction. Only the first error counts, and it is checked at the end. */
 typedef struct Properties {
@@ -145,24 +146,44 @@ static void add_process(Properties *p, const TransientUnit *u) {
                 add_string(p, "StandardOutput", "journal");
 }
 
+/* SELinux lets PID 1 follow only links of certain types, so root's own links are resolved here. A path with another
+ * account's link stays as it is: resolving it would vouch for its target. Caller frees. */
+static char *path_for_systemd(Properties *p, const char *path, bool optional) {
+        _cleanup_free_ char *real = NULL;
+        char *text;
+
+        if (untrusted_path_resolve(path, &real, NULL) >= 0)
+                path = real;
+
+        text = format("%s%s", optional ? "-" : "", path);
+        if (!text)
+                RET_GATHER(p->error, -ENOMEM);
+        return text;
+}
+
+static void add_paths(Properties *p, const char *name, char *const *paths, bool all_optional) {
+        STRV_FOREACH (path, paths) {
+                bool optional = **path == '-';
+                _cleanup_free_ char *text = path_for_systemd(p, *path + optional, optional || all_optional);
+
+                add_item(p, name, text);
+        }
+}
+
 static void add_sandbox(Properties *p, const TransientUnit *u) {
         if (u->private_network)
                 add(p, "PrivateNetwork", "b", 1);
         if (!u->writes_anywhere)
                 add_string(p, "ProtectSystem", "strict");
-        add_list(p, "ReadWritePaths", (const char *const *) u->writable);
+        add_paths(p, "ReadWritePaths", u->writable, /* all_optional= */ false);
         add_binds(p, "BindPaths", u->binds, /* flags= */ 0);
         add_binds(p, "BindReadOnlyPaths", u->read_only_binds, MS_REC);
-        if (u->emptied)
-                add(p, "TemporaryFileSystem", "a(ss)", 1, u->emptied, "mode=0755");
+        if (u->emptied) {
+                _cleanup_free_ char *path = path_for_systemd(p, u->emptied, /* optional= */ false);
 
-        STRV_FOREACH (path, u->hidden) {
-                _cleanup_free_ char *optional = format("-%s", *path);
-
-                if (!optional)
-                        RET_GATHER(p->error, -ENOMEM);
-                add_item(p, "InaccessiblePaths", optional);
+                add(p, "TemporaryFileSystem", "a(ss)", 1, path, "mode=0755");
         }
+        add_paths(p, "InaccessiblePaths", u->hidden, /* all_optional= */ true);
 }
 
 static int append_log_field(sd_bus_message *m, const char *name, const char *value) {

@@ -6,7 +6,7 @@ import contextlib
 import json
 import unittest
 
-from support import REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, LabCase, address, members, states
+from support import REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, At, LabCase, address, members, states
 from hardening import INSTALLER, harden
 
 USERS = "/usr/illumon/latest/bin/dh_users"
@@ -209,6 +209,32 @@ class FailingUnits(HardenedCase):
             said = self.said("plan", address(2), expect=REFUSED)
         self.sh("dh2", "systemctl reset-failed dhetcdd")
         self.assertIn("dhetcdd failed to start (200/CHDIR)", said)
+
+
+class LinkedPaths(LabCase):
+    """SELinux may forbid PID 1 to follow a link, so a unit's settings must have none of root's."""
+
+    lab_options = {"hosts": 1, "members": 1, "keys": 30, "meson_options": ["-Dfailpoints=true"]}
+
+    def writable_during_backup(self):
+        seen = []
+        show = ["systemctl", "show", "--value", "-p", "ReadWritePaths", "dhetcd-job-*"]
+        running = At(self, "run.save.before-intent", lambda: seen.extend(self.lab.exec("dh1", show).stdout.split()))
+        done = self.dhetcd("backup")
+        running.done()
+        return seen, done
+
+    def test_backup_directory(self):
+        self.lab.exec("dh1", ["sh", "-ec", "mkdir -p /srv/volume/backups /etc/dhetcd/dhetcd.conf.d; "
+                                           "ln -s /srv/volume /data"])
+        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/test.conf", "[backup]\nDirectory=/data/backups\n")
+        writable, done = self.writable_during_backup()
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        self.assertIn("-/srv/volume/backups", writable)
+
+        self.lab.exec("dh1", ["sh", "-ec", "install -d -o irisadmin /srv/theirs; ln -sfn /srv/theirs/link /data; "
+                                           "runuser -u irisadmin -- ln -s /srv/volume /srv/theirs/link"])
+        self.assertIn("-/data/backups", self.writable_during_backup()[0])
 
 
 if __name__ == "__main__":
