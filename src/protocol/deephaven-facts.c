@@ -47,7 +47,7 @@ const DeephavenProcess *deephaven_find_process(const DeephavenFacts *facts, cons
         return NULL;
 }
 
-/* The list is that of the vendor's operations guide. */
+/* The list is that of the vendor's operations guide. A further instance has a number, as in "tailer2" or "db_dis_2". */
 bool process_name_is_deephavens(const char *name) {
         static const char *const names[] = { "configuration_server",
                                              "authentication_server",
@@ -60,11 +60,15 @@ bool process_name_is_deephavens(const char *name) {
                                              "db_tdcp",
                                              "web_api_service",
                                              "log_aggregator_service",
+                                             "tailer" };
 
-                                             "tailer1",
-                                             NULL };
+        for (size_t i = 0; name && i < ELEMENTSOF(names); i++) {
+                size_t n = strlen(names[i]);
 
-        return name && strv_contains((char *const *) names, name);
+                if (strncmp(name, names[i], n) == 0 && name[n + strspn(name + n, "0123456789_-")] == '\0')
+                        return true;
+        }
+        return false;
 }
 
 ProcessRank process_rank(const char *name) {

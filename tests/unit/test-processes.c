@@ -97,7 +97,7 @@ static void test_wanted_means_monitored(void **state) {
                 { RUNS("x"), ALERTS("x"), "Deephaven: x failing", "Failing", true },
                 { RUNS("x"), STARTS("x"), "Deephaven: x still starting", "Still starting", true },
                 { RUNS("x"), RESTARTS("x"), "Deephaven: x still starting", "Still starting", true },
-                { WAITS("x"), WAITS("x"), "Deephaven may not be running", "May be down: x" },
+                { WAITS("x"), WAITS("x"), "Deephaven may not be running", "dh_monit start x" },
                 { RUNS("x"), RUNS("other"), "Deephaven: x not running", "Not running", true },
                 { { "x", "Not monitored", .stopped = true, .inherited = true },
                   STOPPED("x"),
@@ -141,6 +141,11 @@ static void test_restart_by_installer_needs_no_date(void **state) {
                 assert_int_equal(processes_compare(cases + i, &pool, &note), 0);
                 assert_int_equal(note.outdated_known, i == 0);
         }
+}
+
+static void test_vendors_names(void **state) {
+        assert_true(process_name_is_deephavens("tailer2") && process_name_is_deephavens("db_dis_2"));
+        assert_false(process_name_is_deephavens("db_disk") || process_name_is_deephavens("sshd"));
 }
 
 static void test_inheritance(void **state) {
@@ -420,6 +425,7 @@ int main(void) {
                 cmocka_unit_test(test_wanted_means_monitored),
                 cmocka_unit_test(test_waiting_is_no_news_without_installer),
                 cmocka_unit_test(test_restart_by_installer_needs_no_date),
+                cmocka_unit_test(test_vendors_names),
                 cmocka_unit_test(test_inheritance),
                 cmocka_unit_test(test_silence),
                 cmocka_unit_test(test_unknown_leads_after_an_installer),

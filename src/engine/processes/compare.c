@@ -136,6 +136,13 @@ void processes_compare_looks(const DeephavenFacts *first, DeephavenFacts *second
 
 /* ---- the note ---- */
 
+/* The status of an unchecked process tells nothing, and monit starts no process that already runs. */
+static const char *verb_to_advise(const DeephavenProcess *now) {
+        if (now->unchecked && !now->other_type)
+                return "start";
+        return process_is_alive(now) ? "status" : "start";
+}
+
 static int list_service(const Comparison *c, size_t host, const DeephavenProcess *service, Pool **pool,
                         DeephavenNote *note) {
         const DeephavenFacts *facts = c->now + host;
@@ -157,7 +164,7 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
 
         if (now) {
                 down.status = now->unchecked ? "monit has not checked it since its start" : now->status;
-                down.command = monit_command(down.account, process_is_alive(now) ? "status" : "start", down.name);
+                down.command = monit_command(down.account, verb_to_advise(now), down.name);
         } else {
                 down.status = facts->answered ? "monit no longer lists it" : facts->error;
                 down.command = monit_command(down.account, facts->monit_down ? "up" : "summary", /* name= */ NULL);
@@ -204,7 +211,7 @@ static int list_unchecked(const Comparison *c, size_t host, Pool **pool, Deephav
         return error && !unchecked.command ? -ENOMEM : 0;
 }
 
-/* The installer's login tells no times. A complete installation has updated the files of the processes that it starts. */
+/* The installer's login tells no times. A complete installation has updated the files of each process it starts. */
 static bool began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now) {
         const DeephavenProcess *before = deephaven_find_process(c->before + host, now->name);
 

@@ -15,6 +15,7 @@
 #include <sys/wait.h>
 
 #include "basic/fs.h"
+#include "basic/names.h"
 #include "basic/process.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
@@ -104,14 +105,20 @@ static int cover_folders_of_write_paths(Error **reterr) {
 
 /* ---- systemd and the other processes ---- */
 
-/* InaccessiblePaths= is not used, because SELinux limits the types of file on which PID 1 may mount. */
-static int hide_systemd(Error **reterr) {
-        static const char *const sockets[] = { "/run/systemd/private", "/run/systemd/io.systemd.Manager",
-                                               "/run/dbus/system_bus_socket", "/run/initctl" };
+/* monit's socket may be anywhere, so its programs are hidden instead. InaccessiblePaths= is not used, because SELinux
+ * limits the types of file on which PID 1 may mount. */
+static int hide_supervisors(Error **reterr) {
+        static const char dh_monit[] = DH_MONIT;
+        static const char *const paths[] = { "/run/systemd/private",
+                                             "/run/systemd/io.systemd.Manager",
+                                             "/run/dbus/system_bus_socket",
+                                             "/run/initctl",
+                                             "/usr/bin/monit",
+                                             dh_monit };
 
-        for (size_t i = 0; i < ELEMENTSOF(sockets); i++)
-                if (mount("/dev/null", sockets[i], NULL, MS_BIND, NULL) < 0 && errno != ENOENT)
-                        return fail(reterr, -errno, "%s cannot be hidden: %s", sockets[i], strerror(errno));
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++)
+                if (mount("/dev/null", paths[i], NULL, MS_BIND, NULL) < 0 && errno != ENOENT)
+                        return fail(reterr, -errno, "%s cannot be hidden: %s", paths[i], strerror(errno));
         return 0;
 }
 
@@ -154,7 +161,7 @@ int isolation_enter(Error **reterr) {
         if (mount("tmpfs", "/dev/shm", "tmpfs", MS_NOSUID | MS_NODEV, NULL) < 0 && errno != ENOENT)
                 return fail(reterr, -errno, "/dev/shm cannot be hidden: %s", strerror(errno));
 
-        r = hide_systemd(reterr);
+        r = hide_supervisors(reterr);
         if (r < 0)
                 return r;
 

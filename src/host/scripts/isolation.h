@@ -7,8 +7,8 @@
 
 #include "basic/error.h"
 
-/* Tells the main process of the script's unit to isolate it. The value lists the files and missing paths that the script
- * may write, separated by colons. */
+/* Tells the main process of the script's unit to isolate it. The value lists the files and missing paths that the
+ * script may write, separated by colons. */
 #define ISOLATION_VARIABLE "DHETCD_ISOLATED"
 
 /* Returns 0 in an isolated child. The calling process only returns an error; otherwise it exits as the child does. */

@@ -66,7 +66,8 @@ static int call_packager(Work *w, Host *member, UnpackRequest unpack, Error **re
         };
         r = host_try_unpack(member->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
         if (r < 0 && r != -ECANCELED)
-                return fail_prefix(reterr, r, "in place of a new node, on copies and without systemd or a network");
+                return fail_prefix(reterr, r,
+                                   "in place of a new node, on copies and without systemd, monit or a network");
         return r;
 }
 

@@ -11,7 +11,7 @@ NEW = (address(2), address(3))
 PACKAGER = "/usr/illumon/latest/install/config_packager.sh"
 GENERATOR, SERVER, CLIENT = "config_generator", "config_packager.unpackage-server", "config_packager.unpackage-client"
 SETTINGS = "/etc/dhetcd/dhetcd.conf.d/test.conf"
-ISOLATED = "on copies and without systemd or a network"
+ISOLATED = "on copies and without systemd, monit or a network"
 
 
 class UnreadyCase(RehearseCase):
@@ -102,7 +102,7 @@ class PackagerOnMember(UnreadyCase):
 rm -rf /var/lib/etcd/dh/*
 systemctl restart dh-etcd
 pkill -x etcd
-/usr/illumon/latest/bin/dh_monit stop all
+/usr/illumon/latest/bin/dh_monit stop all && exit 8
 (: </dev/tcp/{address(1)}/2379) && exit 9
 exit 0""")
         processes = self.lab.processes()
