@@ -26,7 +26,8 @@ The job runs in *dhetcd-job-*_JOB_*.service*, so it survives this unit.
 With *Directory=* in the section [install] of *dhetcd.conf*(5), the job is a *grow* of *dhetcd-install*(1), without an ssh agent. Whoever may
 start the unit can then run the installer. The job is refused if the installer would bring another version of Deephaven.
 
-While the installer runs, and after the last promotion, *systemctl stop* ends only the unit, which then counts as failed. *dhetcd cancel* ends the job.
+While the installer runs, and from the last promotion on, *systemctl stop* ends only the unit, which then counts as failed. *dhetcd cancel* ends
+the job. After the installer's first run, a canceled job may leave Deephaven stopped.
 
 # SEVERAL NODES
 
