@@ -52,7 +52,8 @@ After Ctrl-Z and *fg* it repeats its question.
 
 *--installer-dir=*_DIR_
 	Check that folder, and store it as *Directory=* of [install] in _dhetcd.conf.d/90-installer.conf_, on this host alone. Whoever may start
-	*dhetcd-add@.service*(8) can then run the installer. Without nodes and other options, nothing else is set up.
+	*dhetcd-add@.service*(8) can then run the installer. Given alone, it contacts no other host. Without nodes and other options, nothing else is set
+	up.
 
 *--nights*
 	Enable *dhetcd-backup.timer* and *dhetcd-doctor.timer* on every host. They do nothing until it has etcd's configuration
