@@ -153,10 +153,11 @@ nodes' client folders. Then come:
 
 The time for the data is estimated by sending from the leader's host to each new node, for at most a second and 16 MiB.
 
-No script runs on a new node that lacks Deephaven, etcd or its account; the rehearsal is then _partial_. Without *--installer-dir=* it also ends as
-refused, as the addition would. If no new node is ready, *scratch* and *start* are skipped, and the packager runs on copies on the job's host, or else
-on another member's, with that member's number. There it reaches neither systemd, the network, another process nor etcd's data, so a packager that needs
-one of them fails. All that it writes is discarded, also in *WritePaths=*; only sudo keeps its logs. This guards against accidents, not against malice.
+No script runs on a new node that lacks Deephaven, etcd or its account; the rehearsal is then _partial_. Without *--installer-dir=* it also ends
+as refused, as the addition would. If no new node is ready, *scratch* and *start* are skipped, and the packager runs on copies on the job's host,
+or else on another member's, with that member's number. There it reaches neither systemd, monit, the network, another process nor etcd's data, so
+a packager that needs one of them fails. All that it writes is discarded, also in *WritePaths=*; only sudo keeps its logs. This guards against
+accidents, not against malice.
 
 # THE INSTALLER
 
