@@ -28,8 +28,8 @@ not reconnect if ssh refuses the login, or during a shutdown.
 *revert* _JOB_
 	Rolls back a finished addition.
 
-*history*
-	The main process of _dhetcd-history.service_.
+*history*, *checks*
+	The main process of _dhetcd-history.service_; prints the ID and severity of each finding.
 
 *probe* _REQUEST_
 	The main process of _dhetcd-probe-ID.service_, which answers *dhetcd cluster*, *plan* and *doctor* in a read-only sandbox. The request and the
@@ -37,9 +37,6 @@ not reconnect if ssh refuses the login, or during a shutdown.
 
 *prove* _DIRECTORY_
 	The main process of _dhetcd-proof-ID.service_, which verifies a backup in a sandbox without a network.
-
-*checks*
-	Prints the ID and the severity of each finding of *dhetcd-doctor*(1).
 
 *elect* _CLUSTER-ID_ _MEMBER-ID_
 	The main process of _dhetcd-etcd-election.service_, which tells this host's etcd to start an election until the unit is stopped. The IDs are
