@@ -59,8 +59,8 @@ Alert rules are in _/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
 *dhetcd_last_doctor_timestamp_seconds*, *dhetcd_last_doctor_success*
 	When the doctor ran, and whether it could examine the installation.
 
-*dhetcd_findings{severity}*
-	The number of errors, warnings and notes.
+*dhetcd_findings{severity}*, *dhetcd_notifications_undelivered*
+	The number of errors, warnings and notes; of this host's undelivered messages.
 
 *dhetcd_members*, *dhetcd_voters*, *dhetcd_working_voters*, *dhetcd_quorum*, *dhetcd_fault_tolerance*
 	As *dhetcd cluster* shows them.
@@ -70,9 +70,6 @@ Alert rules are in _/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
 
 *dhetcd_certificate_expiry_timestamp_seconds{host,certificate}*
 	When each certificate that the doctor checks expires.
-
-*dhetcd_notifications_undelivered*
-	This host's messages whose delivery has failed.
 
 ## dhetcd-backup.prom, after each backup
 
