@@ -232,7 +232,8 @@ const char *view_node_unready(const View *v, const ViewHost *h);
 
 /* Returns whether the host is a new node that is known to lack etcd or its account. */
 static inline bool view_node_lacks_etcd(const ViewHost *h) {
-        return h->role == ROLE_JOINING && (h->survey.etcd.no_program || h->survey.etcd.no_account);
+        return h->role == ROLE_JOINING && !h->survey.etcd.has_usual &&
+               (h->survey.etcd.no_program || h->survey.etcd.no_account);
 }
 
 /* Returns whether the host is a new node that is known to lack something which the installer will bring. */

@@ -48,6 +48,10 @@ int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, Erro
 
         if (request->account)
                 answer->etcd.no_account = service_account_find(request->account, NULL, NULL, &account, NULL) == -ESRCH;
+        if (answer->etcd.no_program || answer->etcd.no_account)
+                answer->etcd.has_usual =
+                        (access("/usr/bin/etcd", F_OK) >= 0 || access("/usr/local/bin/etcd", F_OK) >= 0) &&
+                        service_account_find("etcd", NULL, NULL, &account, NULL) >= 0;
         return 0;
 }
 
