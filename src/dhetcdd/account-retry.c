@@ -74,7 +74,8 @@ int account_add_retry(JobView *view) {
         if (!f)
                 return -ENOMEM;
 
-        if (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0) {
+        if (json_is_true(json_object_get(order->options, "timer")) ||
+            (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0)) {
                 fputs("systemctl start", f);
                 STRV_FOREACH (node, order->nodes)
                         fprintf(f, " dhetcd-add@%s", *node);

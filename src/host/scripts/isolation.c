@@ -114,6 +114,7 @@ static int hide_supervisors(Error **reterr) {
                                              "/run/dbus/system_bus_socket",
                                              "/run/initctl",
                                              "/usr/bin/monit",
+                                             "/usr/local/bin/monit",
                                              dh_monit };
 
         for (size_t i = 0; i < ELEMENTSOF(paths); i++)
