@@ -49,6 +49,9 @@ static int inspect_folder_cnf(const InspectedHosts *hosts, char *const *members,
                 return -ENOMEM;
         if (cluster_cnf_read(path, &file, NULL) < 0)
                 return 0;
+        if (!edited_by_job &&
+            !cluster_cnf_has_generated(file)) /* A person is preparing a change, as the vendor says. */
+                return 0;
 
         r = compare_cnf(hosts, file, members, /* was_removed= */ NULL, NULL, &cnf);
         if (r < 0 || cnf.has_errors || cnf.unresolved)
