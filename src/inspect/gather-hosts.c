@@ -53,7 +53,7 @@ static bool needs_admin_user(const View *v, const ViewHost *h, HostDetail detail
         return !own || (own->role != ROLE_MEMBER && own->role != ROLE_LEAVING);
 }
 
-/* Only Examine tells the schedules and timers, which matter when a member leaves. Its other facts must not refuse the job. */
+/* Only Examine tells the schedules, which a removal warns of. Its other facts must not refuse the job. */
 static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         NightFacts *nights;

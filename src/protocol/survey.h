@@ -102,7 +102,7 @@ typedef struct SurveyAnswer {
         struct {
                 const char *version, *error;
                 bool no_program, no_account; /* each is known not to exist */
-                bool has_usual; /* the host has an etcd at a usual path and the account "etcd", which its unit may use instead */
+                bool has_usual;              /* etcd exists at a usual path, with the account "etcd" */
         } etcd;
         struct {
                 char *const *endpoints; /* of its client folders; NULL without a package */
