@@ -11,7 +11,8 @@ from test_whole_night import INFRA, NightCase
 
 class RunningClients(NightCase):
     seconds = 70
-    lab_options = {"hosts": 4, "members": 1, "keys": 30, "switches": {"ca": "same", "monit": "unit"}}
+    lab_options = {"hosts": 4, "members": 1, "keys": 30,
+                   "switches": {"ca": "same", "monit": "unit", "root_client": "all"}}
 
     def behind(self):
         return json.loads(self.dhetcd("cluster", "--json=short", host="dh2").stdout).get("clients_behind", [])
@@ -26,7 +27,7 @@ class RunningClients(NightCase):
         self.typed("echo 'check process sshd matching \"sshd.*listener\"' >>/etc/monit/monitrc")
         self.lab.dh_monit("dh1", "reload")
         self.wait("monit watches sshd", lambda: re.search("sshd +OK", self.summary()))
-        self.assertIn(f"dhetcd add {address(2)}", self.said("plan", "replace", address(1), address(2), expect=REFUSED))
+        self.assertIn(f"dhetcd add {address(4)}", self.plan("replace", address(1), address(4))["cause"])
 
         self.add(address(2), address(3))
         [first] = [row for row in self.behind() if row["host"] == address(1)]
