@@ -6,7 +6,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "etcd/etcd-log.h"
-#include "inspect/checks/subjects.h"
+#include "inspect/checks/check.h"
 #include "protocol/trial.h"
 
 char *start_failure_of(const HostFacts *facts) {

@@ -161,6 +161,15 @@ Phrase *finding_advice(const Finding *f) {
         return as_phrase(describe_command(f, "Run"));
 }
 
+uint64_t room_set_aside(const HostFacts *facts) {
+        uint64_t bytes = 0;
+
+        FOREACH_ITEM (folder, facts, set_aside)
+                if (!folder->elsewhere)
+                        bytes += folder->bytes;
+        return bytes;
+}
+
 Error *finding_to_message(const Finding *f) {
         const char *host = f->host ?: "", *colon = f->host ? ": " : "";
 

@@ -44,15 +44,6 @@ bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes) {
         return free_bytes >= 0;
 }
 
-uint64_t room_set_aside(const HostFacts *facts) {
-        uint64_t bytes = 0;
-
-        FOREACH_ITEM (folder, facts, set_aside)
-                if (!folder->elsewhere)
-                        bytes += folder->bytes;
-        return bytes;
-}
-
 Phrase *room_hint(const HostFacts *facts) {
         uint64_t bytes = room_set_aside(facts);
 

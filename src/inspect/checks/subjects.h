@@ -64,9 +64,6 @@ MemberCheck check_member_room, check_quota, check_fragmentation;
 bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes);
 /* Returns the end of a message about room: what the host has set aside, and how to delete it; or NULL. */
 Phrase *room_hint(const HostFacts *facts);
-
-/* Returns the bytes that "prune-data" would free on the file system of etcd's data. */
-uint64_t room_set_aside(const HostFacts *facts);
 char *aside_to_text(const AsideFacts *folder); /* its path, size, job and date; caller frees */
 
 /* startup.c */
