@@ -20,8 +20,24 @@ configure_file(input : 'notify/dhetcd-notify@.service.in', output : 'dhetcd-noti
   configuration : { 'SHARE' : share }, install_dir : share / 'dhetcd/notify')
 
 # The man pages cite the manual by these paths.
-install_subdir('docs', strip_directory : true, install_dir : share / 'doc/dhetcd')
-install_data('../README.md', '../NEWS.md', install_dir : share / 'doc/dhetcd')
+install_data(
+  '../README.md',
+  '../NEWS.md',
+  'docs/adding-nodes.md',
+  'docs/architecture.md',
+  'docs/backup-and-restore.md',
+  'docs/getting-started.md',
+  'docs/glossary.md',
+  'docs/installing.md',
+  'docs/limits.md',
+  'docs/maintenance.md',
+  'docs/monitoring.md',
+  'docs/performance.md',
+  'docs/runbook.md',
+  'docs/testing.md',
+  'docs/upgrading.md',
+  'docs/when-something-fails.md',
+  install_dir : share / 'doc/dhetcd')
 
 # Page: the scdoc source, whose titles cannot hold an '@'.
 man_pages = {
