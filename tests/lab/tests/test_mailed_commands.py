@@ -4,6 +4,7 @@
 import re
 import unittest
 
+from support import address
 from dhlab import by_hand
 from test_schedule import clock
 from test_vendor_night import NEW, SiteCase
@@ -26,7 +27,7 @@ class MailedCommands(SiteCase):
         for (host, command), beginning in zip(commands, expected):
             self.assertTrue(command.startswith(beginning), mail)
             terminal = ["env", "SYSTEMD_PAGER=cat", "script", "-qec", command, "/dev/null"]
-            yield self.lab.exec(self.lab.host(host or "dh1").name, terminal, input="yes\n", timeout=600).stdout
+            yield self.lab.exec(self.lab.host(host or address(1)).name, terminal, input="yes\n", timeout=600).stdout
 
     def test_rehearsal_failure_and_success(self):
         self.lab.make_ready()
@@ -35,7 +36,7 @@ class MailedCommands(SiteCase):
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
         self.said("schedule", "--no-check", AT, "--on", clock(12), *NEW)
         self.wait("the date has a job", lambda: self.newest_job()["kind"] == "grow")
-        typed = self.type_mail(self.ended(), "dhetcd prune-data", "journalctl", "dhetcd schedule", "dhetcd grow")
+        typed = self.type_mail(self.ended(), "dhetcd prune-data", "journalctl", "dhetcd schedule")
         self.lab.fix("dh3")
 
         data = self.lab.host("dh2").path("/var/lib/etcd/dh")
@@ -45,7 +46,8 @@ class MailedCommands(SiteCase):
         self.assertIn("is broken for a test", next(typed))
         next(typed)
         self.assertIn(NEW[1], self.said("schedule"))
-        next(typed)
+
+        self.grow()
         self.assert_voters(3)
         self.assertEqual(list(self.type_mail(self.shown())), [])
 
