@@ -21,7 +21,7 @@ const JobKind kind_grow = {
         .job_did = "installed, and added to the etcd cluster",
         .already = "installed; already in the etcd cluster, so no member was added",
         .synopsis = "grow NODE...",
-        .help = "Edit cluster.cnf, add the nodes, and run the installer where it is needed",
+        .help = "Add the nodes, with the vendor's installer",
         .examples = { { "Install and add two hosts", "dhetcd grow --installer-dir=/opt/installer dh2 dh3" },
                       { "The same, with a time limit",
                         "dhetcd grow --installer-dir=/opt/installer --until=05:00 dh2 dh3" } },
