@@ -77,7 +77,7 @@ typedef struct Sought {
 static int find_value(void *userdata, const char *section, const char *name, const char *value, const char *source) {
         Sought *s = userdata;
 
-        if (strncmp(s->name, name, strlen(name)) == 0 && s->name[strlen(name)] == '=')
+        if (!s->value && strncmp(s->name, name, strlen(name)) == 0 && s->name[strlen(name)] == '=')
                 s->value = strdup(value);
         return 0;
 }
