@@ -53,7 +53,7 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	After a first run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still not ready, or the window has ended. Once the
 	nodes vote, the last run then ignores the window.
 
-	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, and runs the jar again. It does
+	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, keeps a copy, and runs the jar again. It does
 	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
 	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
 

@@ -76,6 +76,21 @@ static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_releas
         }
 }
 
+/* A job notes it when it has undone a step whose result usually lasts. */
+static void apply_undone_note(JobView *view, const TxnRecord *record) {
+        JobStep *step;
+
+        if (!streq(record->type, "note") || !streq(record->key, "undone-step"))
+                return;
+
+        step = job_view_find_step(view, json_string_value(record->value) ?: "");
+        if (!step || !streq(step->state, "done"))
+                return;
+
+        step->state = "undone";
+        step->undone_usec = record->time;
+}
+
 int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
         JobView added = {};
         bool earlier_release;
@@ -94,6 +109,7 @@ int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *rec
 
         FOREACH_ITEM (record, records, items) {
                 apply_to_all(&added, kind, earlier_release, record);
+                apply_undone_note(&added, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
                         if (streq(meanings[i].type, record->type) &&
                             apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)

@@ -166,30 +166,12 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         return r;
 }
 
-static int prove_and_report(const char *dir, int cancel_fd) {
-        _cleanup_free_ Error *why = NULL;
-        int r;
+static int report_result(int r, const Error *why) {
+        if (r >= 0)
+                return EXIT_SUCCESS;
 
-        r = prove_run(dir, cancel_fd, &why);
-        if (r < 0) {
-                fprintf(stderr, "%s\n", error_text(why, r));
-                return EXIT_FAILURE;
-        }
-
-        return EXIT_SUCCESS;
-}
-
-static int undo_cnf_and_report(char *const *words) {
-        _cleanup_free_ Error *why = NULL;
-        int r;
-
-        r = cnf_undo_edit(words[0], words[1], words[2], &why);
-        if (r < 0) {
-                fprintf(stderr, "%s\n", error_text(why, r));
-                return EXIT_FAILURE;
-        }
-
-        return EXIT_SUCCESS;
+        fprintf(stderr, "%s\n", error_text(why, r));
+        return EXIT_FAILURE;
 }
 
 static int keep_history(void) {
@@ -293,12 +275,15 @@ int main(int argc, char *argv[]) {
         }
         if (argc == 3 && streq(argv[1], "prove")) {
                 cancel_fd = open_cancel_fd();
-                return prove_and_report(argv[2], cancel_fd);
+                r = prove_run(argv[2], cancel_fd, &why);
+                return report_result(r, why);
         }
         if (argc == 4 && streq(argv[1], "folder"))
                 return installer_answer_print(argv[2], /* need_jar= */ streq(argv[3], "jar"));
-        if (argc == 5 && streq(argv[1], "undo-cnf"))
-                return undo_cnf_and_report(argv + 2);
+        if (argc == 5 && streq(argv[1], "undo-cnf")) {
+                r = cnf_undo_edit(argv[2], argv[3], argv[4], &why);
+                return report_result(r, why);
+        }
         if (argc >= 4 && streq(argv[1], "terminal"))
                 return terminal_exec(argv[2], argv + 3);
         if (argc == 4 && streq(argv[1], "elect")) {

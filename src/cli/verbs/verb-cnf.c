@@ -3,7 +3,6 @@
 /* dhetcd cnf: the installer's cluster.cnf, edited as whoever runs this. */
 
 #include <sys/stat.h>
-#include <time.h>
 
 #include "basic/advice.h"
 #include "basic/fs.h"
@@ -12,8 +11,7 @@
 #include "cli/cli.h"
 #include "cli/table.h"
 #include "deephaven/cnf/cnf-nodes.h"
-
-#define BACKUP_TRIES 10U
+#include "deephaven/cnf/cnf-undo.h"
 
 typedef struct CnfFile {
         char *path; /* without symlinks */
@@ -70,23 +68,6 @@ static int open_file(const char *path, CnfFile *ret) {
 }
 
 /* ---- writing ---- */
-
-static char *cnf_backup_path(const char *path) {
-        time_t now = time(NULL);
-        char when[32] = "";
-        struct tm tm;
-
-        if (gmtime_r(&now, &tm))
-                (void) strftime(when, sizeof(when), "%Y%m%d-%H%M%SZ", &tm);
-        for (unsigned i = 0; i < BACKUP_TRIES; i++) {
-                char *name = i == 0 ? format("%s.%s.bak", path, when) : format("%s.%s-%u.bak", path, when, i);
-
-                if (!name || path_exists(name) <= 0)
-                        return name;
-                free(name);
-        }
-        return NULL;
-}
 
 /* Still what the diff was made from? */
 static int check_unchanged(const CnfFile *f) {

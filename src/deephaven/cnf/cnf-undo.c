@@ -2,10 +2,32 @@
 
 #include "cnf-undo.h"
 
+#include <sys/stat.h>
+#include <time.h>
+
 #include "basic/digest.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "cluster-cnf.h"
+
+#define BACKUP_TRIES 10U
+
+char *cnf_backup_path(const char *path) {
+        time_t now = time(NULL);
+        char when[32] = "";
+        struct tm tm;
+
+        if (gmtime_r(&now, &tm))
+                (void) strftime(when, sizeof(when), "%Y%m%d-%H%M%SZ", &tm);
+        for (unsigned i = 0; i < BACKUP_TRIES; i++) {
+                char *name = i == 0 ? format("%s.%s.bak", path, when) : format("%s.%s-%u.bak", path, when, i);
+
+                if (!name || path_exists(name) <= 0)
+                        return name;
+                free(name);
+        }
+        return NULL;
+}
 
 static bool has_digest(const char *path, const char *wanted) {
         char digest[DIGEST_HEX_SIZE];
@@ -27,6 +49,25 @@ static char *find_copy(const char *path, const char *digest) {
                         return TAKE_PTR(copy);
         }
         return NULL;
+}
+
+/* A line that a person has appended while the jar ran looks like one of the jar's. */
+static int keep_copy(const char *path) {
+        _cleanup_free_ char *copy = cnf_backup_path(path), *data = NULL;
+        struct stat st;
+        size_t size;
+        int r;
+
+        if (!copy)
+                return -ENOMEM;
+        if (stat(path, &st) < 0)
+                return -errno;
+
+        r = read_file(path, CNF_SIZE_MAX, /* follow= */ false, &data, &size);
+        if (r < 0)
+                return r;
+
+        return write_file_durable(copy, data, size, st.st_mode, st.st_uid, st.st_gid);
 }
 
 int cnf_undo_edit(const char *dir, const char *edited, const char *original, Error **reterr) {
@@ -52,6 +93,10 @@ int cnf_undo_edit(const char *dir, const char *edited, const char *original, Err
         r = cluster_cnf_add(cnf, &(CnfAddition){}, &text, reterr);
         if (r < 0)
                 return r;
+
+        r = keep_copy(path);
+        if (r < 0)
+                return fail(reterr, r, "a copy of %s cannot be written: %s", path, strerror(-r));
 
         if (!has_digest(path, edited))
                 return fail(reterr, -EBUSY, "somebody has changed %s meanwhile", path);

@@ -210,6 +210,15 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         return 0;
 }
 
+/* The jar only appends. Whoever else has changed the file while it ran keeps that change. */
+static bool has_only_own_edit(const ClusterCnf *own, const ClusterCnf *now) {
+        size_t settings = 0;
+
+        FOREACH_ITEM (entry, now, entries)
+                settings += !entry->generated;
+        return settings == own->n_entries && strncmp(now->text, own->text, strlen(own->text)) == 0;
+}
+
 /* For install_undo_cnf(). */
 static int note_edit(Work *w, const char *original, const Installer *i, Error **reterr) {
         char edited[DIGEST_HEX_SIZE];
@@ -230,6 +239,7 @@ static int note_edit(Work *w, const char *original, const Installer *i, Error **
 static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun earlier = {};
         _cleanup_strv_ char **missing = NULL;
+        _cleanup_(cluster_cnf_freep) ClusterCnf *own = NULL;
         char original[DIGEST_HEX_SIZE];
         int r;
 
@@ -255,8 +265,12 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         if (r < 0 || !i->jar)
                 return r;
 
+        r = cluster_cnf_parse(i->cnf->text, strlen(i->cnf->text), &own, reterr);
+        if (r < 0)
+                return r;
+
         r = run_jar(w, i, deadline, reterr);
-        if (r < 0 || !missing)
+        if (r < 0 || !missing || !has_only_own_edit(own, i->cnf))
                 return r;
 
         return note_edit(w, original, i, reterr);

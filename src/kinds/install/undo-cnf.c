@@ -64,12 +64,15 @@ static void undo_and_report(Work *w, const InstallNotes *notes) {
         int r;
 
         r = undo_edit(w, notes, &why);
-        if (r < 0)
+        if (r < 0) {
                 work_event(w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
                            "The job's edit of %s/" CNF_FILE " could not be undone: %s", installer_dir(w),
                            error_text(why, r));
-        else
-                work_progress(w, "the job's edit of %s/" CNF_FILE " is undone", installer_dir(w));
+                return;
+        }
+
+        work_progress(w, "the job's edit of %s/" CNF_FILE " is undone", installer_dir(w));
+        (void) (NOTE(w, install_notes, undone_step, step_prepare_installer.name, NULL) < 0);
 }
 
 void install_undo_cnf(Work *w) {

@@ -34,6 +34,7 @@ class InstallerSurprises(SiteCase):
         self.said("cancel", self.begin_and_hold("hang"))
         self.assertEqual([task["id"] for task in self.ended()["left"]], ["grow"])
         self.assertEqual((self.lab.read("dh1", CNF), self.cnf_commands()), (before, []))
+        self.assertIn(("prepare-installer", "undone"), [(step["step"], step["state"]) for step in self.shown()["steps"]])
 
         # A jar that fails in the rollback changes no outcome.
         job = self.begin_and_hold("hang")
@@ -60,6 +61,17 @@ class InstallerSurprises(SiteCase):
         self.assertNotIn("installation-unfinished", self.finding_ids())
         self.typed(*self.cnf_commands())
         self.assertEqual((self.cnf_commands(), self.lab.run_installer().returncode), ([], 0))
+
+    def test_edit_during_the_jar_is_kept(self):
+        self.lab.break_script("dh1", "installer_jar", "slow-8")
+        self.lab.break_script("dh1", "config_generator", "fail")
+        for line, kept_in in (("# appended", f"{CNF}.*.bak"), ("DH_APPENDED=yes", CNF)):
+            job = self.said("grow", AT, "--no-block", *NEW).split()[0]
+            self.wait("the jar runs", lambda: self.pids("[j]ava -jar"), 200)
+            self.typed(f"echo '{line}' >>{CNF}")
+            self.said("watch", job, expect=ROLLED_BACK)
+            self.typed(f"grep -x '{line}' {kept_in}")
+        self.assertEqual(len(self.cnf_commands()), 1)
 
     def test_only_an_announced_version_is_installed(self):
         self.said("schedule", AT, "--on=2098-01-01", *NEW)
