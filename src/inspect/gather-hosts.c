@@ -150,7 +150,7 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
                         .host = host,
                         .detail = detail,
                         .admin_user = needs_admin_user(v, host, detail),
-                        .schedules = v->job.leaving != 0,
+                        .schedules = v->job.begins && v->job.leaving != 0,
                 };
         }
         run_in_parallel(run_query, queries, hosts->n_items, sizeof(Query));

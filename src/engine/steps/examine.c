@@ -198,6 +198,7 @@ static int gather_hosts(Work *w, Examined *x, Error **reterr) {
         if (has_flag(w, EXAMINE_THIS_HOST))
                 return 0;
 
+        x->view.job.begins = true;
         r = view_gather_hosts(w, w->plan->examination->detail, &x->view);
         if (r < 0)
                 return r;
