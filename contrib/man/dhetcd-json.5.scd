@@ -98,7 +98,7 @@ program should run only those that it knows.
 
 	*missing* has only processes that ran before the job. *down* has every wanted service that is not OK; see *dhetcd-install*(1). Its elements also have
 	*condition*: "stopped", "unknown", "failing" (a test of monit), "starting" or "as-before" (no better before the job); and perhaps the *account* for
-	*dh_monit*. *unasked* lists the hosts on which the installer may have stopped Deephaven unseen. *downtime* has *from_usec* and *until_usec*, an upper
+	*dh_monit*, and *other_type* if it is no process. *unasked* lists the hosts on which the installer may have stopped Deephaven unseen. *downtime* has *from_usec* and *until_usec*, an upper
 	bound: the two are equal if the installer has stopped nothing, and the second is absent if a service was still down at the end.
 	If the installer has changed the version, *upgrade* has *from*, *to* and *hosts*.
 

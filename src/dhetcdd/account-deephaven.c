@@ -58,6 +58,21 @@ static void services_done(Services *s) {
         free(s->items);
 }
 
+/* Counts processes as the account of a success does. */
+static char *count_services(const Services *s, const char *predicate) {
+        size_t others = 0;
+
+        FOREACH_ITEM (service, s, items)
+                others += service->other_type;
+
+        if (others == 0)
+                return format("Deephaven: %zu processes %s", s->n_items, predicate);
+        if (s->n_items - others < 2)
+                return format("Deephaven: %zu services %s", s->n_items, predicate);
+        return format("Deephaven: %zu processes %s (and %zu other service%s)", s->n_items - others, predicate, others,
+                      others == 1 ? "" : "s");
+}
+
 static char *describe_services(const JobView *view) {
         for (size_t i = 0; i < LEADING; i++) {
                 _cleanup_(services_done) Services s = select_services(view, i, /* host= */ NULL);
@@ -67,7 +82,7 @@ static char *describe_services(const JobView *view) {
                 if (s.n_items == 1)
                         return format("Deephaven: %s %s", SHORT(s.items->name ?: "a process"), conditions[i].predicate);
                 if (s.n_items > 1)
-                        return format("Deephaven: %zu processes %s", s.n_items, conditions[i].predicate);
+                        return count_services(&s, conditions[i].predicate);
         }
         return NULL;
 }

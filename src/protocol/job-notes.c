@@ -43,6 +43,7 @@ DEFINE_RECORD(ProcessNote, process_note,
         FIELD(command),
         FIELD(account),
         FIELD(condition),
+        FIELD(other_type, .empty = EMPTY_OMIT),
         FIELD(unknown, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(EtcdTrouble, etcd_trouble,

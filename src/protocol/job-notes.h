@@ -49,6 +49,7 @@ typedef struct ProcessNote {
         const char *account;   /* that runs dh_monit there; may be NULL */
         const char *condition; /* one of those below; NULL for a whole host, and up to release 1.4.0 */
         bool unknown;          /* monit gave no answer, so the process may be running */
+        bool other_type;       /* monit checks a port, a program or a file */
 } ProcessNote;
 DECLARE_RECORD_PART(ProcessNote, process_note);
 

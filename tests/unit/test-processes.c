@@ -78,6 +78,17 @@ static void test_many_services_share_a_line(void **state) {
                                   "b c d 'it'\\''s'; do " MONIT " start \"$name\"; done\n");
 }
 
+static void test_other_services_are_counted_apart(void **state) {
+        DeephavenFacts before = HOST("h", RUNS("port"), RUNS("a"), RUNS("b"));
+        const DeephavenFacts now = HOST("h", STOPPED("port"), STOPPED("a"), STOPPED("b"));
+
+        before.processes[0].other_type = true;
+        free(account_of(&(Comparison){ &before, &now, 1 }, DEEPHAVEN_STOPPED,
+                        "Deephaven: 2 processes not running (and 1 other service)"));
+        before.processes[1].other_type = true;
+        free(account_of(&(Comparison){ &before, &now, 1 }, DEEPHAVEN_STOPPED, "Deephaven: 3 services not running"));
+}
+
 /* `missing` keeps its meaning: the processes that ran before. */
 static void test_wanted_means_monitored(void **state) {
         static const struct {
@@ -422,6 +433,7 @@ int main(void) {
                 cmocka_unit_test(test_as_before),
                 cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_many_services_share_a_line),
+                cmocka_unit_test(test_other_services_are_counted_apart),
                 cmocka_unit_test(test_wanted_means_monitored),
                 cmocka_unit_test(test_waiting_is_no_news_without_installer),
                 cmocka_unit_test(test_restart_by_installer_needs_no_date),

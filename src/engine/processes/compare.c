@@ -155,6 +155,7 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
                 .account = facts->admin ?: c->before[host].admin,
                 .condition = condition_of(c, host, service->name),
                 .unknown = !facts->answered || (now && now->unchecked),
+                .other_type = service->other_type,
         };
 
         if (!down.condition) {

@@ -98,7 +98,7 @@ class FailedNightOnSite(SiteCase):
         job = self.failed_night()
         verdict = self.judge(job)
         self.assertEqual((verdict.down, self.own_calls("start")), (night.daemons(self.lab), []))
-        self.assertRegex(verdict.subject, r"^Deephaven: \d+ processes not running")
+        self.assertRegex(verdict.subject, r"^Deephaven: 10 processes not running")
         self.assertIn("completes the upgrade to 1.20250601.002", verdict.mail)
         self.assertEqual(list(job["deephaven"]["downtime"]), ["from_usec"])
 
@@ -180,8 +180,8 @@ class ReadyNodes(SiteCase):
         self.wait("the mail", lambda: "at present" in by_hand.mail(self.lab, "dh1"), 200)
         mail = by_hand.mail(self.lab, "dh1")
         self.assertRegex(night.subject_of(mail),
-                         r"^Deephaven: \d+ processes not running, and the installer is still running "
-                         r"after the window\.")
+                         r"^Deephaven: \d+ processes not running \(and \d+ other services\), and the installer "
+                         r"is still running after the window\.")
         self.assertRegex(mail, rf"Not running: .*db_merge_server.* on {address(4)}")
         said = self.said("doctor", expect=FOUND)
         self.assertIn(f"the installer of job {job} is still running", said)
