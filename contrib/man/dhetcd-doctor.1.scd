@@ -61,7 +61,7 @@ host's findings with the same ID.
 
 *version-inconsistent*
 	By etcd's changelogs the version lacks fixes of consistency, which 3.4.42, 3.5.28 and 3.6.9 have. Before 3.4.22 and 3.5.6 this is a warning,
-	because a crash or a new member can lose writes. Later it is a note, for rare defects such as stale reads, a partly applied transaction, or
+	because a crash or a new member can lose writes. Later it is a note, also in a plan, for rare defects such as stale reads, a partly applied transaction, or
 	an online defragmentation during a raft snapshot. One defect is fixed only in 3.7, and is not reported: members can disagree on a
 	transaction that reads at a compacted revision (etcd#18667).
 

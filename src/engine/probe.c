@@ -41,9 +41,18 @@ static void warn_of_locks(Work *w) {
 }
 
 static void warn_of_version(Work *w, const ClusterStatus *cluster) {
+        const char *version = NULL;
+
         FOREACH_ITEM (member, cluster, members)
-                if (member->figures && member->figures->version) /* the checks ensure that all have one minor version */
-                        return version_hazards(member->figures->version, w->reporter.warnings, w->reporter.remarks);
+                if (!version && member->figures) /* the checks ensure that all have one minor version */
+                        version = member->figures->version;
+        if (!version)
+                return;
+
+        version_hazards(version, w->reporter.warnings, w->reporter.remarks);
+        if (version_first_consistent(version) && !version_unfit_for_production(version)) /* A check warns of those. */
+                warn(w, "etcd %s " RARELY_INCONSISTENT "; %s has the fixes", version,
+                     version_first_consistent(version));
 }
 
 /* In trouble the answer must not wait for a host. */

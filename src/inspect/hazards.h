@@ -18,6 +18,7 @@ bool version_starts_without_permissions(const char *version);
 
 /* Returns the first release of the same minor version that has all its fixes of consistency; NULL if this one has. */
 const char *version_first_consistent(const char *version);
+#define RARELY_INCONSISTENT "can return stale or wrong data in rare cases"
 
 /* Returns whether etcd's project advises against this version in production, for its defects of consistency. */
 bool version_unfit_for_production(const char *version);

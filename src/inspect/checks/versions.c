@@ -132,7 +132,7 @@ void check_version_inconsistent(Examiner *e) {
         if (!version || find_version(e->view, version_unfit_for_production))
                 return;
 
-        f = finding_add(e, NULL, NULL, "etcd %s can return stale or wrong data in rare cases", version);
+        f = finding_add(e, NULL, NULL, "etcd %s " RARELY_INCONSISTENT, version);
         advise_upgrade(f, version);
 }
 
