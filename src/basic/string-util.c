@@ -153,6 +153,14 @@ void text_make_printable(char *s) {
         }
 }
 
+size_t text_width(const char *text) {
+        size_t n = 0;
+
+        for (; *text; text++)
+                n += ((unsigned char) *text & 0xc0) != 0x80;
+        return n;
+}
+
 char *text_limit(const char *s, size_t max, bool printable) {
         static const char dots[] = "…";
         size_t n = strnlen(s, max + 1);

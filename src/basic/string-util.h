@@ -61,6 +61,8 @@ char *format_args(const char *fmt, va_list ap) _printf_(1, 0);
  * what is no text "?". */
 void text_make_printable(char *s);
 
+size_t text_width(const char *text); /* columns on a terminal, of UTF-8 */
+
 /* At most `max` bytes of a text; one that is longer is cut between two characters of UTF-8, and ends with "…". With
  * `printable`, as text_make_printable() makes it. NULL on OOM. */
 char *text_limit(const char *s, size_t max, bool printable);

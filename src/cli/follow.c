@@ -11,7 +11,6 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "cli.h"
-#include "field.h"
 #include "job-text.h"
 #include "journal-follow.h"
 #include "live.h"

@@ -7,9 +7,9 @@
 
 #include "basic/string-util.h"
 #include "cli.h"
-#include "field.h"
 #include "protocol/explanation.h"
 #include "protocol/probe.h"
+#include "table.h"
 
 #define MESSAGES_SIZE_MAX (64U * 1024U)
 #define MESSAGE_PREFIX "dhetcd: "

@@ -2,7 +2,6 @@
 cli_sources = files(
   'client.c',
   'dhetcd.c',
-  'field.c',
   'follow.c',
   'help.c',
   'job-names.c',

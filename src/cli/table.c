@@ -14,14 +14,6 @@ static bool is_continuation(char c) {
         return ((unsigned char) c & 0xc0) == 0x80;
 }
 
-size_t text_width(const char *text) {
-        size_t n = 0;
-
-        for (; *text; text++)
-                n += !is_continuation(*text);
-        return n;
-}
-
 char *text_cut(const char *text, size_t width) {
         _cleanup_free_ char *copy = strdup(text);
         size_t n = 0;
@@ -86,6 +78,13 @@ size_t terminal_width(int fd) {
 
 size_t terminal_height(int fd) {
         return terminal_size(fd).ws_row;
+}
+
+FieldLayout field_layout(FILE *f, size_t label_width) {
+        long columns = strtol(getenv("COLUMNS") ?: "", NULL, 10);
+        size_t width = terminal_width(f == stderr ? STDERR_FILENO : STDOUT_FILENO);
+
+        return (FieldLayout){ f, label_width, columns > 0 ? (size_t) columns : width };
 }
 
 /* ---- the table ---- */

@@ -6,6 +6,7 @@
  * are cut. */
 
 #include "cli.h"
+#include "protocol/field.h"
 
 #define TABLE_COLUMNS_MAX 12U
 
@@ -28,7 +29,6 @@ int table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, in
 /* Prints the table to standard output as the options say. Returns an exit code. */
 int table_show(const Column *columns, size_t n, const json_t *rows);
 
-size_t text_width(const char *text); /* columns on a terminal, of UTF-8 */
 /* Returns at most `width` columns of the text, with "…" where something was cut, without control characters; NULL on
  * OOM. */
 char *text_cut(const char *text, size_t width);
@@ -41,3 +41,6 @@ char *progress_bar(uint64_t done, uint64_t total, size_t width, bool blocks);
 
 size_t terminal_width(int fd); /* 0: no terminal */
 size_t terminal_height(int fd);
+
+/* `f` is stdout or stderr. The width is $COLUMNS, else that of the terminal; a pipe has none. */
+FieldLayout field_layout(FILE *f, size_t label_width);

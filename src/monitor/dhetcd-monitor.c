@@ -11,6 +11,7 @@
 #include "doctor-metrics.h"
 #include "finding-news.h"
 #include "overdue.h"
+#include "protocol/field.h"
 #include "remote/manager-call.h"
 #include "systemd/textfile.h"
 #include "systemd/unit-io.h"
@@ -130,6 +131,19 @@ static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, 
         return report_failure(bus, unit, status, reterr);
 }
 
+/* For dhetcd-notify: prints each line of the input as a field of a job's mail. */
+static int print_fields(const char *label) {
+        FieldLayout layout = { stdout, JOB_LABEL_WIDTH, MAIL_WIDTH };
+        _cleanup_free_ char *line = NULL;
+        size_t size = 0;
+
+        while (getline(&line, &size, stdin) > 0) {
+                line[strcspn(line, "\n")] = '\0';
+                field_print(&layout, label, line, NULL);
+        }
+        return fflush(stdout) == EOF ? -errno : 0;
+}
+
 static int run_monitor(int argc, char *argv[], Error **reterr) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(config_freep) Config *config = NULL;
@@ -137,6 +151,8 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
 
         if (argc == 4 && streq(argv[1], "publish"))
                 return textfile_install_staged(argv[2], argv[3]);
+        if (argc == 3 && streq(argv[1], "fields"))
+                return print_fields(argv[2]);
 
         r = config_load_lenient(NULL, &config);
         if (r < 0)
@@ -152,7 +168,8 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
                 return overdue_start(bus, report_failure, reterr);
         if (argc == 3 && streq(argv[1], "failed"))
                 return monitor_failure(bus, config, argv[2], reterr);
-        return fail(reterr, -EINVAL, "Usage: dhetcd-monitor doctor | schedules | failed UNIT | publish DIRECTORY FILE");
+        return fail(reterr, -EINVAL,
+                    "Usage: dhetcd-monitor doctor | schedules | failed UNIT | publish DIRECTORY FILE | fields LABEL");
 }
 
 int main(int argc, char *argv[]) {

@@ -3,6 +3,7 @@
 #include "finding-news.h"
 
 #include "basic/string-util.h"
+#include "protocol/field.h"
 
 /* clang-format off */
 DEFINE_RECORD(Reported, reported,
@@ -45,11 +46,27 @@ static bool may_wait(const Reported *before, const DoctorAnswer *now, const Noti
         return now->figures && now->figures->job_runs && !before->put_off;
 }
 
-static void write_finding_title(FILE *out, const FindingRecord *f) {
-        fprintf(out, "%s (%s%s%s)", f->cause ?: "?", f->id ?: "?", f->host ? " on " : "", f->host ?: "");
+static void write_finding(FILE *out, const FindingRecord *f, bool is_new) {
+        FieldLayout layout = { out, FINDING_LABEL_WIDTH, MAIL_WIDTH };
+
+        if (is_new)
+                fprintf(out, "\nNew %s: ", f->severity ?: "finding");
+        else
+                fputs("\nNo longer found: ", out);
+        fprintf(out, "%s%s%s\n", f->id ?: "?", f->host ? " on " : "", f->host ?: "");
+
+        field_print(&layout, "cause", f->cause ?: "?", NULL);
+        if (!is_new)
+                return;
+
+        field_print(&layout, "seen", f->evidence ?: "?", NULL);
+        if (f->command)
+                field_print_fix(&layout, f);
 }
 
+/* The first line becomes the mail's subject. */
 static char *describe_news(const Notification *news, size_t remaining) {
+        const FindingRecord *first = news->n_appeared > 0 ? news->appeared : news->gone;
         size_t size, changes = news->n_appeared + news->n_gone;
         _cleanup_free_ char *text = NULL;
         FILE *out = open_memstream(&text, &size);
@@ -57,24 +74,16 @@ static char *describe_news(const Notification *news, size_t remaining) {
         if (!out)
                 return NULL;
 
-        fputs(news->n_appeared > 0 ? "Problem: " : "Resolved: ", out);
-        write_finding_title(out, news->n_appeared > 0 ? news->appeared : news->gone);
+        fprintf(out, "%s: %s (%s%s%s)", news->n_appeared > 0 ? "Problem" : "Resolved", first->cause ?: "?",
+                first->id ?: "?", first->host ? " on " : "", first->host ?: "");
         if (changes > 1)
                 fprintf(out, ", and %zu more", changes - 1);
         fputc('\n', out);
 
-        FOREACH_ITEM (f, news, appeared) {
-                fprintf(out, "\nNew %s: ", f->severity ?: "finding");
-                write_finding_title(out, f);
-                fprintf(out, "\n  seen: %s\n", f->evidence ?: "?");
-                if (f->command)
-                        fprintf(out, "  fix%s%s: %s\n", f->where ? " on " : "", f->where ?: "", f->command);
-        }
-        FOREACH_ITEM (f, news, gone) {
-                fputs("\nNo longer found: ", out);
-                write_finding_title(out, f);
-                fputc('\n', out);
-        }
+        FOREACH_ITEM (f, news, appeared)
+                write_finding(out, f, /* is_new= */ true);
+        FOREACH_ITEM (f, news, gone)
+                write_finding(out, f, /* is_new= */ false);
         fprintf(out, "\nOpen findings: %zu; see: dhetcd doctor\n", remaining);
 
         if (fclose(out) != 0)

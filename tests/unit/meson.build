@@ -45,7 +45,7 @@ else
     'losses' : [[], disk],
     'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/metrics.c'], [traits, txn, disk, systemd]],
     'monit-output' : [[], disk],
-    'explanation' : [['../../src/cli/field.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], protocol],
+    'explanation' : [[], protocol],
     'next-command' : [[], protocol],
     'notify-conf' : [[], disk],
     'package' : [[], disk],

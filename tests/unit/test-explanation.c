@@ -5,8 +5,8 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
-#include "cli/field.h"
 #include "protocol/explanation.h"
+#include "protocol/field.h"
 
 Args args; /* of dhetcd.c */
 

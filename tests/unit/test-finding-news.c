@@ -51,12 +51,28 @@ static void test_during_a_job(void **state) {
         assert_news(&nothing, &(FindingRecord){ .id = "cluster-split" }, &busy, "Problem", 1);
 }
 
+static void test_prose_wraps_and_commands_do_not(void **state) {
+        FindingRecord full = room;
+
+        full.evidence = "the file system of the data directory has less room than one more copy of the database needs";
+        full.command = "du --human-readable --summarize --one-file-system /var/lib/etcd/dh /var/lib/dhetcd";
+        full.where = room.host;
+        assert_news(&nothing, &full, &quiet,
+                    " cause: No room\n"
+                    "  seen: the file system of the data directory has less room than one more copy\n"
+                    "        of the database needs\n"
+                    "  fix on 10.0.0.2:\n"
+                    "        du --human-readable --summarize --one-file-system /var/lib/etcd/dh /var/lib/dhetcd\n",
+                    1);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_once),
                 cmocka_unit_test(test_unknown_is_not_gone),
                 cmocka_unit_test(test_schedule_not_examined),
                 cmocka_unit_test(test_during_a_job),
+                cmocka_unit_test(test_prose_wraps_and_commands_do_not),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

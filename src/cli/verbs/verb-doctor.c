@@ -7,7 +7,6 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
-#include "cli/field.h"
 #include "cli/follow.h"
 #include "cli/pager.h"
 #include "cli/table.h"
@@ -48,26 +47,8 @@ static const FindingRecord *find_in_row(const DoctorAnswer *answer, const Findin
         return NULL;
 }
 
-static void print_fix(FieldLayout *layout, const FindingRecord *f) {
-        const char *command = f->command;
-
-        if (streq(f->id, "version-hazard")) /* Its command fixes nothing, and exists for readers of JSON. */
-                return;
-
-        FOREACH_ITEM (next, &f->next, items) /* the same without its comment */
-                if (strstr(f->command, next->command) == f->command &&
-                    strncmp(f->command + strlen(next->command), " # ", strlen(" # ")) == 0)
-                        command = next->command;
-
-        if (f->where && layout->width > 0) {
-                printf("  fix on %s:\n", SHORT(f->where));
-                field_print(layout, "", f->command, command);
-        } else
-                field_print(layout, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command, command);
-}
-
 static void print_row_details(const DoctorAnswer *answer, const FindingRecord *first) {
-        FieldLayout layout = field_layout(stdout, strlen("  seen"));
+        FieldLayout layout = field_layout(stdout, FINDING_LABEL_WIDTH);
         const FindingRecord *next;
 
         printf("\n%s%s%s%s%s:", colour_on(STDOUT_FILENO, word_colour(first->severity, COLOUR_NONE)), first->id ?: "?",
@@ -82,7 +63,7 @@ static void print_row_details(const DoctorAnswer *answer, const FindingRecord *f
                 next = find_in_row(answer, f, f + 1);
                 field_print(&layout, "seen", f->evidence ?: "?", NULL);
                 if (f->command && !(next && streq(next->command, f->command) && streq(next->where, f->where)))
-                        print_fix(&layout, f);
+                        field_print_fix(&layout, f);
         }
 }
 

@@ -7,7 +7,6 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/command-line.h"
-#include "cli/field.h"
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"

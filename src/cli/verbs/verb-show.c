@@ -6,7 +6,6 @@
 
 #include "basic/record-array.h"
 #include "basic/string-util.h"
-#include "cli/field.h"
 #include "cli/job-text.h"
 #include "cli/pager.h"
 #include "cli/table.h"

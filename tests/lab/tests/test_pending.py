@@ -31,7 +31,7 @@ class Pending(HistoryCase):
         self.wait("the mail has come", lambda: "port 2380 is unreachable" in self.mailed("dh1"))
         self.assertIn(f"the addition of {address(4)} on", self.mailed("dh1"))
         self.hourly_mail()
-        self.wait("the next mail has come", lambda: "No longer found: A scheduled addition" in self.mailed("dh1"))
+        self.wait("the next mail has come", lambda: "No longer found: schedule-refused" in self.mailed("dh1"))
 
     def test_the_doctor_keeps_away_just_before_the_date(self):
         self.schedule(time.strftime("%F %T UTC", time.gmtime(time.time() + 150)))

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The one layout of "LABEL: TEXT" in failures, jobs and findings. On a terminal, or with $COLUMNS, the text wraps with
- * a hanging indent, a command at its end gets a line of its own, and no command is broken. In a pipe a field is one
- * line. */
+/* The one layout of "LABEL: TEXT" in failures, jobs and findings. With a width the text wraps with a hanging indent, a
+ * command at its end gets a line of its own, and no command is broken. Without one a field is one line. */
 
 #include <stdio.h>
 
+#include "finding.h"
+
 #define JOB_LABEL_WIDTH 14U
+#define FINDING_LABEL_WIDTH 6U
+#define MAIL_WIDTH 78U
 
 typedef struct FieldLayout {
         FILE *f;
@@ -15,8 +18,8 @@ typedef struct FieldLayout {
         size_t width;       /* 0: nothing is wrapped */
 } FieldLayout;
 
-/* `f` is stdout or stderr. */
-FieldLayout field_layout(FILE *f, size_t label_width);
-
 /* `layout` is a FieldLayout. An empty label continues the field before. `command` is NULL, or occurs in the text. */
 void field_print(void *layout, const char *label, const char *text, const char *command);
+
+/* Prints the finding's command, with the host on which to type it. */
+void field_print_fix(FieldLayout *layout, const FindingRecord *f);

@@ -4,18 +4,11 @@
 
 #include <assert.h>
 
+#include "basic/advice.h"
 #include "basic/string-util.h"
-#include "protocol/next-command.h"
-#include "table.h"
+#include "next-command.h"
 
 #define COMMAND_INDENT 2U
-
-FieldLayout field_layout(FILE *f, size_t label_width) {
-        long columns = strtol(getenv("COLUMNS") ?: "", NULL, 10);
-        size_t width = terminal_width(f == stderr ? STDERR_FILENO : STDOUT_FILENO);
-
-        return (FieldLayout){ f, label_width, columns > 0 ? (size_t) columns : width };
-}
 
 /* A command counts as one word. */
 static size_t word_length(const char *text, const NextCommands *commands) {
@@ -99,11 +92,33 @@ void field_print(void *layout, const char *label, const char *text, const char *
 
         assert(label);
 
-        indent = fprintf(l->f, "%*s%c ", (int) l->label_width, label, *label ? ':' : ' ');
-        if (clean && l->width > 0 && indent > 0) {
+        if (clean)
                 text_make_printable(clean);
+
+        indent = fprintf(l->f, "%*s%c ", (int) l->label_width, label, *label ? ':' : ' ');
+        if (clean && l->width > 0 && indent > 0)
                 write_wrapped(l, (size_t) indent, clean, command);
-        } else
-                print_clean(l->f, text);
+        else
+                fputs(clean ?: strerror(ENOMEM), l->f);
         fputc('\n', l->f);
+}
+
+void field_print_fix(FieldLayout *layout, const FindingRecord *f) {
+        const char *command = f->command;
+
+        assert(command);
+
+        if (streq(f->id, "version-hazard")) /* Its command fixes nothing, and exists for readers of JSON. */
+                return;
+
+        FOREACH_ITEM (next, &f->next, items) /* the same without its comment */
+                if (strstr(f->command, next->command) == f->command &&
+                    strncmp(f->command + strlen(next->command), " # ", strlen(" # ")) == 0)
+                        command = next->command;
+
+        if (f->where && layout->width > 0) {
+                fprintf(layout->f, "  fix on %s:\n", SHORT(f->where));
+                field_print(layout, "", f->command, command);
+        } else
+                field_print(layout, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command, command);
 }
