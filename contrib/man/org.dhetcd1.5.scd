@@ -56,7 +56,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	no action. Unless the job would be refused, it also returns *steps*, *seconds*, *outage_seconds* and *members_after*. *installs* is the
 	installer's version of Deephaven. *without_etcd* has the nodes that lack etcd or its account, if nothing else refuses the job.
 
-*Probe*() → (_s_ json), *ProbeMembers*() → (_s_ json)
+*Probe*() → (_s_ json)++
+*ProbeMembers*() → (_s_ json)
 	Returns the members and their status as *cluster*, or *error* if this host has no root client. The result also has *cluster_id*,
 	*fault_tolerance* (of the voters that are connected to each other), *foreign_endpoints* (at which another cluster answers) and *login_refused*.
 	*clients_behind*, if present, has for each *host* the running *processes* that began before the *unknown_members* were added, a

@@ -60,7 +60,7 @@ class Backup(LabCase):
             jobs.append(self.newest_job()["job"])
         self.wait("the oldest is removed", lambda: self.listed() == manual + jobs[1:], 10)
         said = self.lab.exec("dh1", ["journalctl", "--no-pager", "-o", "cat", "-u", SERVICE]).stdout
-        self.assertIn(f"Job {jobs[2]}: succeeded", said)
+        self.assertIn(f"Job {jobs[2]} is done: saved and verified", said)
 
     def test_4_a_leader_that_does_not_answer(self):
         """A firewall keeps the leader's clients' port from this host: a follower has the data, too."""

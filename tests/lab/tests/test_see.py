@@ -414,7 +414,7 @@ class See(LabCase):
             for terminal in (narrow, wide):
                 screen = terminal.screen()
                 self.assertEqual(terminal.exit_code(), SUCCEEDED, screen)
-                self.assertRegex(screen, r"✓ +1/15 preflight .*\n(.*\n)*✓ 15/15 unlock")
+                self.assertRegex(terminal.screen("-S", "-"), r"✓ +1/15 preflight .*\n(.*\n)*✓ 15/15 unlock")
                 self.assertEqual(screen.count("15/15"), 1, screen)
                 # tmux scrolls by a line when the command ends
                 self.assertEqual(terminal.screen("-S", "-").count("is done"), 1, screen)
