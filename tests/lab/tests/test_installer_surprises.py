@@ -34,7 +34,7 @@ class InstallerSurprises(SiteCase):
         self.said("cancel", self.begin_and_hold("hang"))
         self.assertEqual([task["id"] for task in self.ended()["left"]], ["grow"])
         self.assertEqual((self.lab.read("dh1", CNF), self.cnf_commands()), (before, []))
-        self.assertIn(("prepare-installer", "undone"), [(step["step"], step["state"]) for step in self.shown()["steps"]])
+        self.assertIn("prepare-installer", [s["step"] for s in self.shown()["steps"] if s["state"] == "undone"])
 
         # A jar that fails in the rollback changes no outcome.
         job = self.begin_and_hold("hang")
