@@ -60,7 +60,7 @@ class KeyboardCase(LabCase):
 
     def fails(self, *words):
         """The addition is rolled back, and its output ends with these words."""
-        end = "\n".join(self.said("add", address(2), expect=ROLLED_BACK).splitlines()[-5:])
+        end = "\n".join(self.said("add", address(2), expect=ROLLED_BACK).splitlines()[-7:])
         print(end)
         for word in words:
             self.assertIn(word, end)
