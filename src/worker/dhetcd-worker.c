@@ -167,11 +167,12 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
 }
 
 static int report_result(int r, const Error *why) {
-        if (r >= 0)
-                return EXIT_SUCCESS;
+        if (r < 0) {
+                fprintf(stderr, "%s\n", error_text(why, r));
+                return EXIT_FAILURE;
+        }
 
-        fprintf(stderr, "%s\n", error_text(why, r));
-        return EXIT_FAILURE;
+        return EXIT_SUCCESS;
 }
 
 static int keep_history(void) {
