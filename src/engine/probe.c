@@ -40,19 +40,27 @@ static void warn_of_locks(Work *w) {
                              h->facts.lock.coordinator ?: "?");
 }
 
-static void warn_of_version(Work *w, const ClusterStatus *cluster) {
-        const char *version = NULL;
-
-        FOREACH_ITEM (member, cluster, members)
-                if (!version && member->figures) /* the checks ensure that all have one minor version */
-                        version = member->figures->version;
-        if (!version)
-                return;
-
+static void warn_of_version(Work *w, const char *version) {
         version_hazards(version, w->reporter.warnings, w->reporter.remarks);
         if (version_first_consistent(version) && !version_unfit_for_production(version)) /* A check warns of those. */
                 warn(w, "etcd %s " RARELY_INCONSISTENT "; %s has the fixes", version,
                      version_first_consistent(version));
+}
+
+/* The members have one minor version, but may differ in the patch release. */
+static int warn_of_versions(Work *w, const ClusterStatus *cluster) {
+        _cleanup_strv_ char **versions = NULL;
+
+        FOREACH_ITEM (member, cluster, members) {
+                const char *version = member->figures ? member->figures->version : NULL;
+
+                if (version && strv_append_once(&versions, version) < 0)
+                        return -ENOMEM;
+        }
+
+        STRV_FOREACH (version, versions)
+                warn_of_version(w, *version);
+        return 0;
 }
 
 /* In trouble the answer must not wait for a host. */
@@ -122,7 +130,9 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
         if (r < 0)
                 return r;
         if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
-                warn_of_version(w, cluster);
+                r = warn_of_versions(w, cluster);
+                if (r < 0)
+                        return r;
                 warn_of_locks(w);
         }
         return forecast_job(w, &w->steps, forecast);

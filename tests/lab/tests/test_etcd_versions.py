@@ -92,6 +92,14 @@ class InstalledEtcd(RealHostCase):
         self.assertEqual(self.dhetcd("plan", "defrag", "--force").returncode, SUCCEEDED)
         self.check_writes()
 
+    def test_the_plan_names_an_older_release_on_any_member(self):
+        for versions in (("3.5.16", "3.5.30"), ("3.5.30", "3.5.16")):
+            for host, version in zip(("dh1", "dh2"), versions):
+                self.install(host, version)
+                self.lab.exec(host, ["systemctl", "restart", "dh-etcd"])
+            self.lab.wait_healthy(2)
+            self.assertEqual(self.dhetcd("plan", address(3)).stdout.count("3.5.28 has the fixes"), 1, versions)
+
     def test_the_way_to_3_6_is_said(self):
         self.lab.write("dh2", "/usr/bin/new", "#!/bin/sh\necho 'etcd Version: 3.6.18'\n", 0o755)
         self.lab.exec("dh2", ["mv", "/usr/bin/new", "/usr/bin/etcd"])
