@@ -124,7 +124,7 @@ precedence over an abbreviation.
 *watch* [_JOB_]
 	Follow a job from its start to its end; by default the running job. ^C stops watching, but not the job, as with *rollback* and
 	*recover*. The output comes from the journal, which the group _systemd-journal_ may read; only lines of root and of dhetcd's units are
-	shown. The exit code is the job's.
+	shown. A pipe gets the whole log instead of a summary. The exit code is the job's.
 
 *report* _JOB_
 	Print a self-contained HTML page without scripts: the summary, a timeline with outages and fault tolerance, every step with its hashes, the
