@@ -13,7 +13,10 @@ MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 class Faults:
     """Run with both kinds of CA: the undo differs."""
 
-    unpacks = "unpack"  # the step that runs the packager
+    @property
+    def unpacks(self):
+        """The step that runs the packager."""
+        return "trust-new-ca" if self.lab_options["switches"]["ca"] == "new" else "unpack"
 
     def check_undone(self, step, inject, fix, expect=ROLLED_BACK, options=(), says=(), stopped=()):
         before, list_before = states(self.lab), members(self.lab)
@@ -389,7 +392,6 @@ class Faults:
 
 class RollbackNewCA(Faults, LabCase):
     seconds, independent = 25, True
-    unpacks = "trust-new-ca"
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "new", "client_auth": "cert"}}
 
