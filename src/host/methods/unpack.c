@@ -63,6 +63,22 @@ static int read_unpacked_config(const Stage *s, ConfigYaml **ret, Error **reterr
         return config_yaml_read(path, ret, reterr);
 }
 
+/* A failure's evidence is the output of the last script, so config.yaml is checked before the next script runs. */
+static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = run_packager(c, s, "unpackage-server", c->request.unpack.number, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_unpacked_config(s, &config, &why);
+        if (r < 0)
+                return fail(reterr, r, "the vendor's scripts reported success, but %s", CAUSE(why, r));
+        return 0;
+}
+
 static int check_etcd_files(const Stage *s, Error **reterr) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         int r;
@@ -115,7 +131,7 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = run_packager(c, stage, "unpackage-server", c->request.unpack.number, reterr);
+        r = unpack_server(c, stage, reterr);
         if (r < 0)
                 return r;
         r = run_packager(c, stage, "unpackage-client", NULL, reterr);

@@ -121,7 +121,8 @@ class Faults:
         self.script(self.unpacks, NEW, "config_packager.unpackage-server", "half")
 
     def test_05_unpack_server_does_nothing(self):
-        self.script(self.unpacks, NEW, "config_packager.unpackage-server", "stderr")
+        self.script(self.unpacks, NEW, "config_packager.unpackage-server", "stderr",
+                    says=["| ERROR: config_packager.unpackage-server: Permission denied"])
 
     def test_05_unpack_client_half(self):
         self.script(self.unpacks, NEW, "config_packager.unpackage-client", "half",
