@@ -150,7 +150,7 @@ static Error *advise_on_output(const Config *config, const char *unit, const cha
         if (last_line_with(lines, "cannot lock /etc/"))
                 return advise_on_accounts(config);
         if (last_line_with(lines, DIALOG_UNANSWERED))
-                return error_new("It asked a question, which that output shows. Add the line \"Answer=QUESTION => "
+                return error_new("It asked a question, which its output shows. Add the line \"Answer=QUESTION => "
                                  "ANSWER\" " IN_SETTINGS);
         if (last_line_with(lines, "command not found") || last_line_with(lines, "unbound variable") ||
             last_line_with(lines, "not set"))
@@ -176,7 +176,7 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
         advice = advise_on_output(config, unit, result);
         result = unit_kill_cause(result, status == SIGKILL) ?: result;
         return fail(reterr, -EREMOTEIO, "the vendor's script %s failed (%s, status %d). %s%s%s", script, result, status,
-                    advise("Its output", "journalctl DHETCD_JOB=%s", c->job), advice ? ". " : "", advice);
+                    advise("Read the script's output", "journalctl DHETCD_JOB=%s", c->job), advice ? ". " : "", advice);
 }
 
 void script_attach_lines(Error **error, const char *program, const char *unit) {

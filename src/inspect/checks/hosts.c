@@ -67,7 +67,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
         if (e->view->job.after_installer && h->role == ROLE_JOINING && view_node_lacks(e->view, h))
                 finding_add(e, h->address, NULL, "it %s, although the installer has run. %s",
                             view_node_lacks(e->view, h),
-                            advise("For its output, see", "journalctl DHETCD_JOB=%s", e->view->job.id));
+                            advise("Read the installer's output", "journalctl DHETCD_JOB=%s", e->view->job.id));
         else if (strv_length(facts->obstacles) > 0)
                 finding_add(e, h->address, NULL, "%s", facts->obstacles[0]);
         else if (facts->vendor_scripts_refused)

@@ -271,7 +271,7 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                             "the data directory %s/%s is not empty, so etcd would not join (see Troubleshooting on the "
                             "vendor's page). %s",
                             DH_ETCD_DATA_PARENT, id,
-                            advise("Check its contents, or add the node with --move-data-aside",
+                            advise("Check that directory, or add the node with --move-data-aside",
                                    "dhetcd add --move-data-aside %s", h->address));
 }
 

@@ -142,7 +142,7 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
         if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
                 return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s. %s", CAUSE(failure, r),
                             end->status > PROGRAM_NOT_FOUND ? "was killed" : "was not found, or is not executable",
-                            advise("Its output", "journalctl -e DHETCD_JOB=%s", w->job));
+                            advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job));
 
         r = installer_judge(w, script->installer, failure, expects, reterr);
         if (is_end_of_window(w, r))

@@ -102,7 +102,7 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
 }
 
 static Phrase *advise_output(const Work *w) {
-        return advise("Its output", "journalctl -e DHETCD_JOB=%s", w->job);
+        return advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
 int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) {
@@ -136,7 +136,7 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
 
         if (!differs || status.unresolved)
                 return fail(reterr, -EREMOTEIO, "%s. %s. %s", failure, advise_output(w),
-                            advise("If it is about etcd, see", "dhetcd doctor"));
+                            advise("If the error is about etcd, see", "dhetcd doctor"));
 
         r = explain_difference(w, i, &status, &why);
         return fail(reterr, r, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, CAUSE(why, r));
