@@ -69,7 +69,7 @@ static Error *advice_on_silent(Work *w, const View *v) {
 
                 if (host_is_lost(h) && is_silent(v, h))
                         return error_new("%s does not answer. %s", h->address,
-                                         advise("Bring it back, or remove it from the cluster",
+                                         advise("Bring that member back, or remove it from the cluster",
                                                 "etcdctl.sh member remove %" PRIx64, h->member_id));
                 if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(v, h)))
                         continue;

@@ -127,8 +127,8 @@ bool lost_host_give_up(void *world) {
 Error *lost_host_missing(Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 if (host_is_lost(h) && !h->given_up)
-                        return error_new(
-                                "%s became a voting member, and then stopped answering. %s", h->address,
-                                advise("Bring it back, or remove it from the cluster", "dhetcd remove %s", h->address));
+                        return error_new("%s became a voting member, and then stopped answering. %s", h->address,
+                                         advise("Bring that member back, or remove it from the cluster",
+                                                "dhetcd remove %s", h->address));
         return NULL;
 }
