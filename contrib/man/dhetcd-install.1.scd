@@ -120,7 +120,7 @@ and the doctor do not.
 The installer may stop Deephaven until its last run has ended. If *grow* is rolled back after a first run, it brings back the services that monit
 monitored before: _configuration_server_, then _authentication_server_, then the others. It does so only if
 
-- it was neither canceled nor interrupted, nor is it rolled back by *dhetcd rollback*;
+- the addition failed or was canceled, as opposed to a crash, a shutdown, a terminated installer or a later *dhetcd rollback*;
 - etcd has the members from before the job, and each one responds; and
 - _/usr/illumon/latest_ has changed on no node, and is known on each host of the job that ran a process.
 

@@ -189,6 +189,11 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
 
         if (work_skips(w, step))
                 return skip_step(reterr, w->needless);
+
+        /* The installer's steps consume the signal of a cancellation that they do not act on. */
+        if (w->request->kind->cancels_late && work_is_canceled(w))
+                return -ECANCELED;
+
         r = window_check(world, step->name, reterr);
         return r < 0 ? r : 1;
 }

@@ -160,26 +160,51 @@ int work_drop_members(Work *w, Error **reterr) {
         return 0;
 }
 
-static bool is_canceled_in_record(const Work *w) {
+typedef enum CancelRequest {
+        CANCEL_NONE,
+        CANCEL_SPARING_INSTALLER, /* "systemctl stop" of the unit that requested the job */
+        CANCEL_EVERYTHING,        /* "dhetcd cancel" */
+} CancelRequest;
+
+static CancelRequest read_cancel_request(const Work *w) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord record = {};
 
-        return w->job && path && job_record_load(path, &record, NULL) >= 0 && record.cancel;
+        if (!w->job || !path || job_record_load(path, &record, NULL) < 0 || !record.cancel)
+                return CANCEL_NONE;
+        return record.spare_installer ? CANCEL_SPARING_INSTALLER : CANCEL_EVERYTHING;
+}
+
+bool work_is_canceled(const Work *w) {
+        return read_cancel_request(w) != CANCEL_NONE;
+}
+
+static bool signal_spares_installer(const Work *w, const struct signalfd_siginfo *si) {
+        if (host_goes_down())
+                return false;
+        return si->ssi_code == SI_TIMER || (si->ssi_signo == SIGINT && work_is_canceled(w));
 }
 
 /* A cancellation sends no signal during a rollback, and its signal is lost while that of the window is pending. */
 bool work_is_stopped(Work *w) {
         struct signalfd_siginfo si;
-        bool signaled = read(w->stop_fd, &si, sizeof(si)) == (ssize_t) sizeof(si);
 
-        if ((signaled && (si.ssi_code != SI_TIMER || host_goes_down())) || is_canceled_in_record(w))
+        while (read(w->stop_fd, &si, sizeof(si)) == (ssize_t) sizeof(si))
+                if (!signal_spares_installer(w, &si))
+                        w->stopped = true;
+
+        if (read_cancel_request(w) == CANCEL_EVERYTHING)
                 w->stopped = true;
         return w->stopped;
 }
 
+bool work_is_interrupted(Work *w) {
+        return work_is_stopped(w) && (!work_is_canceled(w) || host_goes_down());
+}
+
 /* dhetcdd notes a request to cancel in the job's record before it stops the unit. */
 const char *work_stop_cause(const Work *w) {
-        if (!w->job || is_canceled_in_record(w))
+        if (!w->job || work_is_canceled(w))
                 return NULL;
         if (host_goes_down())
                 return "nobody canceled the job, but this host was shut down or rebooted";

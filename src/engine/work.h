@@ -91,9 +91,16 @@ static inline bool work_skips(const Work *w, const Step *step) {
 /* Drops the nodes that the note "already-members" names from the request, with their steps. */
 int work_drop_members(Work *w, Error **reterr) _must_check_;
 
-/* Returns whether a person, or a shutdown, has told the worker to end; the end of the job's window does not count.
- * It consumes the signal, so that Work.cancel_fd is no longer readable. */
+/* Returns whether the job's record contains a request to cancel it, from "dhetcd cancel" or "systemctl stop". */
+bool work_is_canceled(const Work *w);
+
+/* Returns whether the worker must exit even if that terminates the installer. Neither the end of the maintenance
+ * window nor a cancel request with JobRecord.spare_installer counts. The call consumes pending signals, so
+ * Work.cancel_fd is no longer readable afterwards. */
 bool work_is_stopped(Work *w);
+
+/* Like work_is_stopped(), but only for a shutdown or a direct stop of the worker's unit, not for a cancel request. */
+bool work_is_interrupted(Work *w);
 
 /* Returns who has stopped the worker, as a sentence; NULL if the job was canceled. */
 const char *work_stop_cause(const Work *w);

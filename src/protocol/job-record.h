@@ -75,6 +75,7 @@ typedef struct JobRecord {
         const char *state; /* the name of a JobState */
         const char *text;
         bool cancel;
+        bool spare_installer; /* the cancel request must neither terminate the installer nor skip its last run */
         const char *taken_over_from;
         bool revert;
         const char *why_revert;

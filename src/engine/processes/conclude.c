@@ -66,12 +66,19 @@ static int ask_first_time(Conclusion *c) {
         return process_hosts_ask(&c->hosts);
 }
 
+/* Starting the services is part of the rollback that a cancellation asks for, so a cancellation does not cut it short. */
+static bool must_stop_waiting(const Conclusion *c) {
+        if (c->told)
+                return work_is_interrupted(c->work);
+        return work_is_stopped(c->work);
+}
+
 /* Returns 0 if the worker was told to end. */
-static int pause_for(Work *w, uint64_t usec) {
+static int pause_for(const Conclusion *c, uint64_t usec) {
         for (uint64_t end = now_boot() + usec; now_boot() < end; sleep(1)) {
                 if (host_goes_down())
                         return -ESHUTDOWN;
-                if (work_is_stopped(w))
+                if (must_stop_waiting(c))
                         return 0;
         }
         return 1;
@@ -111,7 +118,7 @@ static int await_processes(Conclusion *c, ProcessRank up_to) {
                         return 0;
 
                 work_progress(c->work, "waiting for Deephaven's processes");
-                r = pause_for(c->work, USEC_PER_SEC + (now_boot() - since) / 10);
+                r = pause_for(c, USEC_PER_SEC + (now_boot() - since) / 10);
                 if (r <= 0)
                         return r;
 
@@ -126,7 +133,7 @@ static int look_again(Conclusion *c) {
         int r;
 
         work_progress(c->work, "checking that Deephaven's processes keep running");
-        r = first ? pause_for(c->work, SECOND_LOOK) : -ENOMEM;
+        r = first ? pause_for(c, SECOND_LOOK) : -ENOMEM;
         if (r <= 0)
                 return r;
 
@@ -220,7 +227,7 @@ static int put_back_or_await(Conclusion *c, TxnState state) {
         if (!c->told)
                 return -ENOMEM;
 
-        for (ProcessRank rank = 0; rank < _RANK_END && !work_is_stopped(w); rank++) {
+        for (ProcessRank rank = 0; rank < _RANK_END && !must_stop_waiting(c); rank++) {
                 r = put_back_rank(c, rank);
                 if (r < 0)
                         return r;

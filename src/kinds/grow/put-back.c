@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* The installer has no undo. After a rollback the job can only put the service back: it starts the processes that its
- * installer has stopped. It does so only where it has seen everything itself, and nobody has interfered. */
+ * installer has stopped. Only the first worker does so, after a failure or a cancellation of the addition. */
 
 #include "basic/error.h"
 #include "engine/cnf-status.h"
@@ -24,12 +24,10 @@ bool grow_may_start_processes(Work *w, TxnState state, char **ret_why) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *before = w->state;
 
-        if (!before || w->stop_fd < 0)
+        if (!before || w->stop_fd < 0 || work_is_interrupted(w))
                 return refuse_start(ret_why, "it was interrupted");
-        if (work_is_stopped(w))
-                return refuse_start(ret_why, "it was canceled");
         if (state != TXN_ROLLED_BACK)
-                return refuse_start(ret_why, "the installer has failed");
+                return refuse_start(ret_why, work_is_stopped(w) ? "it was canceled" : "the installer has failed");
         if (NOTES(w, engine_notes).given_up)
                 return refuse_start(ret_why, "its rollback is incomplete");
 

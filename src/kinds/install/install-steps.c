@@ -112,9 +112,10 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, Error **reterr) {
         return 0;
 }
 
-/* The window's end does not fail an installer that has run. The next step notices it, and rolls the job back. */
-static bool is_end_of_window(Work *w, int error) {
-        return error == -ECANCELED && !work_is_stopped(w);
+/* Neither a cancellation nor the end of the window fails an installer that has already exited. The next step notices
+ * them, and rolls the job back. */
+static bool is_left_to_next_step(Work *w, int error) {
+        return error == -ECANCELED && !work_is_interrupted(w);
 }
 
 static void end_overdue(Work *w) {
@@ -145,7 +146,7 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
                             advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job));
 
         r = installer_judge(w, script->installer, failure, expects, reterr);
-        if (is_end_of_window(w, r))
+        if (is_left_to_next_step(w, r))
                 r = installer_judge(w, script->installer, failure, expects, reterr);
         return r;
 }
@@ -405,7 +406,7 @@ static int await_cluster(Work *w) {
 
         r = work_retry(w, &retry, ask_cluster, NULL, &why);
         w->etcd = etcd_client_free(w->etcd); /* the installer may also have changed the root client */
-        if (is_end_of_window(w, r))
+        if (is_left_to_next_step(w, r))
                 return 0;
         return r == -ECANCELED || r == -ESHUTDOWN ? r : 0;
 }

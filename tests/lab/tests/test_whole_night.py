@@ -318,16 +318,17 @@ class ProcessesAtNight(NightCase):
         interrupt(job)
         return self.ended()
 
-    def test_nothing_is_started_after_a_cancel(self):
+    def test_processes_are_started_after_a_cancel(self):
         job = self.interrupted(lambda job: self.said("cancel", job))
-        self.assert_left_stopped(job, "canceled")
-        for process in job["deephaven"]["missing"]:
-            self.typed(process["command"])
-        self.lab.wait_processes()
+        self.assertEqual((job["state"], job["deephaven"]["state"]), ("rolled-back", "as-before"))
+        self.assertEqual((self.own_starts(), self.lab.missing_processes()), (INFRA, []))
 
     def test_nothing_is_started_after_a_crash(self):
         job = self.interrupted(lambda job: self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}"))
         self.assert_left_stopped(job, "interrupted")
+        for process in job["deephaven"]["missing"]:
+            self.typed(process["command"])
+        self.lab.wait_processes()
 
     def test_nothing_is_started_after_a_boot(self):
         """The mail names the shutdown as the cause, and no installer runs again."""
