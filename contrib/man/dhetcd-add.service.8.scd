@@ -17,7 +17,7 @@ escaping. The exit status is *dhetcd*(1)'s.
 and the outcome, with the fields of *dhetcd-journal*(7). The output of scripts is only in *journalctl DHETCD_JOB=*_JOB_.
 
 *systemctl start* fails if the node was not added. *systemctl status* shows the present step or the job ahead in the queue, and finally the
-outcome. *systemctl stop* acts as *dhetcd cancel*, and waits for the job's end.
+outcome.
 
 The job runs in *dhetcd-job-*_JOB_*.service*, so it survives this unit.
 
@@ -26,8 +26,23 @@ The job runs in *dhetcd-job-*_JOB_*.service*, so it survives this unit.
 With *Directory=* in the section [install] of *dhetcd.conf*(5), the job is a *grow* of *dhetcd-install*(1), without an ssh agent. Whoever may
 start the unit can then run the installer. The job is refused if the installer would bring another version of Deephaven.
 
-While the installer runs, and from the last promotion on, *systemctl stop* ends only the unit, which then counts as failed. *dhetcd cancel* ends
-the job. After the installer's first run, a canceled job may leave Deephaven stopped.
+# STOPPING
+
+Stopping *dhetcd-add@* or *dhetcd-scheduled@* never terminates the Deephaven installer. Its effect depends on how far the job has come:
+
+The job does not use the installer
+	The job is canceled as by *dhetcd cancel*, and *systemctl stop* waits until it has finished.
+
+Before the last promotion, while _master_install.sh_ is not running
+	The job is canceled and rolled back. If a first installer run has stopped Deephaven, the job starts those services again, under the
+	conditions in *dhetcd-install*(1). *systemctl stop* waits for all of this, which can take many minutes.
+
+While _master_install.sh_ is running, or after the last promotion
+	Only the unit stops, and it then counts as failed. The job continues, and the journal says so. *dhetcd cancel* _JOB_ cancels the job even
+	then, but may leave Deephaven stopped.
+
+During a shutdown
+	The unit does not wait. The next boot completes the job or rolls it back.
 
 # SEVERAL NODES
 

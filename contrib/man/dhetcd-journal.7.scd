@@ -199,6 +199,9 @@ To explain an ID, run *journalctl --dump-catalog* _ID_.
 *PROCESSES_STARTED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad1
 
+*JOB_CONTINUES*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4 (the unit was stopped, but its job continues)
+
 *INSTALLER_OVERDUE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3
 

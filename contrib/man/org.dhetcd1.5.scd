@@ -89,6 +89,10 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
 	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*. A timer with the admin's own date has its name in *timer*.
 
+*StopJob*(_s_ job) → _b_ continues
+	What *systemctl stop* requests; see STOPPING in *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,
+	and may be repeated. The result is true if the job continues for the sake of the installer.
+
 *CancelJob*(_s_ job)
 	As *dhetcd cancel*. This method and the next four return at once.
 

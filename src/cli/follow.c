@@ -41,6 +41,7 @@ typedef struct Follow {
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
         bool silence_reported;
+        bool stopping;  /* systemd is stopping the unit of this process */
         bool any_line;  /* the journal can be read */
         bool end_shown; /* the newest line of the journal was the job's end */
         sigset_t mask;  /* the signal mask before the job was followed */
@@ -303,6 +304,22 @@ static int connect_bus(Follow *f) {
                                            on_job_changed, f);
 }
 
+static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
+        Follow *f = userdata;
+        int continues;
+
+        f->cancel_slot = sd_bus_slot_unref(f->cancel_slot);
+        if (sd_bus_message_read_basic(reply, 'b', &continues) <= 0 || !continues)
+                return 0;
+
+        (void) sd_notifyf(0,
+                          "STATUS=Job %s continues, because Deephaven could stay down if the installer does not "
+                          "finish. To cancel it anyway: dhetcd cancel %s",
+                          f->job, f->job);
+        f->signal = SIGTERM;
+        return sd_event_exit(f->event, 0);
+}
+
 /* Asks the daemon for the job's state. The call starts a daemon that has exited. A failed call is repeated at the next
  * poll. */
 static void poll_job(Follow *f) {
@@ -312,9 +329,15 @@ static void poll_job(Follow *f) {
         if (open && f->ask_slot)
                 return; /* no answer yet */
         f->ask_slot = sd_bus_slot_unref(f->ask_slot);
-        if (open || connect_bus(f) >= 0)
-                (void) sd_bus_call_method_async(f->bus, &f->ask_slot, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER,
-                                                "GetJob", on_job, f, "s", f->job);
+        if (!open && connect_bus(f) < 0)
+                return;
+
+        /* The request is repeated, because the daemon may have been down, and its answer can change. */
+        if (f->stopping && !f->cancel_slot)
+                (void) sd_bus_call_method_async(f->bus, &f->cancel_slot, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER,
+                                                "StopJob", on_stop_answer, f, "s", f->job);
+        (void) sd_bus_call_method_async(f->bus, &f->ask_slot, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "GetJob",
+                                        on_job, f, "s", f->job);
 }
 
 /* Breaks a long silence on a terminal. The live view needs no reminder once it shows the job's running clock. */
@@ -371,38 +394,8 @@ static void cancel(Follow *f) {
         if (r < 0)
                 say_error("dhetcd: Job %s could not be canceled (%s); run \"%s\"\n", f->job, strerror(-r),
                           advise(NULL, "dhetcd cancel %s", f->job));
-        else if (!args.unit)
-                fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
         else
-                (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
-}
-
-/* Returns whether a cancellation may end the installer, or leave out its run after the last promotion. */
-static bool cancel_may_hit_installer(const Follow *f) {
-        _cleanup_(job_view_done) JobView job = {};
-        const JobStep *first_run;
-        size_t n;
-
-        if (!f->bus || client_get_job(f->bus, f->job, &job, NULL) != EXIT_DONE)
-                return true;
-
-        first_run = job_view_find_step(&job, "install");
-        if (first_run && streq(first_run->state, "running"))
-                return true;
-
-        n = strv_length(job.record.order.nodes) - strv_length(job.already_members);
-        return job_view_find_step(&job, n > 1 ? PURPOSE("promote-%zu", n) : "promote");
-}
-
-static int leave_to_installer(Follow *f) {
-        _cleanup_free_ Error *text =
-                error_new("Job %s continues, because ending its installer could leave Deephaven stopped. %s", f->job,
-                          advise("To end it anyway", "dhetcd cancel %s", f->job));
-
-        say_error("%s\n", CAUSE(text, -ENOMEM));
-        (void) sd_notifyf(0, "STATUS=%s", error_text(text, -ENOMEM));
-        f->signal = SIGTERM;
-        return sd_event_exit(f->event, 0);
+                fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
 }
 
 static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si, void *userdata) {
@@ -411,8 +404,12 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
 
         if (si->ssi_signo == SIGTERM && !args.host && host_goes_down())
                 return leave_to_next_boot(f);
-        if (args.unit && args.installer_dir && cancel_may_hit_installer(f))
-                return leave_to_installer(f);
+        if (args.unit && f->mode == FOLLOW_OWN) {
+                args.canceled = f->stopping = true;
+                (void) sd_notifyf(0, "STATUS=Canceling job %s", f->job);
+                poll_job(f);
+                return 0;
+        }
         f->interrupts++;
         f->drawn = 0; /* the live view stays on the screen, above the next message */
         if (f->mode != FOLLOW_OWN || (asks_first && f->interrupts > 2)) {
@@ -560,5 +557,7 @@ int start_job(sd_bus *bus, const char *kind, char **nodes) {
         if (r < 0)
                 return client_fail(r);
 
+        if (args.unit) /* A stop must not terminate this process between the request and follow_job(). */
+                follow_block_signals(NULL);
         return follow_call(bus, call, since);
 }

@@ -135,6 +135,33 @@ bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb) {
         return log == TXN_EMPTY || log == TXN_RUNNING || (log == TXN_FORWARD && j->kind->cancels_late);
 }
 
+StopEffect job_stop_effect(const Job *j, const StopFacts *facts) {
+        if (j->revert || (j->cancel && !j->spare_installer))
+                return STOP_WAITS;
+        if (j->kind->rehearses || !json_object_get(j->options, "installer-dir") || j->state == JOB_QUEUED)
+                return STOP_CANCELS;
+
+        /* The last promotion can overtake an earlier request. The worker then completes the job. */
+        if (facts->promoted)
+                return STOP_LEAVES_JOB;
+        if (j->cancel)
+                return STOP_WAITS;
+        if (facts->installer_running || !facts->log_readable)
+                return STOP_LEAVES_JOB;
+        return STOP_CANCELS_SPARING_INSTALLER;
+}
+
+const Job *job_find_canceling(const JobQueue *q, char *const *nodes) {
+        for (size_t i = 0; i < q->n; i++) {
+                const Job *j = q->jobs[i];
+
+                STRV_FOREACH (node, nodes)
+                        if (j->cancel && job_state_is_open(j->state) && strv_contains(j->nodes, *node))
+                                return j;
+        }
+        return NULL;
+}
+
 bool job_queue_may_retry(const JobQueue *q) {
         return !job_queue_next(q);
 }

@@ -27,6 +27,25 @@ const char *job_next_verb(const Job *j, TxnState log);
 /* Returns whether canceling the job stops its unit, which was started with `verb` (NULL: by an earlier daemon). */
 bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb);
 
+/* The effect of "systemctl stop" on the job that the unit has requested. */
+typedef enum StopEffect {
+        STOP_CANCELS,                   /* as "dhetcd cancel" */
+        STOP_CANCELS_SPARING_INSTALLER, /* the worker rolls back at the first moment at which that is safe */
+        STOP_WAITS,                     /* the job is already being canceled */
+        STOP_LEAVES_JOB,                /* only the unit stops */
+} StopEffect;
+
+typedef struct StopFacts {
+        bool log_readable;
+        bool installer_running;
+        bool promoted; /* the job has passed its point of no return */
+} StopFacts;
+
+StopEffect job_stop_effect(const Job *j, const StopFacts *facts);
+
+/* Returns the open job that is being canceled and has one of these nodes, or NULL. */
+const Job *job_find_canceling(const JobQueue *q, char *const *nodes);
+
 typedef struct JobResult {
         TxnState state;
         const Error *reason;          /* from the log, or why the unit failed; may be NULL */

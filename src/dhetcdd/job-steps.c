@@ -153,3 +153,7 @@ bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
                         return true;
         return json_is_true(txn_noted(records, "partial"));
 }
+
+bool job_has_started_installer(const TxnRecords *records) {
+        return records && json_integer_value(txn_noted(records, "installer-began")) > 0;
+}

@@ -188,6 +188,7 @@ JobRecord job_to_record(const Job *j) {
                 .state = job_state_to_string(j->state),
                 .text = j->text ?: "",
                 .cancel = j->cancel,
+                .spare_installer = j->spare_installer,
                 .taken_over_from = j->taken_over_from,
                 .revert = j->revert,
                 .why_revert = j->why_revert,
@@ -246,6 +247,7 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         j->ended_usec = record->ended_usec;
         j->wait_timeout_usec = (uint64_t) json_get_integer(order->options, "wait-timeout", 0);
         j->cancel = record->cancel;
+        j->spare_installer = record->spare_installer;
         j->revert = record->revert;
         j->recover = record->recover;
         if (!j->nodes || !j->options || job_set_text(j, record->text ?: "") < 0 ||

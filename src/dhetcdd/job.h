@@ -42,8 +42,9 @@ typedef struct Job {
         Error *problem; /* of its newest result, or NULL */
         JobState state;
         char *text;
-        bool cancel; /* asked to go back; survives a restart of the daemon */
-        bool revert; /* succeeded, and being rolled back; survives too */
+        bool cancel;          /* asked to go back; survives a restart of the daemon */
+        bool spare_installer; /* as in JobRecord */
+        bool revert;          /* succeeded, and being rolled back; survives too */
         char *why_revert;
 
         char *taken_over_from; /* the address of its own host, where this is another one; else NULL */

@@ -5,6 +5,7 @@
  * keep nothing of their own. All of them may be called again after a crash, so each checks the world before it
  * changes it. On failure they return a negative errno and set *reterr (cause, host, the command that fixes it). */
 
+#include <limits.h>
 #include <stdbool.h>
 
 #include "basic/error.h"
@@ -20,6 +21,10 @@ typedef struct StepForecast {
         unsigned outage_seconds; /* in which the cluster takes no writes; 0: as long as its restarts cause */
         const char *why;         /* a sentence without a full stop, static; NULL: nothing to say */
 } StepForecast;
+
+/* Step.apply returns this value if the job was canceled before the step did anything that a rollback cannot undo. The
+ * step then counts as skipped, and TxnOps.may_begin must refuse the next one. */
+#define STEP_RESULT_SKIPPED INT_MAX
 
 typedef struct Step {
         const char *name;  /* [a-z0-9-]{1,32}: in the log, the journal and the snapshots' names */

@@ -173,7 +173,7 @@ static int apply_step(Txn *t, size_t i, Error **reterr) {
                         return r;
         }
         r = s->apply ? s->apply(t->world, reterr) : 0;
-        if (r < 0)
+        if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
         FAILPOINT(phase(t), s->name, "applied");
         return s->prove ? s->prove(t->world, reterr) : 0;
@@ -230,7 +230,12 @@ static int run_step(Txn *t, size_t i, Error **reterr) {
                 return record_skipped(t, i, text, reterr);
 
         r = apply_step(t, i, reterr);
-        return r < 0 ? r : finish_step(t, i, reterr);
+        if (r < 0)
+                return r;
+        if (r == STEP_RESULT_SKIPPED)
+                return record_skipped(t, i, PLAIN("the job was canceled"), reterr);
+
+        return finish_step(t, i, reterr);
 }
 
 /* ---- back ---- */

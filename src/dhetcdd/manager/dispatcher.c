@@ -216,7 +216,7 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
         return 0;
 }
 
-void dispatcher_cancel(Dispatcher *d, Job *j) {
+void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer) {
         _cleanup_free_ char *text = NULL;
         JobStore *s = d->store;
 
@@ -226,10 +226,45 @@ void dispatcher_cancel(Dispatcher *d, Job *j) {
                 return job_end(s, j, JOB_CANCELED, PLAIN("canceled while it was queued; nothing was changed"));
 
         j->cancel = true;
+        j->spare_installer = spare_installer;
         text = format("canceling: %s", j->text);
         store_set_job(s, j, JOB_RUNNING, text ?: "canceling");
         if (s->queue.active == j)
                 job_run_cancel(d->run);
+}
+
+static StopFacts read_stop_facts(const JobStore *s, const Job *j) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+        _cleanup_(job_view_done) JobView view = {};
+        StopFacts facts = {};
+
+        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(&view, j->kind, records) < 0)
+                return facts;
+
+        facts.log_readable = true;
+        facts.promoted = txn_was_committed(records);
+        FOREACH_ITEM (step, &view, steps)
+                if (streq(step->state, "running") &&
+                    (streq(step->step, "install") || streq(step->step, "install-again")))
+                        facts.installer_running = job_has_started_installer(records);
+        return facts;
+}
+
+bool dispatcher_stop(Dispatcher *d, Job *j) {
+        const StopFacts facts = read_stop_facts(d->store, j);
+        StopEffect effect = job_stop_effect(j, &facts);
+
+        if (effect == STOP_LEAVES_JOB) {
+                log_event(EVENT_JOB_CONTINUES, LOG_WARNING, JOB_CONTEXT(j),
+                          "The unit was stopped, but job %s continues, because Deephaven could stay down if the "
+                          "installer does not finish. To cancel the job anyway: dhetcd cancel %s",
+                          j->id, j->id);
+                return true;
+        }
+
+        if (effect != STOP_WAITS)
+                dispatcher_cancel(d, j, effect == STOP_CANCELS_SPARING_INSTALLER);
+        return false;
 }
 
 int dispatcher_new(JobStore *store, Dispatcher **ret) {

@@ -10,4 +10,8 @@ typedef struct Dispatcher Dispatcher;
 int dispatcher_new(JobStore *store, Dispatcher **ret) _must_check_;
 Dispatcher *dispatcher_free(Dispatcher *d);
 
-void dispatcher_cancel(Dispatcher *d, Job *j); /* the job is open */
+/* Cancels an open job. JobRecord describes `spare_installer`. */
+void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer);
+
+/* Handles the stop of a unit that has requested an open job. Returns true if the job continues without the unit. */
+bool dispatcher_stop(Dispatcher *d, Job *j);

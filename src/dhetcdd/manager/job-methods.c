@@ -129,19 +129,42 @@ static const char *action_to_cancel(const Job *j, uid_t uid) {
         return uid == j->uid ? action_to_start(j->kind, j->options) : POLKIT_ROLLBACK;
 }
 
-int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
-        Manager *m = userdata;
+/* Finds the job that the message names, and authorizes its cancellation. Returns as manager_ask(). */
+static int find_job_to_cancel(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, Job **ret,
+                              sd_bus_error *error) {
         uid_t uid;
-        Job *j;
         int r;
 
-        r = manager_find_job(m, message, &j, error);
+        r = manager_find_job(m, message, ret, error);
         if (r < 0)
                 return r;
         r = polkit_caller_uid(message, &uid);
         if (r < 0)
                 return r;
-        r = check_job(m, message, action_to_cancel(j, uid), j, "cancel", manager_method_cancel_job, error);
+        return check_job(m, message, action_to_cancel(*ret, uid), *ret, "cancel", self, error);
+}
+
+int manager_method_stop_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        Manager *m = userdata;
+        bool continues = false;
+        Job *j;
+        int r;
+
+        r = find_job_to_cancel(m, message, manager_method_stop_job, &j, error);
+        if (r != 0)
+                return r;
+
+        if (job_state_is_open(j->state))
+                continues = dispatcher_stop(m->dispatcher, j);
+        return sd_bus_reply_method_return(message, "b", (int) continues);
+}
+
+int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        Manager *m = userdata;
+        Job *j;
+        int r;
+
+        r = find_job_to_cancel(m, message, manager_method_cancel_job, &j, error);
         if (r != 0)
                 return r;
 
@@ -150,7 +173,7 @@ int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_er
                                          job_state_to_string(j->state));
         if (j->revert)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is already being rolled back", j->id);
-        dispatcher_cancel(m->dispatcher, j);
+        dispatcher_cancel(m->dispatcher, j, /* spare_installer= */ false);
         return sd_bus_reply_method_return(message, NULL);
 }
 

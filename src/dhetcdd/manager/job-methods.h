@@ -7,6 +7,7 @@
 
 ManagerMethod manager_method_start_job;
 ManagerMethod manager_method_cancel_job;
+ManagerMethod manager_method_stop_job;
 ManagerMethod manager_method_rollback_job;
 ManagerMethod manager_method_recover_job;
 ManagerMethod manager_method_recover_all;

@@ -39,6 +39,7 @@ static const sd_bus_vtable manager_vtable[] = {
         METHOD("AddScheduled", "s", ARG(node), "s", ARG(job), manager_method_add_scheduled),
         METHOD("ListSchedules", "", , "s", ARG(json), manager_method_list_schedules),
         METHOD("CancelJob", "s", ARG(job), "", , manager_method_cancel_job),
+        METHOD("StopJob", "s", ARG(job), "b", ARG(continues), manager_method_stop_job),
         METHOD("RollbackJob", "sb", ARG(job) ARG(force), "", , manager_method_rollback_job),
         METHOD("RecoverJob", "ss", ARG(job) ARG(without), "", , manager_method_recover_job),
         METHOD("TakeOver", "s", ARG(job), "", , manager_method_take_over),

@@ -2,6 +2,8 @@
 
 #include "run.h"
 
+#include <signal.h>
+
 #include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/fs.h"
@@ -257,6 +259,14 @@ void job_run_cancel(JobRun *t) {
         (void) (job_log_state(t->job, t->store->dir, &state, NULL, NULL) < 0);
         if (!job_cancel_stops_unit(t->job, state, t->verb))
                 return;
+
+        /* Stopping the worker's unit would also stop the installer's unit, which is bound to it. With only a signal,
+         * the worker decides, and an installer that has just started is not terminated. */
+        if (t->job->spare_installer) {
+                (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                                "KillUnit", NULL, NULL, "ssi", t->unit, "main", SIGINT);
+                return;
+        }
 
         (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StopUnit",
                                         NULL, NULL, "ss", t->unit, "replace");

@@ -88,6 +88,10 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
         if (r < 0)
                 return r;
 
+        r = NOTE(w, job_notes, edited_cnf, true, reterr);
+        if (r < 0)
+                return r;
+
         r = missing_in_cnf(w, i, &still_missing, reterr);
         if (r < 0)
                 return r;
@@ -277,14 +281,31 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         return note_edit(w, original, i, reterr);
 }
 
+/* Without the record, the generated cluster.cnf would look like a run of the installer that a person has begun. */
+static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+        bool was_unfinished = installation_is_unfinished(&earlier);
+        int r;
+
+        r = prepare_folder(w, deadline, i, reterr);
+        if (r < 0 || was_unfinished)
+                return r;
+
+        return note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
+}
+
 static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
         int r;
 
-        r = prepare_folder(w, deadline, &i, reterr);
+        r = prepare_and_note(w, deadline, &i, reterr);
         if (r < 0)
                 return r;
+
+        /* This is the last moment at which an addition can be canceled without stopping Deephaven. */
+        if (w->step == &step_install && w->request->kind->adds && work_is_canceled(w))
+                return STEP_RESULT_SKIPPED;
 
         if (expects)
                 work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
@@ -326,11 +347,8 @@ static int prepare_check(void *world, Error **reterr) {
         return first_run_is_left_out(world) ? 1 : skip_step(reterr, RUNS_NEXT);
 }
 
-/* Without the record, the generated cluster.cnf would look like a run of the installer that a person has begun. */
 static int prepare_apply(void *world, Error **reterr) {
         Work *w = world;
-        _cleanup_(installer_run_done) InstallerRun earlier = {};
-        bool was_unfinished = installation_is_unfinished(&earlier);
         _cleanup_(installer_done) Installer i = {};
         int r;
 
@@ -339,11 +357,7 @@ static int prepare_apply(void *world, Error **reterr) {
                 return r;
 
         forget_examination(w);
-        r = prepare_folder(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
-        if (r < 0 || was_unfinished)
-                return r;
-
-        return note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
+        return prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
 }
 
 static void prepare_foresee(void *world, StepForecast *f) {
@@ -419,7 +433,7 @@ static int install_apply(void *world, Error **reterr) {
         w->after_installer = true;
 
         r = run_all(w, expects_setup_check(w) || w->request->kind->adds, reterr);
-        if (r < 0)
+        if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
         if (w->steps.n == 1) /* this step is the whole job */
                 left_to_do_report(w);
@@ -535,5 +549,6 @@ void install_describe_aftermath(Work *w, Aftermath *aftermath) {
         aftermath->installer_began = NOTES(w, engine_notes).installer_began_usec > 0 ||
                                      (!first_run_is_left_out(w) && work_was_begun(w, &step_install, 0));
         aftermath->edited_cnf = w->request->kind->adds &&
-                                (work_was_begun(w, &step_prepare_installer, 0) || work_was_begun(w, &step_install, 0));
+                                (NOTES(w, job_notes).edited_cnf || work_was_begun(w, &step_prepare_installer, 0) ||
+                                 work_was_begun(w, &step_install, 0));
 }

@@ -153,7 +153,8 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *use
 static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
         Run *r = userdata;
 
-        if (!work_is_stopped(r->w))
+        /* A check changes nothing, so any cancellation terminates it while the job can still be rolled back. */
+        if (!work_is_stopped(r->w) && !(r->is_check && r->w->cancel_fd >= 0 && work_is_canceled(r->w)))
                 return 0;
         r->canceled = true;
         (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
