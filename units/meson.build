@@ -24,6 +24,7 @@ foreach unit, what : {
       'DOCUMENTATION' : what[2],
     }))
 endforeach
+install_data('scheduled.conf', install_dir : units_dir / 'dhetcd-scheduled@.service.d')
 install_data('dhetcd-add@.timer', 'dhetcd-backup.timer', install_dir : units_dir)
 
 # Findings and failures become notifications and metrics.

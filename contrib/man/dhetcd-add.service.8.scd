@@ -44,6 +44,11 @@ While _master_install.sh_ is running, or after the last promotion
 During a shutdown
 	The unit does not wait. The next boot completes the job or rolls it back.
 
+A scheduled run is requested by *dhetcd-scheduled@*_ADDRESS_*.service*, so use that unit for *systemctl status* and for an *OnFailure=* of
+your own. *systemctl stop dhetcd-add@*_ADDRESS_ stops it too, with two limits: the command does not wait for the rollback, and for
+*dhetcd schedule* it works only with the first node of the schedule. A unit that is started or restarted while the job of its node is still being
+canceled is refused.
+
 # SEVERAL NODES
 
 Units that are started together are one job: either all nodes are added or none, and stopping one unit cancels the job. *dhetcdd* waits 1 to 10 seconds, until all

@@ -21,6 +21,7 @@
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "systemd/host-state.h"
 #include "systemd/timer-state.h"
 #include "request-paths.h"
 #include "verb-plan.h"
@@ -391,6 +392,18 @@ static int check_cluster(const Schedule *schedule) {
         return plan_job(schedule_kind(schedule->options), (char **) schedule->nodes, 0, PLAN_REFUSAL);
 }
 
+/* Returns true as soon as the blocked SIGTERM is pending. The signal stays pending for follow_job(). */
+static bool sleep_until_stopped(unsigned seconds) {
+        sigset_t pending;
+
+        for (; seconds > 0; seconds--) {
+                if (sigpending(&pending) >= 0 && sigismember(&pending, SIGTERM) > 0)
+                        return true;
+                sleep(1);
+        }
+        return false;
+}
+
 /* After a power cut etcd and the other hosts need time. At least half of the window's rest is left to the job. */
 static void wait_after_boot(sd_bus *bus, const ScheduleEntry *entry, const DueDate *due) {
         _cleanup_free_ char *name = add_timer_name(entry->schedule.nodes[0]);
@@ -410,7 +423,8 @@ static void wait_after_boot(sd_bus *bus, const ScheduleEntry *entry, const DueDa
 
         (void) sd_notify(0, "STATUS=Waiting for the cluster after the boot");
         while (check_cluster(&entry->schedule) != EXIT_DONE && now_boot() < until)
-                sleep(BOOT_PAUSE_SECONDS);
+                if (sleep_until_stopped(BOOT_PAUSE_SECONDS))
+                        return;
 }
 
 /* Removes a schedule whose job has started. With --retry, dhetcdd removes the schedule once a job has succeeded. A
@@ -467,7 +481,11 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (r == 0)
                 return end_without_date(bus, entry, node);
 
+        /* From here on a stop cancels the job. Without a job, dhetcd-schedules.service would start this unit again, which is wanted only after a shutdown. */
+        follow_block_signals(NULL);
         wait_after_boot(bus, entry, &due);
+        if (host_goes_down())
+                return EXIT_SIGNAL + SIGTERM;
 
         k = client_new_call(bus, "AddScheduled", &call);
         if (k != EXIT_DONE)
@@ -475,7 +493,6 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (sd_bus_message_append_basic(call, 's', node) < 0)
                 return client_fail(-ENOMEM);
 
-        follow_block_signals(NULL); /* a "systemctl stop" meanwhile cancels the job */
         k = client_call_string(bus, call, &job);
         if (k != EXIT_DONE)
                 return k;

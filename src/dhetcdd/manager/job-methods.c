@@ -2,6 +2,7 @@
 
 #include "job-methods.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/event.h"
 #include "caller.h"
@@ -47,6 +48,16 @@ static int admit(const JobStore *s, const JobRequest *q, Error **reterr) {
         return job_admit(&s->queue, q->kind, q->options, &lock, reterr);
 }
 
+/* "systemctl restart dhetcd-add@NODE" does not wait until a scheduled run has stopped. */
+static int refuse_while_canceling(const JobStore *s, const JobRequest *q, Error **reterr) {
+        const Job *j = job_find_canceling(&s->queue, q->nodes);
+
+        if (!q->gather || !j)
+                return 0;
+        return fail(reterr, -EBUSY, "Job %s for this node is still being canceled. %s", j->id,
+                    advise("Wait for it before you start the unit again", "dhetcd watch %s", j->id));
+}
+
 static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, Error **reterr) {
         _cleanup_(caller_done) Caller caller = {};
         int r;
@@ -58,6 +69,10 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         if (r < 0)
                 return r;
         r = job_request_window(q->options, reterr);
+        if (r < 0)
+                return r;
+
+        r = refuse_while_canceling(&m->store, q, reterr);
         if (r < 0)
                 return r;
 
