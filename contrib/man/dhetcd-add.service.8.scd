@@ -44,6 +44,8 @@ While _master_install.sh_ is running, or after the last promotion
 During a shutdown
 	The unit does not wait. The next boot completes the job or rolls it back.
 
+Whenever a job leaves Deephaven or etcd down, *journalctl -p err -u dhetcd-add@*_ADDRESS_ reports it.
+
 A scheduled run is requested by *dhetcd-scheduled@*_ADDRESS_*.service*, so use that unit for *systemctl status* and for an *OnFailure=* of
 your own. *systemctl stop dhetcd-add@*_ADDRESS_ stops it too, with two limits: the command does not wait for the rollback, and for
 *dhetcd schedule* it works only with the first node of the schedule. A unit that is started or restarted while the job of its node is still being

@@ -202,6 +202,9 @@ To explain an ID, run *journalctl --dump-catalog* _ID_.
 *JOB_CONTINUES*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4 (the unit was stopped, but its job continues)
 
+*SERVICES_DOWN*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad5 (an error: Deephaven or etcd is down, or may be down, when the job finishes)
+
 *INSTALLER_OVERDUE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3
 

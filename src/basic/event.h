@@ -80,6 +80,7 @@
         X(LEFT_TO_DO, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60")                                                              \
         X(INSTALLER_OVERDUE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3")                                                       \
         X(JOB_CONTINUES, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4")                                                           \
+        X(SERVICES_DOWN, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad5")                                                           \
         X(INSTALLER_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38")
 
 typedef enum EventKind {

@@ -51,6 +51,9 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         j->ended_usec = now_real();
         if (job_set_problem(j, result) >= 0 && !again && job_view_build(j, s->dir, &view) >= 0)
                 log_account(j, state, &view);
+        if (view.warning)
+                log_event(EVENT_SERVICES_DOWN, LOG_ERR, JOB_CONTEXT(j), "%s. For details, run: dhetcd show %s",
+                          view.warning, j->id);
         end = job_describe_end(j->id, state, view.etcd_trouble);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, JOB_CONTEXT(j), "%s: %s",
