@@ -125,6 +125,10 @@ static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, 
         if (is_end_of_job(status))
                 return 0;
 
+        /* After "systemctl restart" the status belongs to the new invocation, which reports its own failure. */
+        if (state.job != 0 || streq(state.active_state, "activating"))
+                return 0;
+
         if (streq(unit, "dhetcd-backup.service"))
                 textfile_publish_backup_result(bus, config->textfile_directory, false);
 
