@@ -53,9 +53,18 @@ canceled is refused.
 
 # SEVERAL NODES
 
-Units that are started together are one job: either all nodes are added or none, and stopping one unit cancels the job. *dhetcdd* waits 1 to 10 seconds, until all
-*dhetcd-add@* units that systemd is starting have sent their requests. Any request with the same options joins the job during that time. If
-*dhetcdd* restarts meanwhile, the remaining units become a second job.
+Units that are started together are one job: either all nodes are added or none, and stopping one unit acts on the whole job. *dhetcdd* waits
+1 to 10 seconds, until every *dhetcd-add@* unit that systemd is starting has sent its request.
+
+The job is refused, and names the other unit, if a unit that was started within a second of it has failed, for example because of a mistyped
+address. It is also refused if a unit has sent no request after 10 seconds; that unit is then stopped. Correct the command and run it again;
+*systemctl reset-failed* is not needed.
+
+In three cases the remaining nodes are added without the others:
+
+- systemd never started one of the units, because it is masked or polkit denied it. dhetcd cannot see such a unit.
+- You restart only one unit of a pair. That cancels the job, and then requests this node alone.
+- *dhetcdd* restarts while it waits. Units that have not yet sent their request become a second job.
 
 # THE TIMER
 

@@ -24,7 +24,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	"add", "rehearse", "grow" and "replace":++
 *wait* (b, default true), *restart* (s), *move-data-aside* (b), *require-odd* (b), *until* (s); or *window* (t), its length in microseconds++
 *wait-timeout* (t): the longest wait in the queue, in microseconds++
-*gather* (b; only "add" and "grow"): queue, and let further nodes join the job, as in *dhetcd-add@.service*(8)++
+*gather* (b; only "add" and "grow"): queue, and let further nodes join the job, as in *dhetcd-add@.service*(8); a job that is refused because of another unit gets the option *incomplete*++
 *timer* (b; the same kinds): the date may repeat, as described there; a job that had nothing to do gets the option *idle*++
 *instance* (s; with *gather*): the name in the caller's unit, if that is not the node's address
 

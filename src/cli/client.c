@@ -96,6 +96,8 @@ int client_check_names(void) {
         if (!args.bad_name)
                 return EXIT_DONE;
 
+        if (args.unit)
+                (void) sd_notifyf(0, "STATUS=%s", args.bad_name->text);
         return print_failure("", args.bad_name, -EINVAL);
 }
 

@@ -65,6 +65,8 @@ int account_add_retry(JobView *view) {
 
         if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
                 return 0;
+        if (json_is_true(json_object_get(order->options, "incomplete")))
+                return 0;
         /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
         if (json_is_true(json_object_get(order->options, "retry")) ||
             (!date && !unit && streq(view->record.state, "refused")))

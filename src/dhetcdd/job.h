@@ -49,14 +49,14 @@ typedef struct Job {
 
         char *taken_over_from; /* the address of its own host, where this is another one; else NULL */
 
-        bool recover;      /* asked to recover what is stuck; survives, too */
-        char *without;     /* … leaving out this host; NULL: none */
-        bool retry;        /* … by the timer: for a short while only; in memory only, as these: */
-        char *stuck_text;  /* with what it was stuck before it was asked */
-        bool unsaved;      /* the disk did not take its newest state yet */
-        bool kept;         /* it is not pruned, since a record cannot be read   */
-        bool gathers;      /* others that ask for a node just now may join it */
-        unsigned attempts; /* transient units that this daemon started for it */
+        bool recover;             /* asked to recover what is stuck; survives, too */
+        char *without;            /* … leaving out this host; NULL: none */
+        bool retry;               /* … by the timer: for a short while only; in memory only, as these: */
+        char *stuck_text;         /* with what it was stuck before it was asked */
+        bool unsaved;             /* the disk did not take its newest state yet */
+        bool kept;                /* it is not pruned, since a record cannot be read   */
+        uint64_t gathering_since; /* CLOCK_BOOTTIME; 0 once no further unit may join the job */
+        unsigned attempts;        /* transient units that this daemon started for it */
 } Job;
 
 /* A new queued job with an id of its own. `nodes` and `options` are copied (the options shallowly). */

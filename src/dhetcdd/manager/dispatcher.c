@@ -204,7 +204,7 @@ static void dispatch(Dispatcher *d) {
 
         end_expired(d);
         while (!d->run && store_has_bus(s) && (j = job_queue_next(&s->queue)) &&
-               !(j->gathers && j->state == JOB_QUEUED))
+               !(j->gathering_since > 0 && j->state == JOB_QUEUED))
                 advance(d, j);
         report_waiting(s);
         if (prune_jobs(s))

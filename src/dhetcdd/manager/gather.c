@@ -2,26 +2,20 @@
 
 #include "gather.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/event.h"
 #include "basic/names.h"
-#include "basic/node-name.h"
-#include "systemd/unit-run.h"
+#include "front-units.h"
+#include "transitions.h"
 
-#define GATHER_USEC USEC_PER_SEC
-#define AGAIN_USEC (250 * USEC_PER_MSEC)
-#define GATHER_MAX_USEC (10 * USEC_PER_SEC) /* whatever PID 1 says */
-#define ASK_USEC (10 * USEC_PER_SEC)
-#define INSTANCES_MAX 256U
-#define ADD_UNITS "dhetcd-add@*.service"
-#define TIMER_UNITS "dhetcd-scheduled@*.service"
+#define GATHER_MIN_USEC USEC_PER_SEC
+#define GATHER_MAX_USEC (10 * USEC_PER_SEC)
+#define POLL_USEC (250 * USEC_PER_MSEC)
+#define TOGETHER_USEC USEC_PER_SEC /* units whose starts are at most this far apart were started together */
+#define REQUEST_AGE_MAX (600 * USEC_PER_SEC)
 
-/* That others may join; NULL: none, or it was canceled. */
-static Job *gathering_job(const Gather *g) {
-        for (size_t i = 0; i < g->store->queue.n; i++)
-                if (g->store->queue.jobs[i]->gathers && g->store->queue.jobs[i]->state == JOB_QUEUED)
-                        return g->store->queue.jobs[i];
-        return NULL;
+static bool is_gathering(const Job *j) {
+        return j->gathering_since > 0 && j->state == JOB_QUEUED;
 }
 
 /* On disk first, where the worker reads them. *nodes are then those that the job had. */
@@ -36,6 +30,66 @@ static int set_nodes(const Gather *g, Job *j, char ***nodes, Error **reterr) {
         else
                 *nodes = old;
         return r;
+}
+
+/* ---- requests of units ---- */
+
+static uint64_t request_time(const json_t *request) {
+        return (uint64_t) json_get_integer(request, "usec", 0);
+}
+
+/* `node` is NULL for a unit whose failure has refused the job. */
+static void remember_unit(Gather *g, const char *unit, const Job *j, const char *node) {
+        const char *name;
+        json_t *request;
+        void *next;
+
+        if (!unit)
+                return;
+        if (!g->requests)
+                g->requests = json_object();
+
+        json_object_foreach_safe(g->requests, next, name, request) {
+                if (request_time(request) + REQUEST_AGE_MAX < now_real())
+                        (void) json_object_del(g->requests, name);
+        }
+
+        (void) json_object_set_new(
+                g->requests, unit,
+                json_pack("{ss ss? sI}", "job", j->id, "node", node, "usec", (json_int_t) now_real()));
+}
+
+/* Returns the node with which the unit has joined the job, or NULL. */
+static const char *joined_node(const Gather *g, const Job *j, const FrontUnit *unit) {
+        const json_t *request = json_object_get(g->requests, unit->name);
+
+        return streq(json_get_string(request, "job"), j->id) ? json_get_string(request, "node") : NULL;
+}
+
+static bool is_awaited(const Gather *g, const FrontUnit *unit) {
+        if (unit->start_job == 0)
+                return false;
+
+        for (size_t i = 0; i < g->store->queue.n; i++) {
+                const Job *j = g->store->queue.jobs[i];
+
+                if (job_state_is_open(j->state) &&
+                    (strv_contains(j->units, unit->name) || strv_contains(j->nodes, unit->node)))
+                        return false;
+        }
+        return true;
+}
+
+/* Returns whether the unit was started together with one of the job's units, and has failed without getting a job. */
+static bool is_failed_sibling(const Gather *g, const Job *j, const FrontUnits *units, const FrontUnit *unit) {
+        if (unit->start_job != 0 || request_time(json_object_get(g->requests, unit->name)) >= unit->started_usec)
+                return false;
+
+        FOREACH_ITEM (own, units, items)
+                if (joined_node(g, j, own) && own->started_usec <= unit->started_usec + TOGETHER_USEC &&
+                    unit->started_usec <= own->started_usec + TOGETHER_USEC)
+                        return true;
+        return false;
 }
 
 /* ---- the end ---- */
@@ -54,124 +108,166 @@ static void sort(char **nodes, uint32_t *ids, size_t n) {
                 }
 }
 
-/* Returns the address of the node that a unit of ours is about, or its name if the unit has not asked yet. */
-static char *node_of_unit(const Gather *g, const char *unit) {
-        _cleanup_free_ char *instance = node_name_of_unit(unit);
+static void order_nodes(const Gather *g, Job *j, const FrontUnits *units) {
+        _cleanup_strv_ char **nodes = strv_copy(j->nodes);
+        _cleanup_free_ Error *error = NULL;
+        size_t n = strv_length(nodes);
+        uint32_t ids[JOB_NODES_MAX];
 
-        if (!instance)
-                return NULL;
-        return strdup(json_get_string(g->instances, instance) ?: instance);
-}
-
-static void remember_instance(Gather *g, const JobRequest *q) {
-        if (!q->gather || !q->instance)
+        if (n < 2)
                 return;
 
-        if (!g->instances || json_object_size(g->instances) >= INSTANCES_MAX) {
-                json_decref(g->instances);
-                g->instances = json_object();
+        for (size_t i = 0; i < n; i++) {
+                ids[i] = UINT32_MAX;
+                FOREACH_ITEM (unit, units, items)
+                        if (streq(joined_node(g, j, unit), nodes[i]))
+                                ids[i] = unit->start_job;
         }
-        (void) json_object_set_new(g->instances, q->instance, json_string(q->nodes[0]));
+
+        sort(nodes, ids, n);
+        if (set_nodes(g, j, &nodes, &error) < 0)
+                log_event(EVENT_JOB_NOTE, LOG_WARNING, JOB_CONTEXT(j),
+                          "The nodes of job %s are added in the order in which they were requested: %s", j->id,
+                          error_text(error, -ENOMEM));
 }
 
-static bool is_of_open_job(const Gather *g, const char *node) {
-        for (size_t i = 0; i < g->store->queue.n; i++)
-                if (job_state_is_open(g->store->queue.jobs[i]->state) &&
-                    strv_contains(g->store->queue.jobs[i]->nodes, node))
-                        return true;
-        return false;
-}
+/* Fails, naming each unit that should have joined the job. A late unit is stopped, because it would otherwise add its
+ * node alone. */
+static int check_siblings(Gather *g, const Job *j, const FrontUnits *units, Error **reterr) {
+        int result = 0;
 
-/* Whether all that PID 1 starts have asked, or it does not say; *ids are those of the job's nodes. */
-static bool read_units(const Gather *g, const Job *j, uint32_t *ids, Error **reterr) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL, *reply = NULL;
-        const char *pattern = json_is_true(json_object_get(j->options, "timer")) ? TIMER_UNITS : ADD_UNITS;
-        const char *name, *type, *skip;
-        bool all = true;
-        uint32_t id;
-        int r = sd_bus_message_new_method_call(g->store->bus, &call, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                               "ListUnitsByPatterns");
+        FOREACH_ITEM (unit, units, items) {
+                _cleanup_free_ Error *why = NULL;
+                const char *fault;
 
-        if (r >= 0)
-                r = sd_bus_message_append(call, "asas", 0, 1, pattern);
-        if (r >= 0)
-                r = unit_call(g->store->bus, call, pattern, ASK_USEC, &reply, reterr);
-        if (r >= 0)
-                r = sd_bus_message_enter_container(reply, 'a', "(ssssssouso)");
-        while (r >= 0 && sd_bus_message_read(reply, "(ssssssouso)", &name, &skip, &skip, &skip, &skip, &skip, &skip,
-                                             &id, &type, &skip) > 0) {
-                _cleanup_free_ char *node = streq(type, "start") ? node_of_unit(g, name) : NULL;
-
-                if (!node)
+                if (is_awaited(g, unit)) {
+                        (void) sd_bus_call_method_async(g->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH,
+                                                        SYSTEMD_MANAGER, "StopUnit", NULL, NULL, "ss", unit->name,
+                                                        "replace");
+                        fault = "did not send its request in time";
+                } else if (is_failed_sibling(g, j, units, unit))
+                        fault = "failed";
+                else
                         continue;
-                all = all && is_of_open_job(g, node);
-                for (size_t i = 0; j->nodes[i]; i++)
-                        if (streq(j->nodes[i], node))
-                                ids[i] = id;
+
+                remember_unit(g, unit->name, j, /* node= */ NULL);
+                why = error_new("%s was started at the same time and %s, so no node was added. %s", unit->name, fault,
+                                advise("Find the cause, then start all units again", "systemctl status %s",
+                                       SHELL_QUOTED(unit->name)));
+                result = fail_also(reterr, result, -ECANCELED, why);
         }
-        return all;
+        return result;
 }
 
-static int arm_gather_timer(Gather *g, uint64_t usec);
+/* Returns 1 if the job may start, 0 if it has to wait for further units, or the error that refuses it. */
+static int try_to_finish(Gather *g, Job *j, Error **reterr) {
+        bool may_wait = now_boot() < j->gathering_since + GATHER_MAX_USEC;
+        _cleanup_(front_units_done) FrontUnits units = {};
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        if (now_boot() < j->gathering_since + GATHER_MIN_USEC)
+                return 0;
+
+        r = front_units_list(g->store->bus, json_is_true(json_object_get(j->options, "timer")), &units, &why);
+        if (r < 0 && may_wait)
+                return 0;
+        if (r < 0)
+                return fail(reterr, r, "systemd did not report which units were started together: %s", CAUSE(why, r));
+
+        FOREACH_ITEM (unit, &units, items)
+                if (may_wait && is_awaited(g, unit))
+                        return 0;
+
+        r = check_siblings(g, j, &units, reterr);
+        if (r < 0)
+                return r;
+
+        order_nodes(g, j, &units);
+        return 1;
+}
+
+/* The option keeps the summary from suggesting a retry with only the nodes that have joined. */
+static void refuse_incomplete(const Gather *g, Job *j, const Error *why) {
+        (void) json_object_set_new(j->options, "incomplete", json_true());
+        job_end(g->store, j, JOB_REFUSED, why);
+}
+
+static void poll_later(Gather *g, Job *j);
 
 static int on_gather_timer(sd_event_source *source, uint64_t usec, void *userdata) {
-        _cleanup_free_ Error *error = NULL;
-        _cleanup_strv_ char **nodes = NULL;
-        uint32_t ids[JOB_NODES_MAX];
         Gather *g = userdata;
-        Job *j = gathering_job(g);
 
-        for (size_t i = 0; i < JOB_NODES_MAX; i++)
-                ids[i] = UINT32_MAX;
-        if (!j || (!read_units(g, j, ids, &error) && now_real() < j->queued_usec + GATHER_MAX_USEC &&
-                   arm_gather_timer(g, AGAIN_USEC) >= 0))
-                return 0;
-        nodes = strv_length(j->nodes) > 1 ? strv_copy(j->nodes) : NULL;
-        if (nodes) {
-                sort(nodes, ids, strv_length(nodes));
-                if (set_nodes(g, j, &nodes, &error) < 0)
-                        log_event(EVENT_JOB_NOTE, LOG_WARNING, JOB_CONTEXT(j),
-                                  "The nodes of job %s are added in the order in which they were requested: %s", j->id,
-                                  error_text(error, -ENOMEM));
+        for (size_t i = 0; i < g->store->queue.n; i++) {
+                _cleanup_free_ Error *why = NULL;
+                Job *j = g->store->queue.jobs[i];
+                int r;
+
+                if (!is_gathering(j))
+                        continue;
+
+                r = try_to_finish(g, j, &why);
+                if (r < 0)
+                        refuse_incomplete(g, j, CAUSE(why, r));
+                else if (r == 0)
+                        poll_later(g, j);
+                else {
+                        j->gathering_since = 0;
+                        store_wake(g->store);
+                }
         }
-        j->gathers = false;
-        store_wake(g->store);
         return 0;
 }
 
-static int arm_gather_timer(Gather *g, uint64_t usec) {
-        g->timer = sd_event_source_unref(g->timer);
-        return sd_event_add_time(g->store->event, &g->timer, CLOCK_BOOTTIME, now_boot() + usec, 50 * USEC_PER_MSEC,
-                                 on_gather_timer, g);
+static void poll_later(Gather *g, Job *j) {
+        sd_event_source *timer;
+        int r;
+
+        r = sd_event_add_time(g->store->event, &timer, CLOCK_BOOTTIME, now_boot() + POLL_USEC, USEC_PER_MSEC,
+                              on_gather_timer, g);
+        if (r < 0)
+                return refuse_incomplete(g, j, PLAIN("dhetcdd could not set a timer to wait for further units"));
+
+        sd_event_source_unref(g->timer);
+        g->timer = timer;
 }
 
 /* ---- the beginning ---- */
 
-void gather_begin(Gather *g, Job *j) {
-        j->gathers = !gathering_job(g) && arm_gather_timer(g, GATHER_USEC) >= 0;
+void gather_begin(Gather *g, Job *j, const Caller *caller) {
+        remember_unit(g, caller->requester.unit, j, j->nodes[0]);
+        j->gathering_since = now_boot();
+        poll_later(g, j);
+}
+
+static Job *find_job_to_join(const Gather *g, const JobRequest *q, const Caller *caller) {
+        for (size_t i = 0; i < g->store->queue.n; i++) {
+                Job *j = g->store->queue.jobs[i];
+
+                if (is_gathering(j) && j->uid == caller->uid && json_equal(j->options, q->options))
+                        return j;
+        }
+        return NULL;
 }
 
 int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) {
         _cleanup_strv_ char **nodes = NULL, **units = NULL;
         _cleanup_free_ char *text = NULL, *who = requester_to_string(&caller->requester);
-        Job *j = gathering_job(g);
-        int r = 0;
+        Job *j = find_job_to_join(g, q, caller);
+        int r;
 
-        remember_instance(g, q);
-        if (!q->gather || !j || j->uid != caller->uid || !json_equal(j->options, q->options) ||
-            strv_length(j->nodes) + strv_length(q->nodes) > JOB_NODES_MAX)
+        if (!q->gather || !j)
                 return 0;
+
         nodes = strv_copy(j->nodes);
         text = strv_join(q->nodes, ", ");
         if (!nodes || !text)
                 return -ENOMEM;
-        STRV_FOREACH (node, q->nodes) {
-                if (strv_contains(nodes, *node))
-                        return 0;
-                r = strv_append(&nodes, *node);
-                if (r < 0)
-                        return r;
-        }
+        STRV_FOREACH (node, q->nodes)
+                if (strv_append_once(&nodes, *node) < 0)
+                        return -ENOMEM;
+        if (strv_length(nodes) > JOB_NODES_MAX)
+                return fail(reterr, -EINVAL, "A job can have at most %u nodes", JOB_NODES_MAX);
 
         r = job_list_units(j->kind, q->nodes, &caller->requester, &units);
         if (r < 0)
@@ -186,11 +282,12 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
 
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id, .job_units = units },
                   "Job %s: also %s %s, requested by %s", j->id, j->kind->doing, text, who ?: "?");
+        remember_unit(g, caller->requester.unit, j, q->nodes[0]);
         *ret = j;
         return 1;
 }
 
 void gather_done(Gather *g) {
         sd_event_source_unref(g->timer);
-        json_decref(g->instances);
+        json_decref(g->requests);
 }

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* "systemctl start dhetcd-add@A dhetcd-add@B" is one job, though PID 1 starts a unit for each, and each asks for its
- * own node. The first one's job is not begun for a moment, in which the others join it. Then PID 1 is asked: a unit
- * that is being started and has not asked yet is waited for, and the nodes are put in the order in which their units
- * were started. */
+/* "systemctl start dhetcd-add@A dhetcd-add@B" is one job, although each unit requests only its own node. The job of the
+ * first request stays queued for a moment, so that the others can join it. The job is refused if a unit that was
+ * started at the same time has failed, or sends no request. */
 
 #include "caller.h"
 #include "request.h"
@@ -12,13 +11,14 @@
 
 typedef struct Gather {
         JobStore *store;
-        json_t *instances;      /* { NAME: ADDRESS } of the units dhetcd-add@NAME that have asked */
-        sd_event_source *timer; /* when the job that others may join is begun */
+        json_t *requests; /* { UNIT: { "job", "node", "usec" } }: the job that has last dealt with each unit */
+        sd_event_source *timer;
 } Gather;
 
 void gather_done(Gather *g);
 
-void gather_begin(Gather *g, Job *j); /* the job was just queued, and is not begun for a moment */
+/* Holds back a job that was just queued for the request. */
+void gather_begin(Gather *g, Job *j, const Caller *caller);
 
 /* Returns 1 if the request's nodes were merged into *ret, 0 if it needs a job of its own. */
 int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) _must_check_;

@@ -27,7 +27,7 @@ static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **
                 return r;
         *ret = TAKE_PTR(owned);
         if (q->gather)
-                gather_begin(&m->gather, *ret);
+                gather_begin(&m->gather, *ret, caller);
         STRV_FOREACH (warning, q->warnings)
                 log_event(EVENT_SETTING_IGNORED, LOG_WARNING, &(EventContext){ .job = (*ret)->id }, "%s", *warning);
         return 0;

@@ -21,7 +21,6 @@
 void job_request_done(JobRequest *q) {
         strv_free(q->nodes);
         strv_free(q->warnings);
-        free(q->instance);
         json_decref(q->options);
         *q = (JobRequest){};
 }
@@ -267,7 +266,6 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         if (r < 0)
                 return r;
         q->gather = json_is_true(json_object_get(q->options, "gather"));
-        q->instance = copy_or_null(json_get_string(q->options, "instance"));
         (void) json_object_del(q->options, "gather");
         (void) json_object_del(q->options, "instance");
         return v0_take_policy(q->options, strv_length(q->nodes), reterr);

@@ -15,7 +15,6 @@ typedef struct JobRequest {
         char **nodes;
         json_t *options; /* complete: what was not said comes from the configuration */
         char **warnings; /* of the configuration */
-        char *instance;  /* with `gather`: the name in the asking unit, if that is not the address */
         bool gather;     /* others that ask at the same time may join */
 } JobRequest;
 void job_request_done(JobRequest *q);
