@@ -68,9 +68,33 @@ In three cases the remaining nodes are added without the others:
 
 # THE TIMER
 
-Give _dhetcd-add@ADDRESS.timer_ an *OnCalendar=* with *systemctl edit*, and start it with *systemctl enable --now*. It
-starts *dhetcd-scheduled@*_ADDRESS_*.service*, which asks as *dhetcd-add@* does, so timers with one date are one job. It has no window, and a
-missed date is skipped. *dhetcd schedule* lists it, and *dhetcd unschedule* stops and disables it.
+To add a node at a set time, give its timer an *OnCalendar=*. Use the same commands to change the time later, because a timer that has
+elapsed ignores a new time until it is restarted:
+
+```
+systemctl edit dhetcd-add@10.128.1.150.timer
+systemctl enable dhetcd-add@10.128.1.150.timer
+systemctl restart dhetcd-add@10.128.1.150.timer
+dhetcd schedule
+```
+
+In the editor, enter for example:
+
+```
+[Timer]
+OnCalendar=Sat 02:00
+```
+
+The timer starts *dhetcd-scheduled@*_ADDRESS_*.service*, which requests the same job as *dhetcd-add@*. Timers that fire at the same time share one
+job. There is no maintenance window, and a run is not made up if the host was off. *dhetcd unschedule* stops and disables the timer.
+
+systemd also fires a timer that is edited or restarted after a matching time has passed. dhetcd starts the job only if the timer fired within a
+minute of the scheduled time, plus *AccuracySec=* and *RandomizedDelaySec=*. Otherwise it logs a warning and does nothing. The service fails, and
+a notification is sent, if it starts more than 5 minutes after the timer fired, or if dhetcd cannot tell which time fired. The latter happens
+before systemd 244 if *systemctl daemon-reload* runs at that moment.
+
+*Persistent=true* and relative settings such as *OnBootSec=* are not checked in this way. With them, a boot or an edit can start the job
+immediately.
 
 The date may repeat. Each date retries a failed addition, with its restarts. For a member the job changes nothing. It refuses a node that was
 removed, and runs no installer while an installation is unfinished.

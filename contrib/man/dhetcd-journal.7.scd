@@ -205,6 +205,9 @@ To explain an ID, run *journalctl --dump-catalog* _ID_.
 *SERVICES_DOWN*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad5 (an error: Deephaven or etcd is down, or may be down, when the job finishes)
 
+*TIMER_NOT_DUE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad6 (a timer fired outside its scheduled time, and no job was started)
+
 *INSTALLER_OVERDUE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3
 

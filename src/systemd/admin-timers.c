@@ -12,7 +12,6 @@
 #define TIMERS "dhetcd-add@*.timer"
 #define ENABLED_TIMERS "/etc/systemd/system/timers.target.wants/" TIMERS
 #define PLACEHOLDER_DATE "1970-01-01 00:00:00 UTC" /* of the template */
-#define SERVICE_DELAY_MAX (5 * 60 * USEC_PER_SEC)  /* The timer's service may have to wait for the network. */
 
 static int list_active(sd_bus *bus, char ***names) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
@@ -172,20 +171,28 @@ int admin_timers_append(sd_bus *bus, ScheduleList *schedules) {
         return 0;
 }
 
-bool admin_timer_has_elapsed(sd_bus *bus, const ScheduleList *schedules, const char *node, const char *instance) {
-        const ScheduleEntry *entry = schedule_list_find(schedules, node);
+int admin_timer_find_running(sd_bus *bus, const char *instance, char **ret_name, TimerState *ret_state) {
         _cleanup_strv_ char **timers = NULL;
+        int r;
 
-        if ((entry && !entry->timer) || list_active(bus, &timers) < 0)
-                return false;
+        r = list_active(bus, &timers);
+        if (r < 0)
+                return r;
 
         STRV_FOREACH (timer, timers) {
                 _cleanup_free_ char *name = node_name_of_unit(*timer);
-                TimerState state;
 
-                if (streq(name, instance ?: node) && timer_read_state(bus, *timer, &state) >= 0 &&
-                    state.elapsed_usec + SERVICE_DELAY_MAX > now_real())
-                        return true;
+                if (!streq(name, instance))
+                        continue;
+
+                r = timer_read_state(bus, *timer, ret_state);
+                if (r < 0)
+                        return r;
+                if (!ret_state->running)
+                        continue;
+
+                *ret_name = strdup(*timer);
+                return *ret_name ? 1 : -ENOMEM;
         }
-        return false;
+        return 0;
 }

@@ -7,9 +7,10 @@
 #include <systemd/sd-bus.h>
 
 #include "protocol/schedule.h"
+#include "timer-state.h"
 
 /* Appends the admin's timers that can still elapse to the stored schedules. Their node may be a host name. */
 int admin_timers_append(sd_bus *bus, ScheduleList *schedules) _must_check_;
 
-/* Returns whether such a timer has just started the node's service. `instance` is NULL if it is the address. */
-bool admin_timer_has_elapsed(sd_bus *bus, const ScheduleList *schedules, const char *node, const char *instance);
+/* Finds the timer that has started dhetcd-scheduled@INSTANCE.service. Returns 1, or 0 if no timer has. */
+int admin_timer_find_running(sd_bus *bus, const char *instance, char **ret_name, TimerState *ret_state) _must_check_;

@@ -11,6 +11,7 @@ systemd_sources = files(
   'stopped-member.c',
   'textfile.c',
   'timer-state.c',
+  'timer-trigger.c',
   'transient-unit.c',
   'unit-dependents.c',
   'unit-failure.c',
@@ -19,7 +20,7 @@ systemd_sources = files(
   'unit-run.c',
   'unit-state.c',
 )
-systemd_needs = [protocol]
+systemd_needs = [disk, protocol]
 systemd = declare_dependency(
   link_with : static_library('systemd', systemd_sources, c_args : bus_args + path_args, dependencies : systemd_needs),
   dependencies : systemd_needs)

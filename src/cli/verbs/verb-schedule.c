@@ -368,8 +368,7 @@ int verb_unschedule(int argc, char **argv) {
 
 /* ---- at the date ---- */
 
-/* Prints the failure, and makes it the unit's status, which dhetcd-failed@.service sends to the recipients. */
-static int fail_unit(Error *taken) {
+int fail_unit(Error *taken) {
         _cleanup_free_ Error *text = taken;
 
         if (!text)

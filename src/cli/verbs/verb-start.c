@@ -3,16 +3,20 @@
 /* The verbs that ask for a job, then stay with it. */
 
 #include "backup-verbs.h"
+#include "basic/advice.h"
+#include "basic/event.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/v0.h"
 #include "deephaven/installer.h"
+#include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
 #include "protocol/job-kind.h"
 #include "protocol/probe.h"
 #include "request-paths.h"
 #include "systemd/admin-timers.h"
+#include "systemd/timer-trigger.h"
 #include "verb-plan.h"
 #include "verb-schedule.h"
 
@@ -39,10 +43,51 @@ static int start_job_of_unit(char **nodes) {
         return start_job_of_kind("grow", nodes);
 }
 
+static void log_not_due(const char *timer, const char *node) {
+        _cleanup_free_ char *by_address = format("dhetcd-add@%s.service", node),
+                            *by_name = format("%.*s.service", (int) (strlen(timer) - strlen(".timer")), timer);
+        char *units[] = { by_address, streq(by_address, by_name) ? NULL : by_name, NULL };
+
+        log_event(EVENT_TIMER_NOT_DUE, LOG_WARNING, &(EventContext){ .node = node, .unit = timer, .job_units = units },
+                  "%s fired outside its scheduled time, so no job was started. systemd does that when a timer is "
+                  "edited or started after a matching time has passed",
+                  timer);
+}
+
+static int start_job_if_due(sd_bus *bus, const char *timer, const TimerState *state, char **nodes) {
+        _cleanup_(timer_settings_done) TimerSettings settings = {};
+        TriggerVerdict verdict;
+        int r;
+
+        r = timer_read_settings(bus, timer, &settings);
+        if (r < 0)
+                return fail_unit(error_new("No job was started, because the settings of %s cannot be read: %s", timer,
+                                           strerror(-r)));
+
+        verdict = trigger_judge(state, &settings, trigger_matches_calendar(state, &settings), now_real());
+        if (verdict == TRIGGER_DUE) {
+                request_set("timer", json_true());
+                return start_job_of_unit(nodes);
+        }
+        if (verdict == TRIGGER_NOT_DUE) {
+                log_not_due(timer, nodes[0]);
+                return EXIT_DONE;
+        }
+
+        return fail_unit(
+                error_new("No job was started: %s fired on %s, but %s. %s", timer, SCHEDULE_DATE(state->elapsed_usec),
+                          verdict == TRIGGER_DELAYED ? "its service started too late"
+                                                     : "systemd no longer reports whether that was its scheduled time",
+                          advise("To see when it fires next", "dhetcd schedule")));
+}
+
 static int start_job_of_timer(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(schedule_list_done) ScheduleList schedules = {};
-        int k;
+        _cleanup_free_ char *timer = NULL;
+        const ScheduleEntry *entry;
+        TimerState state;
+        int k, r;
 
         k = client_open(&bus);
         if (k != EXIT_DONE)
@@ -52,11 +97,18 @@ static int start_job_of_timer(char **nodes) {
         if (k != EXIT_DONE)
                 return k;
 
-        if (!admin_timer_has_elapsed(bus, &schedules, nodes[0], json_get_string(args.options, "instance")))
+        entry = schedule_list_find(&schedules, nodes[0]);
+        if (entry && !entry->timer)
                 return schedules_start(bus, &schedules, nodes[0]);
 
-        request_set("timer", json_true());
-        return start_job_of_unit(nodes);
+        r = admin_timer_find_running(bus, json_get_string(args.options, "instance") ?: nodes[0], &timer, &state);
+        if (r < 0)
+                return fail_unit(
+                        error_new("No job was started, because systemd does not list its timers: %s", strerror(-r)));
+        if (r == 0) /* This reports that nothing is scheduled now. */
+                return schedules_start(bus, &schedules, nodes[0]);
+
+        return start_job_if_due(bus, timer, &state, nodes);
 }
 
 int verb_add(int argc, char **argv) {
