@@ -96,6 +96,9 @@ before systemd 244 if *systemctl daemon-reload* runs at that moment.
 *Persistent=true* and relative settings such as *OnBootSec=* are not checked in this way. With them, a boot or an edit can start the job
 immediately.
 
+*dhetcd schedule* and *dhetcd doctor* warn about a timer that will not fire. They also warn if *RandomizedDelaySec=* would split several timers
+into separate jobs. dhetcd never changes your drop-ins.
+
 The date may repeat. Each date retries a failed addition, with its restarts. For a member the job changes nothing. It refuses a node that was
 removed, and runs no installer while an installation is unfinished.
 

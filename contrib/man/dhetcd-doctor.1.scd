@@ -186,6 +186,10 @@ host's findings with the same ID.
 *schedule-missed*, *schedule-stopped*
 	A scheduled addition did not start at its date; its timer is stopped or masked.
 
+*timer-settings*
+	A _dhetcd-add@ADDRESS.timer_ has no valid time, has a time in the past, or must be restarted to use its new time. The finding also reports a
+	random delay that splits several timers into separate jobs, and a drop-in that overrides the time of *dhetcd schedule*.
+
 *schedule-refused*
 	A pending schedule of this host fails the checks of *dhetcd schedule*; the evidence is the refusal. The checks are not made while a job is
 	running, or in the last three minutes before the date.

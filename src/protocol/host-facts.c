@@ -37,6 +37,7 @@ DEFINE_RECORD(ScheduleFacts, schedule_facts,
         FIELD(state, .required = true),
         FIELD(date, .required = true),
         FIELD(timer),
+        FIELD(fault),
         FIELD(job));
 
 DEFINE_RECORD(NightFacts, night_facts,

@@ -42,9 +42,9 @@ typedef struct ScheduleFacts {
         char *const *nodes;
         /* "pending"; "missed"; "overdue": its date has come, and has no job; "stopped": its timer is */
         const char *state;
-        const char *date;  /* as the host's clock shows it; of a pending or stopped one, its calendar event */
-        const char *job;   /* of a missed one */
-        const char *timer; /* as in ScheduleEntry */
+        const char *date;          /* as the host's clock shows it; of a pending or stopped one, its calendar event */
+        const char *job;           /* of a missed one */
+        const char *timer, *fault; /* as in ScheduleEntry */
 } ScheduleFacts;
 DECLARE_RECORD_PART(ScheduleFacts, schedule_facts);
 

@@ -28,6 +28,7 @@ DEFINE_RECORD(ScheduleEntry, schedule_entry,
         FIELD_RECORD(last, schedule_turn),
         FIELD(asked_usec),
         FIELD(armed),
+        FIELD(fault),
         FIELD(next_usec));
 
 DEFINE_RECORD(ScheduleList, schedule_list,
@@ -46,5 +47,23 @@ const ScheduleEntry *schedule_list_find(const ScheduleList *list, const char *no
         FOREACH_ITEM (entry, list, items)
                 if (strv_contains(entry->schedule.nodes, node))
                         return entry;
+        return NULL;
+}
+
+const TimerFault *timer_fault_find(const char *id) {
+        static const TimerFault faults[] = {
+                { TIMER_NO_TIME, "will not fire, because it has no valid OnCalendar= setting", "edit" },
+                { TIMER_STOPPED, "will not fire, because it is stopped or masked", "status" },
+                { TIMER_NOT_ARMED, "has elapsed, and will not fire at its new time until it is restarted", "restart" },
+                { TIMER_EXPIRED, "will not fire, because its time is in the past", "edit" },
+                { TIMER_RANDOM_DELAY,
+                  "has RandomizedDelaySec=, so its node will be added in a separate job from the nodes of other timers",
+                  "edit" },
+                { TIMER_OVERRIDDEN, "is not armed for the scheduled time, because a drop-in changes it", "cat" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(faults); i++)
+                if (streq(faults[i].id, id))
+                        return faults + i;
         return NULL;
 }

@@ -34,6 +34,23 @@ typedef struct ScheduleTurn {
 } ScheduleTurn;
 DECLARE_RECORD(ScheduleTurn, schedule_turn);
 
+/* Why a timer will not do what its owner expects. */
+#define TIMER_NO_TIME "no-time"
+#define TIMER_STOPPED "stopped"
+#define TIMER_NOT_ARMED "not-armed"
+#define TIMER_EXPIRED "expired"
+#define TIMER_RANDOM_DELAY "random-delay"
+#define TIMER_OVERRIDDEN "overridden"
+
+typedef struct TimerFault {
+        const char *id;
+        const char *text; /* follows the name of the timer */
+        const char *verb; /* of systemctl, which fixes or shows the fault */
+} TimerFault;
+
+/* Returns NULL for NULL and for an unknown ID. */
+const TimerFault *timer_fault_find(const char *id);
+
 typedef struct ScheduleEntry {
         Schedule schedule;
         const char *timer;        /* the name of an admin's timer; NULL for a stored schedule */
@@ -42,6 +59,7 @@ typedef struct ScheduleEntry {
         const char *calendar;     /* with `unreadable`: the timer's OnCalendar=, if that can be read */
         uint64_t since_usec;      /* when it was made, or else when its file was written */
         const ScheduleTurn *last; /* NULL: no date has got a job */
+        const char *fault;        /* the ID of a TimerFault, or NULL */
         uint64_t next_usec;       /* 0: no date is left */
         const json_t *asked_usec, *armed; /* 0.1.0 stored these, and they are passed on */
 } ScheduleEntry;

@@ -7,11 +7,14 @@
 #include "basic/names.h"
 #include "basic/node-name.h"
 #include "basic/string-util.h"
+#include "disk/add-timer.h"
+#include "disk/calendar.h"
+#include "disk/schedule-dates.h"
 #include "timer-state.h"
+#include "timer-trigger.h"
 
 #define TIMERS "dhetcd-add@*.timer"
 #define ENABLED_TIMERS "/etc/systemd/system/timers.target.wants/" TIMERS
-#define PLACEHOLDER_DATE "1970-01-01 00:00:00 UTC" /* of the template */
 
 static int list_active(sd_bus *bus, char ***names) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
@@ -46,57 +49,29 @@ static int list_enabled(char ***names) {
         return 0;
 }
 
-static int open_dates(sd_bus *bus, const char *timer, const char *property, const char *type, sd_bus_message **ret) {
-        _cleanup_free_ char *path = NULL;
-        int r;
+static bool has_future_time(const TimerSettings *settings) {
+        uint64_t date;
 
-        r = sd_bus_path_encode(SYSTEMD_PATH "/unit", timer, &path);
-        if (r < 0)
-                return r;
-
-        r = sd_bus_get_property(bus, SYSTEMD_SERVICE, path, TIMER_INTERFACE, property, NULL, ret, type);
-        if (r < 0)
-                return r;
-
-        return sd_bus_message_enter_container(*ret, 'a', type + 1);
+        FOREACH_ITEM (entry, settings, entries)
+                if (!entry->relative && calendar_next(entry->text, &date) > 0)
+                        return true;
+        return false;
 }
 
-static int read_calendar_dates(sd_bus *bus, const char *timer, char ***dates) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        const char *date;
-        int r;
+static const char *find_fault(const TimerState *state, const TimerSettings *settings) {
+        if (settings->n_entries == 0)
+                return TIMER_NO_TIME;
+        if (!state->active)
+                return TIMER_STOPPED;
+        if (!state->spent)
+                return settings->random_usec > 0 ? TIMER_RANDOM_DELAY : NULL;
+        if (has_future_time(settings))
+                return TIMER_NOT_ARMED;
 
-        r = open_dates(bus, timer, "TimersCalendar", "a(sst)", &reply);
-        if (r < 0)
-                return r;
-
-        while ((r = sd_bus_message_read(reply, "(sst)", NULL, &date, NULL)) > 0)
-                if (!streq(date, PLACEHOLDER_DATE) && strv_append(dates, date) < 0)
-                        return -ENOMEM;
-        return r;
-}
-
-/* OnBootSec= and its siblings. */
-static int read_relative_dates(sd_bus *bus, const char *timer, char ***dates) {
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        const char *base;
-        uint64_t usec;
-        int r;
-
-        r = open_dates(bus, timer, "TimersMonotonic", "a(stt)", &reply);
-        if (r < 0)
-                return r;
-
-        while ((r = sd_bus_message_read(reply, "(stt)", &base, &usec, NULL)) > 0) {
-                _cleanup_free_ char *date = NULL;
-                char span[32];
-
-                span_to_string(usec, span);
-                date = format("%s=%s", base, span);
-                if (!date || strv_append(dates, date) < 0)
-                        return -ENOMEM;
-        }
-        return r;
+        /* Relative entries come first. They fire again after a boot. */
+        if (settings->entries[0].relative)
+                return state->elapsed_usec > 0 ? NULL : TIMER_NOT_ARMED;
+        return TIMER_EXPIRED;
 }
 
 /* The list has room for the entry. */
@@ -104,7 +79,9 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         _cleanup_free_ char *node = node_name_of_unit(timer);
         ScheduleEntry *entry = list->items + list->n_items;
         _cleanup_strv_ char **dates = NULL;
+        _cleanup_(timer_settings_done) TimerSettings settings = {};
         const ScheduleEntry *other;
+        const char *fault;
         TimerState state;
         int r;
 
@@ -119,14 +96,18 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         if (r < 0)
                 return r;
 
-        /* A relative date comes again after a boot. */
-        r = read_relative_dates(bus, timer, &dates);
-        if (r < 0 || (state.spent && !dates))
+        r = timer_read_settings(bus, timer, &settings);
+        if (r < 0)
                 return r;
 
-        r = read_calendar_dates(bus, timer, &dates);
-        if (r < 0 || !dates)
-                return r;
+        /* A timer that has had its last run is no longer a schedule. */
+        fault = find_fault(&state, &settings);
+        if (streq(fault, TIMER_EXPIRED) && state.elapsed_usec > 0 && trigger_matches_calendar(&state, &settings) != 0)
+                return 0;
+
+        FOREACH_ITEM (time, &settings, entries)
+                if (strv_append(&dates, time->text) < 0)
+                        return -ENOMEM;
 
         *entry = (ScheduleEntry){
                 .schedule.nodes = pool_texts(&list->pool, (char *[]){ node, NULL }),
@@ -134,6 +115,8 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
                 .schedule.on = pool_take(&list->pool, strv_join(dates, "; ")),
                 .schedule.until = "",
                 .timer = pool_strdup(&list->pool, timer),
+                .fault = fault,
+                .next_usec = state.next_usec,
         };
         if (!entry->schedule.nodes || !entry->schedule.options || !entry->schedule.on || !entry->timer)
                 return -ENOMEM;
@@ -142,10 +125,65 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         return 0;
 }
 
+int timer_is_overridden(sd_bus *bus, const char *timer, const TimerState *state, const char *on) {
+        _cleanup_(timer_settings_done) TimerSettings settings = {};
+        uint64_t wanted;
+        int r;
+
+        if (calendar_is_fixed(on))
+                r = calendar_dates(on, now_real(), &wanted, 1);
+        else
+                r = calendar_next(on, &wanted);
+        if (r <= 0)
+                return r;
+
+        /* The timer has fired since its state was read, so `wanted` may already be the time after that. */
+        if (state->next_usec > 0 && state->next_usec <= now_real())
+                return 0;
+
+        r = timer_read_settings(bus, timer, &settings);
+        if (r < 0)
+                return r;
+
+        return state->next_usec / USEC_PER_SEC != wanted / USEC_PER_SEC || settings.accuracy_usec > SCHEDULE_LATE_MAX;
+}
+
+static void inspect_stored(sd_bus *bus, ScheduleEntry *entry) {
+        _cleanup_free_ char *timer = add_timer_of(entry);
+        TimerState state;
+
+        if (!timer || timer_read_state(bus, timer, &state) < 0)
+                return;
+
+        entry->next_usec = state.next_usec;
+        if (entry->unreadable || schedule_is_spent(entry) || state.running)
+                return;
+
+        if (!state.active)
+                entry->fault = TIMER_STOPPED;
+        else if (timer_is_overridden(bus, timer, &state, entry->schedule.on) > 0)
+                entry->fault = TIMER_OVERRIDDEN;
+}
+
+/* A random delay is harmless unless it separates a timer from another one. */
+static void excuse_single_timer(ScheduleList *schedules) {
+        size_t armed = 0;
+
+        FOREACH_ITEM (entry, schedules, items)
+                armed += entry->timer && entry->next_usec > 0;
+
+        FOREACH_ITEM (entry, schedules, items)
+                if (armed < 2 && streq(entry->fault, TIMER_RANDOM_DELAY))
+                        entry->fault = NULL;
+}
+
 int admin_timers_append(sd_bus *bus, ScheduleList *schedules) {
         _cleanup_strv_ char **timers = NULL;
         ScheduleEntry *items;
         int r;
+
+        FOREACH_ITEM (entry, schedules, items)
+                inspect_stored(bus, entry);
 
         r = list_active(bus, &timers);
         if (r < 0)
@@ -168,6 +206,8 @@ int admin_timers_append(sd_bus *bus, ScheduleList *schedules) {
                 if (r < 0)
                         return r;
         }
+
+        excuse_single_timer(schedules);
         return 0;
 }
 

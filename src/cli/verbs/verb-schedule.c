@@ -236,12 +236,24 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
         return client_ask_array(bus, "ListSchedules", schedule_list_type(), ret, ret_json);
 }
 
+static void print_fault(const ScheduleEntry *entry) {
+        const TimerFault *fault = timer_fault_find(entry->fault);
+        _cleanup_free_ char *timer = add_timer_of(entry);
+
+        if (!fault || !timer)
+                return;
+
+        fflush(stdout);
+        say_error("dhetcd: warning: %s %s. %s\n", SHORT(timer), fault->text,
+                  advise("Run", "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer))));
+}
+
 static void print_remarks(const ScheduleList *schedules, const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
         if (args.legend && entry->timer && !schedule_list_find(schedules, node)->timer)
                 printf("%s starts no job while a schedule names its node.\n", entry->timer);
-        else if (args.legend && entry->timer)
+        else if (args.legend && entry->timer && !entry->fault)
                 printf("%s has its date from systemd: it has no window, and dhetcd does not catch up on it.\n",
                        entry->timer);
         if (!args.legend || address_check(node) < 0)
@@ -283,6 +295,8 @@ int schedules_print(const ScheduleList *schedules) {
 
         FOREACH_ITEM (entry, schedules, items)
                 print_remarks(schedules, entry);
+        FOREACH_ITEM (entry, schedules, items)
+                print_fault(entry);
         return EXIT_DONE;
 }
 

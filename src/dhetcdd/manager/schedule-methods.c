@@ -30,8 +30,6 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
         if (r < 0)
                 return r;
 
-        FOREACH_ITEM (entry, &all, items)
-                entry->next_usec = schedule_next_date(m->store.bus, entry);
         json = record_write_array(schedule_list_type(), &all);
         return manager_reply_json(message, json);
 }

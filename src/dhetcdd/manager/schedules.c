@@ -22,18 +22,6 @@ int schedules_load(ScheduleList *ret) {
         return v0_complete_schedules(ret);
 }
 
-uint64_t schedule_next_date(sd_bus *bus, const ScheduleEntry *entry) {
-        _cleanup_free_ char *unit = add_timer_of(entry), *path = NULL;
-        uint64_t next = 0;
-
-        if (!unit || sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) < 0 ||
-            sd_bus_get_property_trivial(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Timer",
-                                        "NextElapseUSecRealtime", NULL, 't', &next) < 0 ||
-            next == UINT64_MAX)
-                return 0;
-        return next;
-}
-
 static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *message = userdata;
         const sd_bus_error *e = sd_bus_message_get_error(reply);

@@ -10,9 +10,6 @@
 
 int schedules_load(ScheduleList *ret) _must_check_; /* the caller frees *ret also after a failure */
 
-/* Returns when the timer elapses; 0 if systemd does not say. */
-uint64_t schedule_next_date(sd_bus *bus, const ScheduleEntry *entry);
-
 /* Sets the node's timer, or removes it if `schedule` is NULL. Returns 1, and answers `message` (may be NULL) later.
  * `by` is who asks for a removal; NULL: the nodes were added. */
 int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, const Schedule *schedule,

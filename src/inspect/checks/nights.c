@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "disk/add-timer.h"
 #include "disk/outbox.h"
 #include "inspect/unattended.h"
 #include "subjects.h"
@@ -191,11 +192,30 @@ void check_notification_delivered(Examiner *e, const ViewHost *h) {
         finding_command(f, h->address, "journalctl -e -t dhetcd-notify");
 }
 
+/* A timer may name its node by a short host name, or by a full one. */
+static bool names_host(const char *node, const ViewHost *h) {
+        const char *name = h->facts.hostname ?: "";
+        size_t n = strcspn(name, ".");
+
+        return streq(node, h->address) || (n == strcspn(node, ".") && strncasecmp(node, name, n) == 0);
+}
+
+static bool names_a_member(const View *v, const char *node) {
+        FOREACH_VIEW_HOST (h, v)
+                if (names_host(node, h) && view_member_at(v, h->address))
+                        return true;
+        return view_member_at(v, node);
+}
+
 static bool all_are_members(const View *v, char *const *nodes) {
         STRV_FOREACH (node, nodes)
-                if (!view_member_at(v, *node))
+                if (!names_a_member(v, *node))
                         return false;
         return true;
+}
+
+static bool never_fires(const ScheduleFacts *s) {
+        return streq(s->fault, TIMER_NO_TIME) || streq(s->fault, TIMER_EXPIRED);
 }
 
 void check_schedule_missed(Examiner *e, const ViewHost *h) {
@@ -231,7 +251,7 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (!streq(s->state, "stopped") || all_are_members(e->view, s->nodes))
+                if (!streq(s->state, "stopped") || never_fires(s) || all_are_members(e->view, s->nodes))
                         continue;
 
                 f = finding_add(e, h->address, node,
@@ -240,6 +260,25 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address,
                                 "systemctl unmask dhetcd-add@%s.timer && systemctl enable --now dhetcd-add@%s.timer",
                                 node, node);
+        }
+}
+
+void check_timer_settings(Examiner *e, const ViewHost *h) {
+        if (!h->facts.nights)
+                return;
+
+        FOREACH_ITEM (s, h->facts.nights, schedules) {
+                const char *node = shell_word(s->nodes[0], "NODE");
+                _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node);
+                const TimerFault *fault = timer_fault_find(s->fault);
+                Finding *f;
+
+                /* check_schedule_stopped() reports a stopped timer. */
+                if (!fault || !timer || streq(s->fault, TIMER_STOPPED) || all_are_members(e->view, s->nodes))
+                        continue;
+
+                f = finding_add(e, h->address, node, "%s %s", SHORT(timer), fault->text);
+                finding_command(f, h->address, "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer)));
         }
 }
 
@@ -266,21 +305,13 @@ void check_schedule_leaves(Examiner *e, const ViewHost *h) {
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (streq(s->state, "missed") || all_are_members(e->view, s->nodes))
+                if (streq(s->state, "missed") || never_fires(s) || all_are_members(e->view, s->nodes))
                         continue;
 
                 f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s",
                                 SHORT(nodes ?: node), SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
                 finding_command(f, h->address, "dhetcd unschedule %s # and schedule it on a member that stays", node);
         }
-}
-
-/* A timer may name its node by a short host name, or by a full one. */
-static bool names_host(const char *node, const ViewHost *h) {
-        const char *name = h->facts.hostname ?: "";
-        size_t n = strcspn(name, ".");
-
-        return streq(node, h->address) || (n == strcspn(node, ".") && strncasecmp(node, name, n) == 0);
 }
 
 void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
@@ -294,7 +325,8 @@ void check_timer_of_leaving(Examiner *e, const ViewHost *h) {
                 const char *node = shell_word(s->nodes[0], "NODE");
                 Finding *f;
 
-                if (!s->timer || !(leaving ? names_host(node, leaving) : streq(node, member->address)))
+                if (!s->timer || never_fires(s) ||
+                    !(leaving ? names_host(node, leaving) : streq(node, member->address)))
                         continue;
 
                 f = finding_add(e, h->address, node, "%s is set to '%s'", SHORT(s->timer), SHORT(s->date));

@@ -54,8 +54,8 @@ void check_keys_of_new_nodes(Examiner *e, const ViewHost *h);
 /* nights.c */
 ClusterCheck check_backup_verified, check_backup_complete, check_backup_copies, check_keys_fell, check_second_job_host;
 HostCheck check_notification_set, check_notification_delivered;
-HostCheck check_schedule_missed, check_schedule_stopped, check_schedule_refused, check_schedule_unknown,
-        check_schedule_leaves, check_timer_of_leaving, check_journal_persistent;
+HostCheck check_schedule_missed, check_timer_settings, check_schedule_stopped, check_schedule_refused,
+        check_schedule_unknown, check_schedule_leaves, check_timer_of_leaving, check_journal_persistent;
 
 /* room.c */
 HostCheck check_backup_room, check_new_node_room, check_room_afterwards, check_set_aside;

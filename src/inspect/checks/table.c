@@ -242,6 +242,8 @@ const Check checks[] = {
           "A scheduled addition was missed", .host = check_schedule_missed },
         { "schedule-stopped",     "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
           "A scheduled addition will not start", .host = check_schedule_stopped },
+        { "timer-settings",       "warning", { _, _, _, _, _, _, _, _, W, _, _, _ }, -ENODATA,
+          "A timer will not start its addition as expected", .host = check_timer_settings },
         { "schedule-leaves",      "warning", { W, _, _, W, _, _, _, _, _, _, _, _ }, -ENODATA,
           "A schedule stays on its host, and that host leaves the cluster", .host = check_schedule_leaves },
         { "timer-left",           "warning", { W, _, _, W, _, _, _, _, _, _, _, _ }, -ENODATA,
