@@ -106,6 +106,7 @@ removed, and runs no installer while an installation is unfinished.
 
 *dhetcd schedule* writes the date into a drop-in of the first node's *dhetcd-add@*_ADDRESS_*.timer*, and enables the timer. Its job has
 all nodes and options of the schedule. While a schedule names a node, no other date of that node's timer starts a job.
+If another drop-in changes when the timer fires, *dhetcd schedule* fails and names that file.
 
 Every date gets exactly one job. At boot and every 5 minutes, *dhetcd-schedules.service* starts the service for a date that has passed
 without a job. A late job runs only before the time of *--until*. Without *--until* it may be one minute late, unless the host was off. In

@@ -15,6 +15,7 @@
 #include "host/method.h"
 #include "systemd/admin-timers.h"
 #include "systemd/unit-run.h"
+#include "systemd/unit-state.h"
 
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
 
@@ -22,35 +23,91 @@ static Phrase *advise_on_date(const char *on) {
         return advise("try", "systemd-analyze calendar '%s'", on);
 }
 
-static int check_timer_date(const Call *c, const char *timer, const char *on, Error **reterr) {
-        _cleanup_free_ char *path = NULL;
-        uint64_t next = 0;
-        int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", timer, &path);
+static int list_other_drop_ins(const Call *c, const char *node, const char *timer, char ***ret, Error **reterr) {
+        _cleanup_free_ char *own = add_timer_path(ADD_TIMERS_DIR, node);
+        _cleanup_(unit_state_done) UnitState unit = {};
+        int r;
 
-        if (r >= 0)
-                r = sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Timer",
-                                                "NextElapseUSecRealtime", NULL, 't', &next);
-        if (r < 0)
-                return fail(reterr, r, "the next date of %s is unknown: %s", timer, strerror(-r));
-        return next == 0 || next == UINT64_MAX
-                       ? fail(reterr, -EINVAL, "systemd finds no future date in '%s'; %s", on, advise_on_date(on))
-                       : 0;
-}
-
-static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, Error **reterr) {
-        const char *on = schedule->on;
-        _cleanup_free_ Error *why = NULL;
-        int r = add_timer_write(ADD_TIMERS_DIR, node, schedule, reterr);
-
-        if (r >= 0)
-                r = unit_run_enable(c->bus, true, timer, UNIT_TIMEOUT, reterr);
+        r = unit_read_state(c->bus, timer, &unit, reterr);
         if (r < 0)
                 return r;
-        r = unit_run_verb(c->bus, "StartUnit", timer, UNIT_TIMEOUT, &why);
+
+        STRV_FOREACH (path, unit.drop_ins)
+                if (!streq(*path, own) && strv_append(ret, *path) < 0)
+                        return -ENOMEM;
+        return 0;
+}
+
+/* `cause` is reported as it is if the timer has no drop-in except the schedule's own. */
+static int blame_drop_ins(const Call *c, const char *node, const char *timer, const Error *cause, Error **reterr) {
+        _cleanup_strv_ char **drop_ins = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        if (list_other_drop_ins(c, node, timer, &drop_ins, NULL) < 0 || !drop_ins)
+                return fail_with(reterr, -EINVAL, cause);
+
+        list = strv_join(drop_ins, ", ");
+        if (!list)
+                return -ENOMEM;
+
+        return fail(reterr, -EINVAL,
+                    "Nothing was scheduled, because systemd did not arm %s for the requested time. Remove the timer "
+                    "settings from %s and try again. %s",
+                    timer, list, advise("To see them", "systemctl cat %s", timer));
+}
+
+static int arm_timer(const Call *c, const char *timer, const char *on, bool has_elapsed, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        TimerState state;
+        int r;
+
+        /* An elapsed timer ignores a new time until it is restarted. */
+        r = unit_run_verb(c->bus, has_elapsed ? "RestartUnit" : "StartUnit", timer, UNIT_TIMEOUT, &why);
         if (r < 0)
                 return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a valid date? %s", timer,
                             CAUSE(why, r), on, advise_on_date(on));
-        return check_timer_date(c, timer, on, reterr);
+
+        r = timer_read_state(c->bus, timer, &state);
+        if (r < 0)
+                return fail(reterr, r, "the next date of %s is unknown: %s", timer, strerror(-r));
+        if (state.next_usec == 0)
+                return fail(reterr, -EINVAL, "systemd finds no future date in '%s'; %s", on, advise_on_date(on));
+
+        r = timer_is_overridden(c->bus, timer, &state, on);
+        if (r < 0)
+                return fail(reterr, r, "the next date of %s cannot be checked: %s", timer, strerror(-r));
+        if (r > 0)
+                return fail(reterr, -EINVAL, "%s would fire on %s instead of '%s'; %s", timer,
+                            SCHEDULE_DATE(state.next_usec), on, advise("see", "systemctl cat %s", timer));
+        return 0;
+}
+
+static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, const UnitState *before,
+               Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = add_timer_write(ADD_TIMERS_DIR, node, schedule, reterr);
+        if (r < 0)
+                return r;
+
+        r = unit_run_enable(c->bus, true, timer, UNIT_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        r = arm_timer(c, timer, schedule->on, streq(before->sub_state, "elapsed"), &why);
+        if (r < 0)
+                return blame_drop_ins(c, node, timer, CAUSE(why, r), reterr);
+        return 0;
+}
+
+/* Removes a schedule that could not be set. A timer that the administrator had armed stays armed, and no other does. */
+static void undo_set(const Call *c, const char *node, const char *timer, const UnitState *before) {
+        if (!unit_runs(before) || streq(before->sub_state, "elapsed"))
+                (void) (unit_run_verb(c->bus, "StopUnit", timer, UNIT_TIMEOUT, NULL) < 0);
+
+        (void) (add_timer_remove(ADD_TIMERS_DIR, node, NULL) < 0);
+        (void) (unit_run_enable(c->bus, streq(before->unit_file_state, "enabled"), timer, UNIT_TIMEOUT, NULL) < 0);
 }
 
 static int remove_timer(const Call *c, const char *node, const char *timer, Error **reterr) {
@@ -160,6 +217,7 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         const Schedule *schedule = c->request.set_timer.schedule;
         const char *node = c->request.set_timer.node;
         _cleanup_close_ int lock = open(ADD_TIMERS_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_(unit_state_done) UnitState before = {};
         _cleanup_free_ char *timer = NULL;
         int r;
 
@@ -192,9 +250,13 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = set(c, node, timer, schedule, reterr);
+        r = unit_read_state(c->bus, timer, &before, reterr);
+        if (r < 0)
+                return r;
+
+        r = set(c, node, timer, schedule, &before, reterr);
         if (r < 0) {
-                (void) (remove_timer(c, node, timer, NULL) < 0);
+                undo_set(c, node, timer, &before);
                 return r;
         }
 
