@@ -191,7 +191,7 @@ host's findings with the same ID.
 	random delay that splits several timers into separate jobs, and a drop-in that overrides the time of *dhetcd schedule*.
 
 *schedule-refused*
-	A pending schedule of this host fails the checks of *dhetcd schedule*; the evidence is the refusal. The checks are not made while a job is
+	A pending schedule or an armed timer of this host fails the checks of *dhetcd schedule*; the evidence is the refusal. The checks are not made while a job is
 	running, or in the last three minutes before the date.
 
 *journal-volatile*

@@ -8,10 +8,14 @@
 #include <time.h>
 
 #include "basic/error.h"
+#include "basic/node-name.h"
 #include "basic/time-of-day.h"
+#include "deephaven/installer.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "resolve.h"
+#include "systemd/admin-timers.h"
 
 /* An examination listens on the new nodes' ports, so it must have ended when the job's own begins. */
 #define QUIET_USEC (3 * 60 * USEC_PER_SEC)
@@ -67,12 +71,28 @@ static int add_window(json_t *options, const char *until, uint64_t date) {
         return 0;
 }
 
-static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd,
-                            Error **reterr) {
+/* The instance of a manual timer may be a host name, or a typo. */
+static int resolve_instances(Work *doctor, char *const *instances, char ***ret, Error **reterr) {
+        STRV_FOREACH (instance, instances) {
+                char address[ADDRESS_MAX];
+
+                if (!address_canonical(*instance, address)) {
+                        int r = resolve_node(doctor, *instance, /* member= */ false, address, reterr);
+                        if (r < 0)
+                                return r;
+                }
+
+                if (address_check(address) < 0 || address_is_local(address) > 0)
+                        return fail(reterr, -EINVAL, "%s is not the address of another host", address);
+                if (strv_append_once(ret, address) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd, Error **reterr) {
         _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
-        const JobOrder order = {
-                .kind = schedule_kind(options), .nodes = schedule->nodes, .options = options, .uid = -1
-        };
+        _cleanup_strv_ char **nodes = NULL;
         _cleanup_(work_freep) Work *w = NULL;
         int r;
 
@@ -83,6 +103,11 @@ static int preview_schedule(const Work *doctor, const Schedule *schedule, uint64
         if (r < 0)
                 return r;
 
+        r = resolve_instances(doctor, schedule->nodes, &nodes, reterr);
+        if (r < 0)
+                return r;
+
+        const JobOrder order = { .kind = schedule_kind(options), .nodes = nodes, .options = options, .uid = -1 };
         r = work_new_probe(&order, doctor->lookup, doctor->dir, cancel_fd, &w, reterr);
         if (r < 0)
                 return r;
@@ -119,14 +144,13 @@ static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline,
         _cleanup_(limit_done) Limit limit = { -EBADF, -EBADF };
         const Schedule *schedule = &entry->schedule;
         _cleanup_free_ Error *why = NULL;
-        uint64_t date = 0, now = now_real();
+        uint64_t date = entry->timer ? entry->next_usec : 0, now = now_real();
         int verdict, r;
 
         /* Other checks report a schedule that has no date left. An old systemd tells only a fixed date. */
-        r = calendar_dates(schedule->on, now - SCHEDULE_LATE_MAX, &date, 1);
-        if (r == 0)
+        if (!entry->timer && calendar_dates(schedule->on, now - SCHEDULE_LATE_MAX, &date, 1) == 0)
                 return 0;
-        if (a_job_is_running(v) || (r > 0 && date < now + QUIET_USEC)) {
+        if (a_job_is_running(v) || (date > 0 && date < now + QUIET_USEC)) {
                 v->schedules_skipped = true;
                 return 0;
         }
@@ -149,8 +173,45 @@ static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline,
         return add_to_view(v, schedule, date, /* refusal= */ NULL);
 }
 
+static bool timer_starts_job(const ScheduleList *all, const ScheduleEntry *entry) {
+        return entry->timer && entry->next_usec > 0 && schedule_list_find(all, entry->schedule.nodes[0])->timer;
+}
+
+/* Manual timers that fire together share one job, which is examined with the first of them. */
+static int examine_timer(Work *w, const ScheduleList *all, const ScheduleEntry *entry, uint64_t deadline, View *v) {
+        _cleanup_free_ char *dir = installer_configured_dir();
+        _cleanup_json_ json_t *options = NULL;
+        _cleanup_strv_ char **nodes = NULL;
+        ScheduleEntry job = *entry;
+
+        if (!timer_starts_job(all, entry))
+                return 0;
+
+        FOREACH_ITEM (other, all, items) {
+                if (!timer_starts_job(all, other) || other->next_usec >= entry->next_usec + USEC_PER_SEC ||
+                    entry->next_usec >= other->next_usec + USEC_PER_SEC)
+                        continue;
+                if (other < entry)
+                        return 0;
+                if (strv_append(&nodes, other->schedule.nodes[0]) < 0)
+                        return -ENOMEM;
+        }
+
+        if (dir)
+                options = json_pack("{sb ss ss}", "timer", 1, "installer-dir", dir, "announced-version", "");
+        else
+                options = json_pack("{sb}", "timer", 1);
+        if (!options || !nodes)
+                return -ENOMEM;
+
+        job.schedule.nodes = nodes;
+        job.schedule.options = options;
+        return examine_entry(w, &job, deadline, v);
+}
+
 int preview_schedules(Work *w, uint64_t deadline, View *v) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         int r;
 
         assert(!v->schedules);
@@ -158,6 +219,9 @@ int preview_schedules(Work *w, uint64_t deadline, View *v) {
         r = add_timers_read(ADD_TIMERS_DIR, &all);
         if (r < 0)
                 return r;
+
+        if (sd_bus_open_system(&bus) < 0 || admin_timers_append(bus, &all) < 0)
+                v->schedules_skipped = true;
 
         v->schedules = calloc(all.n_items + 1, sizeof(ViewSchedule));
         if (!v->schedules)
@@ -167,7 +231,10 @@ int preview_schedules(Work *w, uint64_t deadline, View *v) {
                 if (entry->unreadable || schedule_is_spent(entry))
                         continue;
 
-                r = examine_entry(w, entry, deadline, v);
+                if (entry->timer)
+                        r = examine_timer(w, &all, entry, deadline, v);
+                else
+                        r = examine_entry(w, entry, deadline, v);
                 if (r < 0)
                         return r;
         }
