@@ -119,7 +119,8 @@ host's findings with the same ID.
 	run with the corrected file.
 
 *installer-dir*, *installer-cnf*
-	*Directory=* in [install] names no usable folder. The installer's next run by hand would fail: the etcd nodes of its _cluster.cnf_ are not the
+	*Directory=* in [install] names no usable folder, or an installer that is older than the installed Deephaven.
+	The installer's next run by hand would fail: the etcd nodes of its _cluster.cnf_ are not the
 	members, or its jar has not run since a job's edit.
 
 *installation-unfinished*

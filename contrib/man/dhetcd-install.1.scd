@@ -69,11 +69,17 @@ unless these checks pass:
 
 The folder
 	Only its owner and root can change _cluster.cnf_, the jar, _master_install.sh_, and the folders that lead to them. Each may be a symbolic
-	link; the owner's link must lead to the owner's _cluster.cnf_. _DIR_ may be in _/tmp_. The owner can read them; root need not, as on NFS.
+	link; the owner's link must lead to the owner's _cluster.cnf_. _DIR_ may be in _/tmp_, but *setup* warns that systemd may clean it.
+	The owner can read them; root need not, as on NFS.
 
 cluster.cnf
 	It has no errors, and *cnf add* accepts the new nodes. If its generated part is for other nodes, or _master_install.sh_ is missing,
 	the job drops that part and runs the jar. A node that only the installed file has is a warning.
+
+The version
+	_DH_VERSION_ is not older than the installed Deephaven. An older installer is never taken from *Directory=*, and a scheduled run is refused if
+	Deephaven was upgraded after it was scheduled. If you name an older installer with *--installer-dir=*, it runs with a warning. The check needs
+	a literal _DH_VERSION_ in _cluster.cnf_.
 
 The jar, if it will run
 	The owner's login finds *java*. Of several jars, _Installer-VERSION.jar_ matches _DH_VERSION_.

@@ -34,6 +34,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	"install", "grow" and "rehearse":++
 *installer-dir* (s, an absolute path), *no-ssh-check* (b), *ssh-agent* (s, the caller's socket)++
 *announced-version* (s; only "grow"): refuse if the installer brings neither this version nor the installed one++
+*downgrade* (b): allow an installer that is older than the installed version; true by default, except with *announced-version* and in a schedule++
 *expect* (s; only "install"): "success", the default, or "etcd-setup-check"
 
 	"restore", "rescue" and "verify-backup":++

@@ -7,6 +7,7 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
+#include "deephaven/downgrade.h"
 #include "disk/calendar.h"
 #include "kinds/kinds.h"
 
@@ -66,6 +67,8 @@ int account_add_retry(JobView *view) {
         if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
                 return 0;
         if (json_is_true(json_object_get(order->options, "incomplete")))
+                return 0;
+        if (downgrade_check_version("", json_get_string(order->options, "announced-version"), NULL) < 0)
                 return 0;
         /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
         if (json_is_true(json_object_get(order->options, "retry")) ||

@@ -9,6 +9,7 @@
 #include "basic/names.h"
 #include "basic/advice.h"
 #include "cnf-status.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "former-access.h"
 #include "inspect/running-clients.h"
@@ -39,7 +40,7 @@ static void read_site(const Work *w, Site *s) {
         _cleanup_free_ char *path = NULL;
 
         (void) (cnf_status_read(w, CNF_INSTALLED, s->members, &s->installed) < 0);
-        s->dir = copy_or_null(s->job.installer_dir) ?: find_installer_dir();
+        s->dir = installer_dir_unless_older(copy_or_null(s->job.installer_dir)) ?: find_installer_dir();
         path = s->dir ? format("%s/" CNF_FILE, s->dir) : NULL;
         if (path)
                 (void) (cnf_status_read(w, path, s->members, &s->edited) < 0);

@@ -4,6 +4,7 @@
 
 #include <assert.h>
 
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "protocol/job-kind.h"
 #include "basic/advice.h"
@@ -115,12 +116,13 @@ static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_r
 
 char *find_installer_dir(void) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        char *dir = installer_configured_dir() ?: last_installer_dir();
+        char *dir = installer_dir_unless_older(installer_configured_dir())
+                            ?: installer_dir_unless_older(last_installer_dir());
 
         if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return dir;
 
-        return copy_or_null(cluster_cnf_local_dir(cnf));
+        return installer_dir_unless_older(copy_or_null(cluster_cnf_local_dir(cnf)));
 }
 
 int inspect_cnf(const InspectedHosts *hosts, const char *path, char *const *members, CnfWasRemoved was_removed,

@@ -44,7 +44,7 @@ static inline const char *cnf_node_address(const CnfNode *node) {
 }
 
 /* Returns the folder in the settings, else the one from which a job of this host ran the installer last, else
- * DH_LOCAL_DIR of the installed cluster.cnf; or NULL. Caller frees. */
+ * DH_LOCAL_DIR of the installed cluster.cnf; or NULL. Installers of older versions are skipped. Caller frees. */
 char *find_installer_dir(void);
 
 /* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */

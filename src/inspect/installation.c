@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "basic/advice.h"
+#include "deephaven/downgrade.h"
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
 #include "protocol/job-kind.h"
@@ -62,7 +63,7 @@ bool installation_is_unfinished(InstallerRun *ret) {
         /* A write of the installed file, as by touch(1), completes nothing while it has other etcd nodes. */
         of_job = job_id_is_valid(ret->job) ? format("%s/" CNF_FILE, ret->dir) : NULL;
         if (of_job && file_is_newer(INSTALLER_RUN_PATH, of_job))
-                return !ret->only_prepared && was_never_installed(of_job);
+                return !ret->only_prepared && downgrade_check_dir(ret->dir, NULL) >= 0 && was_never_installed(of_job);
 
         /* A person's run leaves no record. */
         installer_run_done(ret);

@@ -4,15 +4,29 @@
 
 #include "basic/advice.h"
 #include "cnf-compare.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/installer-run.h"
+
+static int check_configured_dir(const char *dir, Error **reterr) {
+        int r;
+
+        r = installer_check_dir(dir, reterr);
+        if (r < 0)
+                return r;
+
+        return downgrade_check_dir(dir, reterr);
+}
 
 static int inspect_setting(View *v) {
         _cleanup_free_ char *dir = installer_configured_dir();
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = dir ? installer_check_dir(dir, &why) : 0;
+        if (!dir)
+                return 0;
+
+        r = check_configured_dir(dir, &why);
         if (r >= 0)
                 return 0;
 
@@ -82,7 +96,8 @@ int inspect_installer_folder(const InspectedHosts *hosts, char *const *members, 
         if (r < 0 || !members)
                 return r;
 
-        if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) >= 0 && run.only_prepared) {
+        if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) >= 0 && run.only_prepared &&
+            downgrade_check_dir(run.dir, NULL) >= 0) {
                 r = inspect_folder_cnf(hosts, members, run.dir, /* edited_by_job= */ true, v);
                 if (r < 0 || v->installer.cnf_fault)
                         return r;

@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/event.h"
 #include "basic/process.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/login-keys.h"
 #include "disk/outbox.h"
@@ -94,6 +95,27 @@ static int store_settings(Action *a, Error **reterr) {
         return 0;
 }
 
+static int warn_of_installer_dir(Action *a, const char *dir) {
+        static const char *const temporary[] = { "/tmp", "/var/tmp", "/run", "/dev/shm", NULL };
+        _cleanup_free_ char *real = realpath(dir, NULL);
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        if (strv_covers((char *const *) temporary, dir) || (real && strv_covers((char *const *) temporary, real))) {
+                r = action_note(a,
+                                "%s is in a temporary directory, which systemd may clean. Move the installer to a "
+                                "permanent one, and run this command again",
+                                dir);
+                if (r < 0)
+                        return r;
+        }
+
+        r = downgrade_check_dir(dir, &why);
+        if (r < 0)
+                return action_note(a, "dhetcd-add@ will be refused, because %s", error_text(why, r));
+        return 0;
+}
+
 static int store_installer_dir(Action *a, Error **reterr) {
         const char *dir = a->request.installer_dir;
         _cleanup_(config_freep) Config *future = NULL;
@@ -109,6 +131,10 @@ static int store_installer_dir(Action *a, Error **reterr) {
                 r = action_note(a, "Root cannot enter %s, so only a rehearsal checks that folder", dir);
         if (r < 0)
                 return fail(reterr, r, "the installer's folder cannot be used: %s", CAUSE(why, r));
+
+        r = warn_of_installer_dir(a, dir);
+        if (r < 0)
+                return r;
         if (streq(a->own->install_directory, dir))
                 return 0;
 

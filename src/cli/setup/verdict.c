@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "cli/cli.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "protocol/probe.h"
 
@@ -96,8 +97,8 @@ static char *find_installer(void) {
 }
 
 static void print_next_command(const NextJob *j) {
-        _cleanup_free_ char *configured = installer_configured_dir(),
-                            *installer = copy_or_null(configured) ?: find_installer();
+        _cleanup_free_ char *configured = installer_dir_unless_older(installer_configured_dir()),
+                            *installer = copy_or_null(configured) ?: installer_dir_unless_older(find_installer());
 
         if (j->old)
                 fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",

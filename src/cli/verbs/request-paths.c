@@ -25,8 +25,10 @@ int request_installer(const JobKind *kind) {
 
         if (!args.installer_dir && !job_find_option(kind, "installer-dir")->required)
                 return EXIT_DONE;
-        if (!args.installer_dir && !args.host)
+        if (!args.installer_dir && !args.host) {
                 args.installer_dir = installer_configured_dir();
+                request_set("downgrade", json_false());
+        }
         if (!args.installer_dir) {
                 fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
                 return EXIT_USAGE;

@@ -17,6 +17,7 @@
 #include "cli/pager.h"
 #include "cli/rehearsal.h"
 #include "cli/table.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
@@ -182,6 +183,20 @@ static void announce_version(void) {
                 puts("The installer's version is unknown. The run is refused if its cluster.cnf names a new one.");
 }
 
+/* A scheduled run refuses an older installer, unless it was already older when the operator scheduled it. */
+static void allow_known_downgrade(void) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = downgrade_check_version(args.installer_dir, json_get_string(args.options, "announced-version"), &why);
+        if (r >= 0)
+                return;
+
+        request_set("downgrade", json_true());
+        if (!args.check || args.quiet || args.json != JSON_OFF) /* Otherwise the checks have printed the warning. */
+                (void) print_failure("warning: ", why, r);
+}
+
 int verb_schedule(int argc, char **argv) {
         uint64_t dates[DATES], window = 0;
         int n, k;
@@ -222,6 +237,8 @@ int verb_schedule(int argc, char **argv) {
 
         if (args.installer_dir && !args.check)
                 announce_version();
+        if (args.installer_dir)
+                allow_known_downgrade();
 
         k = request_schedule(argv + 1);
         if (k != EXIT_DONE)

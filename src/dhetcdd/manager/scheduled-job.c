@@ -7,6 +7,7 @@
 
 #include "basic/advice.h"
 #include "basic/event.h"
+#include "deephaven/downgrade.h"
 #include "dhetcdd/job-policy.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
@@ -107,6 +108,9 @@ static Phrase *advise_addition(const Schedule *schedule, const char *nodes) {
 
         if (!dir)
                 return advise(purpose, "dhetcd add %s", nodes);
+        if (downgrade_check_version(dir, json_get_string(schedule->options, "announced-version"), NULL) < 0)
+                return advise("Deephaven was upgraded in the meantime. To add the nodes with the current installer",
+                              "dhetcd grow --installer-dir=DIR %s", nodes);
         return advise(purpose, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), nodes);
 }
 

@@ -186,6 +186,10 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
+        r = installer_check_downgrade(w, &i, reterr);
+        if (r < 0)
+                return r;
+
         r = missing_in_cnf(w, &i, &missing, reterr);
         if (r < 0)
                 return r;

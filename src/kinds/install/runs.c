@@ -4,6 +4,7 @@
  * one step that can leave Deephaven stopped after a rollback. So it is left out where every new node is ready. */
 
 #include "basic/advice.h"
+#include "deephaven/downgrade.h"
 #include "examination.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -55,6 +56,32 @@ char *installer_upgrade(const Installer *i) {
         return installation_is_unfinished(&earlier) ? copy_or_null(earlier.upgrade) : NULL;
 }
 
+/* Without the option, only a request that names the directory for an immediate run may downgrade. */
+static bool may_downgrade(const Work *w) {
+        const json_t *allowed = json_object_get(w->request->options, "downgrade");
+
+        if (allowed)
+                return json_is_true(allowed);
+        return !OPTIONS(w, install_options).announced_version && !json_object_get(w->request->options, "scheduled-for");
+}
+
+int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = downgrade_check_version(i->dir, installer_version(i), &why);
+        if (r >= 0)
+                return 0;
+        if (!may_downgrade(w))
+                return fail(reterr, r, "%s. %s", CAUSE(why, r),
+                            advise("Use the installer of the current version. To make its directory the default, run",
+                                   "dhetcd setup --installer-dir=DIR"));
+
+        if (!NOTES(w, engine_notes).installs) /* The examination is repeated before each run. */
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Warning: %s", error_text(why, r));
+        return 0;
+}
+
 int installer_refuse_upgrade(const Work *w, const Installer *i, const char *announced, Error **reterr) {
         const char *wanted = installer_version(i);
         _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL,
@@ -64,6 +91,10 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
                 return -ENOMEM;
         if (!announced || !installed || streq(wanted, installed) || streq(wanted, announced))
                 return 0;
+
+        int r = downgrade_check_version(i->dir, wanted, reterr);
+        if (r < 0)
+                return r;
 
         return fail(reterr, -EUCLEAN,
                     "the installer would change Deephaven from %s to %s, which nobody has announced. %s", installed,
