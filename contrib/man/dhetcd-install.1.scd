@@ -57,6 +57,9 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
 	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
 
+	Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore print "added" instead of
+	"succeeded". Their JSON keeps "succeeded" for the addition, and that of *history* also sets *installer_unknown*.
+
 *plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
 	Make the checks below, say how often the installer will run, and show or rehearse the addition. See REHEARSING in *dhetcd-steps*(7).
 

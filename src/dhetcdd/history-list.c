@@ -3,9 +3,25 @@
 #include "history-list.h"
 
 #include "basic/json-util.h"
+#include "kinds/kinds.h"
 #include "protocol/history-change.h"
 
-static json_t *describe_change(const HistoryEntry *e) {
+/* The entry is written before the last installer run, whose result is only in the job record. `j` may be NULL. */
+static void add_installer_result(HistoryChange *change, const Job *j) {
+        const char *state = NULL;
+
+        if (!job_outcome_precedes_installer(change->kind, change->outcome))
+                return;
+
+        if (j)
+                state = j->audit.own_end ? j->audit.own_end->state : job_state_to_string(j->state);
+        if (streq(state, "failed"))
+                change->outcome = state;
+        else
+                change->installer_unknown = !streq(state, "succeeded");
+}
+
+static json_t *describe_change(const HistoryEntry *e, const JobQueue *own) {
         _cleanup_strv_ char **members = entry_members(e), **left = NULL, **missed = NULL;
         const char *ended = NULL;
 
@@ -19,7 +35,7 @@ static json_t *describe_change(const HistoryEntry *e) {
                 if (!streq(*job, e->job))
                         ended = *job;
 
-        const HistoryChange change = {
+        HistoryChange change = {
                 .entry = e->id,
                 .job = e->job,
                 .kind = e->kind,
@@ -38,10 +54,11 @@ static json_t *describe_change(const HistoryEntry *e) {
                 .unfinished = e->unfinished ? e->unfinished->what : NULL,
         };
 
+        add_installer_result(&change, job_queue_find(own, e->job));
         return record_write(history_change_type(), &change);
 }
 
-int history_list_changes(const History *h, json_t **ret) {
+int history_list_changes(const History *h, const JobQueue *own, json_t **ret) {
         _cleanup_(history_entry_done) HistoryEntry previous = {};
         _cleanup_json_ json_t *list = json_array();
 
@@ -58,7 +75,7 @@ int history_list_changes(const History *h, json_t **ret) {
                 history_entry_done(&previous);
                 previous = e;
 
-                if (json_array_append_new(list, describe_change(&e)) < 0)
+                if (json_array_append_new(list, describe_change(&e, own)) < 0)
                         return -ENOMEM;
         }
 

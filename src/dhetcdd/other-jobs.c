@@ -19,13 +19,16 @@ static char *name_of_host(const char *address, const RosterRecord *roster) {
 }
 
 /* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
-static Error *text_of_job(const char *id, const char *address, const PortablePlan *plan) {
+static Error *text_of_job(const char *id, const char *address, const PortablePlan *plan, const char *state) {
         _cleanup_free_ char *host = name_of_host(address, &plan->plan);
         const JobKind *kind = job_kind_from_string(plan->job.kind);
 
         if (kind && kind->rehearses)
                 return error_new("a rehearsal of %s, which always restores this host; %s", host ?: address,
                                  advise_on(address, "see", "dhetcd show %s", id));
+        if (job_outcome_precedes_installer(plan->job.kind, state))
+                return error_new("a job of %s, which added the nodes; %s", host ?: address,
+                                 advise_on(address, "for the result of the installer, see", "dhetcd show %s", id));
         return error_new("a job of %s; %s", host ?: address, advise_on(address, "see", "dhetcd show %s", id));
 }
 
@@ -69,7 +72,7 @@ static int job_of_other_host(const char *id, JobView *ret) {
         if (!order->job || !order->options || !ret->record.state || !ret->host)
                 return -ENOMEM;
 
-        return job_view_take_problem(ret, text_of_job(id, host, &plan));
+        return job_view_take_problem(ret, text_of_job(id, host, &plan, ret->record.state));
 }
 
 /* A job of this host whose record was not loaded into the queue. */

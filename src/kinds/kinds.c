@@ -18,3 +18,7 @@ const JobKind *job_kind_from_string(const char *name) {
                         return kind;
         return NULL;
 }
+
+bool job_outcome_precedes_installer(const char *kind, const char *outcome) {
+        return streq(kind, kind_grow.name) && streq(outcome, "succeeded");
+}

@@ -13,6 +13,7 @@ typedef struct HistoryChange {
         const char *host;
         Requester requested_by;
         const char *outcome;
+        bool installer_unknown; /* the nodes were added, but this host has no record of the last installer run */
         bool taken_over;
         const Requester *taken_over_by;
         const char *ended_job;                              /* the stuck job that it has ended */

@@ -5,6 +5,7 @@
 #include "cli/cli.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "kinds/kinds.h"
 #include "protocol/history-change.h"
 
 static const Column columns[] = {
@@ -56,8 +57,8 @@ static json_t *change_to_row(const HistoryChange *c) {
         _cleanup_free_ char *what = describe_change(c), *by = describe_requesters(c);
 
         return json_pack("{sI ss ss ss sI ss? ss?}", "when", (json_int_t) c->usec, "job", c->job, "what", what,
-                         "outcome", c->outcome, "members", (json_int_t) strv_length(c->members), "host", c->host, "by",
-                         by);
+                         "outcome", c->installer_unknown ? OUTCOME_ADDED : c->outcome, "members",
+                         (json_int_t) strv_length(c->members), "host", c->host, "by", by);
 }
 
 int verb_history(int argc, char **argv) {
@@ -92,5 +93,11 @@ int verb_history(int argc, char **argv) {
         if (args.legend)
                 printf("\n%zu change%s.%s\n", changes.n_items, changes.n_items == 1 ? "" : "s",
                        changes.n_items > 0 ? " For details, on the job's host: dhetcd show JOB" : "");
+
+        FOREACH_ITEM (change, &changes, items)
+                if (args.legend && change->installer_unknown) {
+                        puts("\"" OUTCOME_ADDED "\": the nodes joined; the installer's result is not recorded here.");
+                        break;
+                }
         return k;
 }

@@ -6,6 +6,7 @@
 #include "cli/cli.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "kinds/kinds.h"
 #include "verb-schedule.h"
 
 static const Column columns[] = {
@@ -30,10 +31,12 @@ static int print_schedules_section(sd_bus *bus) {
 }
 
 static json_t *job_to_row(const JobEntry *job) {
-        return json_pack("{ss ss ss? so sI so ss?}", "job", job->job, "state", job->state, "kind", job->kind, "place",
-                         job->position > 0 ? json_integer(job->position) : json_null(), "when",
-                         (json_int_t) (job->ended_usec ?: job->queued_usec), "nodes", json_from_strv(job->nodes),
-                         "text", job->cause ?: job->text);
+        bool only_added = job->host && job_outcome_precedes_installer(job->kind, job->state);
+
+        return json_pack("{ss ss ss? so sI so ss?}", "job", job->job, "state", only_added ? OUTCOME_ADDED : job->state,
+                         "kind", job->kind, "place", job->position > 0 ? json_integer(job->position) : json_null(),
+                         "when", (json_int_t) (job->ended_usec ?: job->queued_usec), "nodes",
+                         json_from_strv(job->nodes), "text", job->cause ?: job->text);
 }
 
 static int print_jobs(const JobList *jobs) {

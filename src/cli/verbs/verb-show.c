@@ -9,6 +9,7 @@
 #include "cli/job-text.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "kinds/kinds.h"
 
 static void print_field(void *userdata, const char *name, const char *value, const char *command) {
         FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);
@@ -126,6 +127,9 @@ static bool asks_for_commands(const JobView *job) {
 
 static void print_state(const char *id, const JobView *job) {
         const char *state = job->record.state ?: "?";
+
+        if (job->host && job_outcome_precedes_installer(job->record.order.kind, state))
+                state = OUTCOME_ADDED;
 
         print_field(NULL, "Job", id, NULL);
         printf("%14s: %s%s%s\n", "State", colour_on(1, word_colour(state, COLOUR_NONE)), state, colour_off(1));

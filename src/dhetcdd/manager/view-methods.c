@@ -201,7 +201,7 @@ int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_e
                         error, -EIO, "%s. %s", CAUSE(why, r),
                         advise("To fetch it from the other hosts, run", "%s", history_repair(error_text(why, r))));
 
-        r = history_list_changes(&history, &list);
+        r = history_list_changes(&history, &((Manager *) userdata)->store.queue, &list);
         if (r < 0)
                 return r;
 
