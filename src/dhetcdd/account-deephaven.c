@@ -207,6 +207,10 @@ static int add_running(JobView *view) {
 
         if (warning)
                 return 0;
+        if (note->recovered > 0 && !note->configuration_server_down)
+                return job_view_add_line(
+                        view, "Deephaven", "running again%s; %u of its %u running processes %s down before the job",
+                        scope, note->recovered, note->recovered + note->running, note->recovered == 1 ? "was" : "were");
         if (streq(note->state, DEEPHAVEN_UNKNOWN))
                 return job_view_add_line(view, "Deephaven", "whether its processes run is unknown without monit");
         if (note->running == 0)

@@ -72,7 +72,8 @@ typedef struct DeephavenNote {
         unsigned running;     /* of those that ran before */
         ProcessNote *missing; /* the others, in the order in which they are to be started */
         size_t n_missing;
-        ProcessNote *down; /* every service that is wanted, before the job or now, and is not OK; in the same order */
+        unsigned recovered; /* the processes that were down before the job, and are running now */
+        ProcessNote *down;  /* every service that is wanted, before the job or now, and is not OK; in the same order */
         size_t n_down;
         ProcessNote *unasked; /* the hosts on which an installer may have stopped Deephaven unseen; NULL up to 1.4.0 */
         size_t n_unasked;

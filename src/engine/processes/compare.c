@@ -160,6 +160,8 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
 
         if (!down.condition) {
                 note->running += ran && !before->other_type && now && now->running;
+                note->recovered +=
+                        !ran && !service->other_type && now && now->running && (before || c->before[host].monit_down);
                 return 0;
         }
 
