@@ -261,7 +261,8 @@ static int add_pauses(JobView *view) {
         FOREACH_ITEM (restart, view, restarts) {
                 if (restart->outage)
                         RET_GATHER(r, add_pause(view, restart));
-                risks_leases = risks_leases || (restart->outage && restart->from_usec < stopped);
+                risks_leases =
+                        risks_leases || (restart->outage && (restart->from_usec < stopped || view->record.revert));
         }
         if (risks_leases && note->running + note->n_missing > 0 && !deephaven_began_anew(view, note))
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL,

@@ -109,9 +109,12 @@ int verb_rollback(int argc, char **argv) {
                 return print_canceled(argv[1], job);
         if (k == EXIT_DONE && job) {
                 nodes = strv_join(job->nodes, ", ");
-                what = format("%s will be removed from the etcd cluster again, and every host gets back the files that "
-                              "it had before job %s.",
-                              nodes ?: "Its nodes", argv[1]);
+                what = format("%s will be removed from the etcd cluster again, and the etcd configuration that job %s "
+                              "changed is restored on every host.%s",
+                              nodes ?: "Its nodes", argv[1],
+                              streq(job->kind, "grow") ? " The edit of cluster.cnf and the changes made by the "
+                                                         "Deephaven installer are not undone."
+                                                       : "");
                 k = confirm(what ?: argv[1]);
         }
         if (k == EXIT_DONE)

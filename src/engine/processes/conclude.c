@@ -268,6 +268,21 @@ static void add_outcome(const Conclusion *c, DeephavenNote *note) {
                 note->downtime.until_usec = c->were_stopped ? c->ended_usec : began;
 }
 
+/* "dhetcd rollback" replaces the job's note, but cannot undo what the installer did. */
+static void keep_installer_effects(const Work *w, DeephavenNote *note) {
+        const DeephavenNote *earlier = NOTES(w, job_notes).deephaven;
+
+        if (!earlier || !txn_is_reverted(w->transaction))
+                return;
+
+        note->downtime = earlier->downtime;
+        note->upgrade = earlier->upgrade;
+
+        /* Somebody has started the services since the job. The current time is an upper bound. */
+        if (note->downtime.from_usec > 0 && note->downtime.until_usec == 0 && note->n_down == 0)
+                note->downtime.until_usec = now_real();
+}
+
 static bool is_noted(const Work *w, const DeephavenNote *note) {
         const DeephavenNote *noted = NOTES(w, job_notes).deephaven;
         _cleanup_json_ json_t *old = noted ? record_write(deephaven_note_type(), noted) : NULL,
@@ -287,6 +302,7 @@ static int note_conclusion(Conclusion *c, bool is_final) {
 
         list_started(c, &note);
         add_outcome(c, &note);
+        keep_installer_effects(w, &note);
         if (is_noted(w, &note)) /* a stuck job ends again with each retry */
                 return 0;
 
