@@ -71,6 +71,22 @@ static char *options_to_string(const json_t *options) {
         return all ? strv_join(all, ", ") : NULL;
 }
 
+static char *cnf_edit_to_string(const JobView *job) {
+        const char *dir = json_get_string(job->record.order.options, "installer-dir");
+
+        if (!job->cnf_edited || !dir)
+                return NULL;
+        return format("%s/cluster.cnf (%s)", dir,
+                      job->cnf_restored ? "restored by the rollback"
+                                        : "the previous version is next to it, as cluster.cnf.TIME.bak");
+}
+
+static char *installer_run_to_string(const JobView *job) {
+        if (!job->installer_ran)
+                return NULL;
+        return strdup("the changes made by the Deephaven installer are not listed here, and no rollback undoes them");
+}
+
 char *job_change(const FileChange *change) {
         const char *what = change->what ?: "?";
 
@@ -182,6 +198,8 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Config ID", copy_or_null(job->cluster_id), .detail = true },
                 { "Members before", members_to_string(job, /* after= */ false), .detail = true },
                 { "Members after", members_to_string(job, /* after= */ true), .detail = true },
+                { "Edited", cnf_edit_to_string(job), .detail = true },
+                { "Not listed", installer_run_to_string(job), .detail = true },
         };
 
         job_result(job, brief, on_field, userdata);

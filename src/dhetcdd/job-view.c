@@ -91,6 +91,9 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->already_members = notes.already_members;
         ret->deephaven = notes.deephaven;
         ret->etcd_trouble = notes.etcd_trouble;
+        ret->cnf_edited = notes.edited_cnf || (records && txn_noted(records, "cnf-edited"));
+        ret->cnf_restored = records && txn_noted(records, "undone-step");
+        ret->installer_ran = job_has_started_installer(records);
         ret->installer_overdue = notes.installer_overdue;
         ret->unfinished_installation = notes.unfinished_installation;
         ret->left = notes.left;
