@@ -196,7 +196,8 @@ host's findings with the same ID.
 	running, or in the last three minutes before the date.
 
 *journal-volatile*
-	A host's journal is kept in memory only, so a reboot loses the audit.
+	A host's journal is kept in memory only, so a reboot loses the audit. *dhetcd rehearse* and *dhetcd schedule* warn about this too, on the
+	host where they are typed.
 
 ## Backups and notifications
 

@@ -9,6 +9,7 @@
 #include "cli.h"
 #include "follow.h"
 #include "protocol/job-kind.h"
+#include "systemd/journal.h"
 
 int rehearse_now(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
@@ -104,4 +105,14 @@ json_t *rehearsal_to_json(const JobEntry *rehearsal) {
         return json_pack("{ss ss ss* sI sb}", "job", rehearsal->job, "state",
                          is_of_other_host(rehearsal) ? "unknown" : rehearsal->state, "host", rehearsal->host,
                          "ended_usec", (json_int_t) rehearsal->ended_usec, "partial", (int) rehearsal->partial);
+}
+
+void warn_of_volatile_journal(void) {
+        if (args.host || !journal_why_volatile())
+                return;
+
+        fflush(stdout);
+        say_error("dhetcd: warning: the journal of this host is not persistent, so a reboot erases the log of the "
+                  "addition. %s\n",
+                  advise("For the fix, see journal-volatile in", "dhetcd doctor"));
 }

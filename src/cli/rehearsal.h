@@ -13,3 +13,6 @@ const JobEntry *last_rehearsal(char *const *nodes, JobList *ret_jobs);
 
 void print_rehearsal(const JobEntry *rehearsal, char *const *nodes);
 json_t *rehearsal_to_json(const JobEntry *rehearsal);
+
+/* Warns if a reboot would erase the journal of the addition that the operator is preparing. */
+void warn_of_volatile_journal(void);

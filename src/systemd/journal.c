@@ -3,8 +3,11 @@
 #include "journal.h"
 
 #include <jansson.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <systemd/sd-journal.h>
 
+#include "basic/fs.h"
 #include "basic/string-util.h"
 
 #define LINE_SIZE_MAX 1024U
@@ -151,4 +154,25 @@ int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret)
                 return r;
 
         return read_newest(j, since, max, ret, NULL);
+}
+
+static int journal_exists(const char *dir, sd_id128_t machine) {
+        _cleanup_free_ char *path =
+                format("%s/" SD_ID128_FORMAT_STR "/system.journal", dir, SD_ID128_FORMAT_VAL(machine));
+
+        return path ? path_exists(path) : -ENOMEM;
+}
+
+/* journald removes its files in /run when it begins to write to /var. */
+const char *journal_why_volatile(void) {
+        struct statfs fs;
+        sd_id128_t machine;
+
+        if (sd_id128_get_machine(&machine) < 0)
+                return NULL;
+        if (journal_exists("/run/log/journal", machine) > 0 || journal_exists("/var/log/journal", machine) == 0)
+                return "runtime";
+        if (statfs("/var/log/journal", &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC))
+                return "tmpfs";
+        return NULL;
 }

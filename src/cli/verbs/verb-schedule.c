@@ -244,6 +244,7 @@ int verb_schedule(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
 
+        warn_of_volatile_journal();
         return print_dates(argv + 1, dates, (size_t) n, window);
 }
 

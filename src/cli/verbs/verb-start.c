@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/follow.h"
+#include "cli/rehearsal.h"
 #include "cli/v0.h"
 #include "deephaven/installer.h"
 #include "disk/schedule-dates.h"
@@ -218,5 +219,9 @@ int verb_start(int argc, char **argv) {
         }
         if (kind->confirm)
                 return ask_and_start(argv[0], kind->confirm, nodes);
-        return start_job_of_kind(argv[0], nodes);
+
+        int k = start_job_of_kind(argv[0], nodes);
+        if (kind->rehearses && (k == EXIT_DONE || args.json == JSON_OFF))
+                warn_of_volatile_journal();
+        return k;
 }

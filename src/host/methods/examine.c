@@ -155,7 +155,7 @@ static void add_logins(HostFacts *facts) {
         }
 }
 
-/* ---- schedules, and the journal ---- */
+/* ---- schedules ---- */
 
 /* Returns false for a schedule that has had its job, or has no valid date. */
 static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool, ScheduleFacts *ret) {
@@ -212,27 +212,6 @@ static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
         return 0;
 }
 
-static int journal_exists(const char *dir, sd_id128_t machine) {
-        _cleanup_free_ char *path =
-                format("%s/" SD_ID128_FORMAT_STR "/system.journal", dir, SD_ID128_FORMAT_VAL(machine));
-
-        return path ? path_exists(path) : -ENOMEM;
-}
-
-/* journald removes its files in /run when it begins to write to /var. */
-static const char *why_journal_is_lost(void) {
-        struct statfs fs;
-        sd_id128_t machine;
-
-        if (sd_id128_get_machine(&machine) < 0)
-                return NULL;
-        if (journal_exists("/run/log/journal", machine) > 0 || journal_exists("/var/log/journal", machine) == 0)
-                return "runtime";
-        if (statfs("/var/log/journal", &fs) == 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC))
-                return "tmpfs";
-        return NULL;
-}
-
 /* ---- the rest ---- */
 
 static void add_root_client(HostFacts *facts) {
@@ -283,7 +262,7 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
                 .verified_usec = verified ? verified->about.usec : 0,
                 .last_night = night ? &night->about : NULL,
                 .data_only = night && !night->has_configuration,
-                .journal_lost = why_journal_is_lost(),
+                .journal_lost = journal_why_volatile(),
         };
         facts->nights = nights;
         return add_schedules(bus, &facts->pool, nights);
