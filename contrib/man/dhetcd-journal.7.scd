@@ -208,6 +208,9 @@ To explain an ID, run *journalctl --dump-catalog* _ID_.
 *TIMER_NOT_DUE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad6 (a timer fired outside its scheduled time, and no job was started)
 
+*SNAPSHOT_INCOMPLETE*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad7 (a snapshot omits files that keep changing or exceed its limits)
+
 *INSTALLER_OVERDUE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3
 

@@ -19,7 +19,17 @@ int describe_host(Work *w, Host *h, Error **reterr) {
 }
 
 int snapshot_host(Work *w, Host *h, Error **reterr) {
-        return host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, reterr);
+        _cleanup_free_ char *omitted = NULL;
+        int r;
+
+        r = host_snapshot(h->client, w->job, w->step->name, CALL_TIMEOUT, h->digest, &omitted, reterr);
+        if (r < 0)
+                return r;
+
+        if (omitted)
+                work_event(w, EVENT_SNAPSHOT_INCOMPLETE, LOG_WARNING, h, "The snapshot of %s before \"%s\" omits %s",
+                           h->address, w->step->name, omitted);
+        return 0;
 }
 
 int lock_for_job(Work *w, Host *h, LockRequest request, Error **reterr) {

@@ -25,6 +25,7 @@ DEFINE_RECORD(AdminUserAnswer, admin_user_answer,
         FIELD(etcd_uid, .absent = -1));
 
 DEFINE_RECORD(SnapshotAnswer, snapshot_answer,
+        FIELD(omitted),
         FIELD(digest, .required = true));
 
 DEFINE_RECORD(CompareAnswer, compare_answer,

@@ -39,6 +39,7 @@ DECLARE_RECORD(AdminUserAnswer, admin_user_answer);
 typedef struct SnapshotAnswer {
         Pool *pool;
         const char *digest;
+        const char *omitted; /* the files that the snapshot omits, or NULL */
 } SnapshotAnswer;
 DECLARE_RECORD(SnapshotAnswer, snapshot_answer);
 

@@ -235,7 +235,7 @@ int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret,
 /* ---- changing ---- */
 
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,
-                  char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
+                  char ret_digest[static DIGEST_HEX_SIZE], char **ret_omitted, Error **reterr) {
         _cleanup_(snapshot_answer_done) SnapshotAnswer answer = {};
         int r;
 
@@ -249,6 +249,8 @@ int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t tim
                 return host_client_bad_answer(h, "Snapshot", reterr);
 
         memcpy(ret_digest, answer.digest, DIGEST_HEX_SIZE);
+        if (ret_omitted && answer.omitted)
+                *ret_omitted = text_limit(answer.omitted, 2 * SHORT_SIZE, /* printable= */ true);
         return 0;
 }
 

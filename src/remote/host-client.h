@@ -103,9 +103,9 @@ int host_take_lock(HostClient *h, const char *job, char *const *from, const char
 /* Snapshot(job, step) → digest: of /etc/etcd/dh, /etc/sysconfig/deephaven/etcd, the dh-etcd unit's files under
  * /etc/systemd/system (dh-etcd.service, dh-etcd.service.d, its wants/ link), with a note of the unit's state (active,
  * enabled) and of the data directory and its parent (presence, owner, mode). Named JOB.STEP in the store. The first for
- * (job, step) counts; later calls return its digest. */
+ * (job, step) counts; later calls return its digest. `ret_omitted` may be NULL; see snapshot_omissions(). */
 int host_snapshot(HostClient *h, const char *job, const char *step, uint64_t timeout,
-                  char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) _must_check_;
+                  char ret_digest[static DIGEST_HEX_SIZE], char **ret_omitted, Error **reterr) _must_check_;
 
 /* Undo(job, step, timeout) → changed: what the job has changed of this host since its first snapshot is as it was:
  * files, whether dh-etcd runs and is enabled, and the directories of etcd's data: presence, owner, mode, and what was

@@ -22,7 +22,8 @@
 typedef struct SnapshotInfo {
         Pool *pool;
         const char *digest, *note;
-        uint64_t sequence; /* orders the snapshots of one directory */
+        const char *omitted; /* see snapshot_omissions() */
+        uint64_t sequence;   /* orders the snapshots of one directory */
         char *const *roots;
         const json_t *contents; /* an array: each entry's digest, or null for an absent root */
 } SnapshotInfo;
@@ -32,6 +33,7 @@ DECLARE_RECORD(SnapshotInfo, snapshot_info);
 DEFINE_RECORD(SnapshotInfo, snapshot_info,
         FIELD(digest, .required = true),
         FIELD(note, .empty = EMPTY_NULL),
+        FIELD(omitted),
         FIELD(sequence, .required = true),
         FIELD(roots, .required = true),
         FIELD(contents, .required = true));
@@ -74,7 +76,7 @@ static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {
 static int write_info(const char *path, const Tree *t, char *const *roots, const char *note, uint64_t sequence,
                       char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_json_ json_t *json = NULL, *stored = NULL, *list = json_from_strv(roots), *contents = json_array();
-        _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL;
+        _cleanup_free_ char *file = format("%s/" INFO, path), *text = NULL, *omitted = NULL;
         int r;
 
         if (!list)
@@ -93,8 +95,15 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
                         return -ENOMEM;
         }
 
-        json = snapshot_info_write(&(SnapshotInfo){
-                .digest = ret_digest, .note = note, .sequence = sequence, .roots = roots, .contents = contents });
+        if (t->n_omitted > 1)
+                omitted = format("%s and at least %zu more", t->first_omitted, t->n_omitted - 1);
+
+        json = snapshot_info_write(&(SnapshotInfo){ .digest = ret_digest,
+                                                    .note = note,
+                                                    .omitted = omitted ?: t->first_omitted,
+                                                    .sequence = sequence,
+                                                    .roots = roots,
+                                                    .contents = contents });
         stored = json ? record_with_format(json) : NULL;
         text = stored ? json_to_text(stored, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
         if (!text)
@@ -346,6 +355,14 @@ int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE],
                 return info.note && !*ret_note ? -ENOMEM : 0;
         }
         return 0;
+}
+
+char *snapshot_omissions(const char *path) {
+        _cleanup_(snapshot_info_done) SnapshotInfo info = {};
+
+        if (read_info(path, &info, NULL) < 0)
+                return NULL;
+        return copy_or_null(info.omitted);
 }
 
 int snapshot_list_displaced(const char *dir, char ***ret, Error **reterr) {

@@ -30,6 +30,7 @@ Tree *tree_free(Tree *t) {
                 return NULL;
         while (t->n > 0)
                 drop_last(t);
+        free(t->first_omitted);
         free(t->entries);
         free(t);
         return NULL;
@@ -283,6 +284,14 @@ typedef struct Walk {
         Error **reterr;
 } Walk;
 
+static int note_omission(Tree *t, const char *path, const char *reason) {
+        if (t->n_omitted++ > 0)
+                return 0;
+
+        t->first_omitted = format("%s (%s)", SHORT(path), reason);
+        return t->first_omitted ? 0 : -ENOMEM;
+}
+
 /* A file that another copy has as well: 1. Not where that is damaged by now: each copy after it would be, too. */
 static int link_same(const Walk *w, const TreeEntry *e, int to, const char *name) {
         const TreeEntry *like = w->copy->like ? tree_find(w->copy->like, e->path) : NULL;
@@ -340,6 +349,8 @@ static int walk_directory(Walk *w, int from, int to, const char *name, const cha
         }
         if (depth < DEPTH_MAX) /* nobody has configuration below that */
                 r = list_directory(from, ENTRIES_MAX, &names);
+        else
+                r = note_omission(w->tree, path, "nested too deeply");
         STRV_FOREACH (child, names) {
                 _cleanup_free_ char *child_path = format("%s/%s", path, *child);
 
@@ -358,13 +369,15 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
         int r;
 
         if (w->tree->n >= ENTRIES_MAX && depth > 0)
-                return 0;
+                return note_omission(w->tree, path, "too many files");
         r = append_tree_entry(w->tree, path);
         if (r < 0)
                 return r;
         r = inspect_and_copy(w, from, to, name, &fd);
         if (depth > 0 && (r == 0 || r == -EAGAIN || r == -EBADFD || r == -EFBIG)) {
                 drop_last(w->tree);
+                if (r == -EAGAIN || r == -EFBIG)
+                        return note_omission(w->tree, path, r == -EAGAIN ? "it keeps changing" : "too large");
                 return 0;
         }
         e = w->tree->entries + w->tree->n - 1;

@@ -25,6 +25,8 @@ typedef struct TreeEntry {
 typedef struct Tree {
         TreeEntry *entries; /* a directory before what is in it, a tree in one piece; an absent root is one too */
         size_t n, room;
+        size_t n_omitted;    /* files and directories that kept changing or exceeded the limits */
+        char *first_omitted; /* the first of them, with the reason */
 } Tree;
 
 Tree *tree_free(Tree *t);

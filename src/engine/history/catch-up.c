@@ -109,7 +109,8 @@ static int finish_job(CatchUp *c, Work *w, Host *h, const HistoryEntry *entry, E
                 return r;
 
         /* A rollback of the job compares the host with this snapshot. */
-        r = host_snapshot(h->client, w->job, step_unlock.name, CALL_TIMEOUT, h->digest, reterr);
+        r = host_snapshot(h->client, w->job, step_unlock.name, CALL_TIMEOUT, h->digest, /* ret_omitted= */ NULL,
+                          reterr);
         if (r < 0)
                 return r;
 

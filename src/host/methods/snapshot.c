@@ -74,7 +74,7 @@ static char *make_note(const Call *c, const UnitState *unit) {
 }
 
 int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
-        _cleanup_free_ char *path = call_snapshot(c, c->step), *note = NULL;
+        _cleanup_free_ char *path = call_snapshot(c, c->step), *note = NULL, *omitted = NULL;
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_strv_ char **roots = NULL;
         char digest[DIGEST_HEX_SIZE];
@@ -94,7 +94,9 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
                 log_event(EVENT_SNAPSHOT_TAKEN, LOG_INFO,
                           &(EventContext){ .job = c->job, .step = c->step, .host = c->address, .before = digest },
                           "Snapshot taken before \"%s\": %.16s…", c->step, digest);
-        *ret = snapshot_answer_write(&(SnapshotAnswer){ .digest = digest });
+
+        omitted = snapshot_omissions(path);
+        *ret = snapshot_answer_write(&(SnapshotAnswer){ .digest = digest, .omitted = omitted });
         return *ret ? 0 : -ENOMEM;
 }
 
