@@ -8,11 +8,12 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "disk/backup/backup-store.h"
+#include "job-steps.h"
 #include "systemd/textfile.h"
 
 /* By what became of them. */
 typedef struct Steps {
-        size_t begun, done, undo_failed;
+        size_t done, undone, undo_failed;
 } Steps;
 
 static void put_states(FILE *f, const JobQueue *q) {
@@ -85,34 +86,46 @@ static void put_result(FILE *f, const Job *j) {
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
 
-static void count_steps(const char *dir, Steps *s) {
-        static const char *const words[] = { "done", "commit", "intent", "undo-failed" };
+static int count_steps(const Job *j, const char *dir, Steps *s) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        size_t *const counts[] = { &s->done, &s->done, &s->begun, &s->undo_failed };
+        _cleanup_(job_view_done) JobView view = {};
+        int r;
 
         if (txn_log_read(dir, &records, NULL, NULL) < 0)
-                return; /* there is none yet, or the job itself says what is wrong with it */
-        FOREACH_ITEM (record, records, items) {
-                const char *type = record->type;
+                return 0; /* there is none yet, or the job itself says what is wrong with it */
 
-                for (size_t k = 0; k < ELEMENTSOF(words); k++)
-                        *counts[k] += streq(type, words[k]);
+        FOREACH_ITEM (record, records, items) {
+                s->done += streq(record->type, "done") || streq(record->type, "commit");
+                s->undo_failed += streq(record->type, "undo-failed");
         }
+
+        r = job_view_add_steps(&view, j->kind, records);
+        if (r < 0)
+                return r;
+
+        FOREACH_ITEM (step, &view, steps)
+                s->undone += streq(step->state, "undone");
+        return 0;
 }
 
 static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
         Steps s = {};
+        int r;
 
         if (!dir)
                 return -ENOMEM;
-        count_steps(dir, &s);
+
+        r = count_steps(j, dir, &s);
+        if (r < 0)
+                return r;
+
         textfile_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
         fprintf(f,
                 "dhetcd_last_job_steps{result=\"done\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undone\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undo-failed\"} %zu\n",
-                s.done, j->state == JOB_ROLLED_BACK ? s.begun : 0, s.undo_failed);
+                s.done, s.undone, s.undo_failed);
         return 0;
 }
 
