@@ -3,10 +3,7 @@
 /* Examine: Describe's facts, and what only a doctor asks for: the newest lines of dh-etcd, the jobs of this host that
  * have not ended, whom the data directory belongs to, what the root client lacks. */
 
-#include <linux/magic.h>
 #include <sys/stat.h>
-#include <sys/vfs.h>
-#include <systemd/sd-id128.h>
 
 #include "basic/config.h"
 #include "basic/fs.h"
