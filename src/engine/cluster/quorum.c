@@ -91,6 +91,13 @@ static bool votes(Work *w, const Host *h) {
                 etcd_status(w->etcd, h->client_url, LIVENESS_TIMEOUT, &status, NULL) >= 0 && !status.learner);
 }
 
+/* The last line of a stuck job contains only its first cause. A retry does not log the outage again. */
+static void log_outage(Work *w, const View *v) {
+        if (w->transaction && txn_stuck_since(w->transaction) == 0)
+                work_event(w, EVENT_SERVICES_DOWN, LOG_ERR, NULL, "Deephaven's etcd is down: %zu of %zu members answer",
+                           view_voters_alive(v), view_voters(v));
+}
+
 Error *quorum_advice(Work *w) {
         _cleanup_(view_done) View v = {};
         Error *alarms = NULL;
@@ -111,11 +118,15 @@ Error *quorum_advice(Work *w) {
         if (v.cluster.n_members == 1) { /* a single voter needs no rescue to start */
                 if (inspect_liveness(INSPECTOR(w), v.cluster.members, /* try_peer_port= */ false) < 0)
                         return NULL;
+                if (v.cluster.members->silent)
+                        log_outage(w, &v);
         } else if (v.cluster.n_members > 1) {
                 if (quorum_watch(w, &v) < 0)
                         return NULL;
-                if (view_quorum_is_lost(&v))
+                if (view_quorum_is_lost(&v)) {
+                        log_outage(w, &v);
                         return advice_on_lost_quorum(w, &v);
+                }
         }
 
         return alarms_find(w, &alarms, NULL) > 0 ? alarms : advice_on_silent(w, &v);
