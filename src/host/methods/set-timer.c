@@ -213,6 +213,15 @@ static void log_schedule(const char *node, const char *timer, const Schedule *sc
                   who ?: "?");
 }
 
+/* The instance of an administrator's timer may be a typo, and that timer must still be removable. */
+static bool is_known_instance(const Call *c, const char *node) {
+        _cleanup_(schedule_list_done) ScheduleList timers = {};
+
+        if (address_check(node) >= 0 || node_name_is_valid(node))
+                return true;
+        return admin_timers_append(c->bus, &timers) >= 0 && schedule_list_find(&timers, node);
+}
+
 int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         const Schedule *schedule = c->request.set_timer.schedule;
         const char *node = c->request.set_timer.node;
@@ -221,7 +230,7 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *timer = NULL;
         int r;
 
-        if (!node || (address_check(node) < 0 && !node_name_is_valid(node)) ||
+        if (!node || !is_known_instance(c, node) ||
             (schedule &&
              (address_check(node) < 0 || !add_timer_takes(schedule->on) || !streq(schedule->nodes[0], node))))
                 return fail(reterr, -EINVAL, "the node's address or the schedule's date is invalid");
