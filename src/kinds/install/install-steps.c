@@ -294,18 +294,23 @@ static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **re
         return note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
 }
 
+/* Returns whether the job was canceled without terminating a program. `result` is that of the work so far. */
+static bool is_canceled_cleanly(Work *w, int result) {
+        return work_is_canceled(w) && (result >= 0 || (result == -ECANCELED && !work_is_stopped(w)));
+}
+
 static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
         int r;
 
         r = prepare_and_note(w, deadline, &i, reterr);
-        if (r < 0)
-                return r;
 
         /* This is the last moment at which an addition can be canceled without stopping Deephaven. */
-        if (w->step == &step_install && w->request->kind->adds && work_is_canceled(w))
+        if (w->step == &step_install && w->request->kind->adds && is_canceled_cleanly(w, r))
                 return STEP_RESULT_SKIPPED;
+        if (r < 0)
+                return r;
 
         if (expects)
                 work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
@@ -353,11 +358,16 @@ static int prepare_apply(void *world, Error **reterr) {
         int r;
 
         r = install_note_processes(w, reterr);
+        if (work_is_canceled(w))
+                return STEP_RESULT_SKIPPED;
         if (r < 0)
                 return r;
 
         forget_examination(w);
-        return prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
+        r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
+        if (r < 0 && is_canceled_cleanly(w, r))
+                return STEP_RESULT_SKIPPED;
+        return r;
 }
 
 static void prepare_foresee(void *world, StepForecast *f) {
