@@ -35,7 +35,7 @@ static int append_front_unit(sd_bus *bus, const char *name, uint32_t start_job, 
                 .name = pool_strdup(&units->pool, name),
                 .node = pool_take(&units->pool, node_name_of_unit(name)),
                 .start_job = start_job,
-                .started_usec = state.started_usec,
+                .started_usec = state.started,
         };
         if (!unit.name || !unit.node)
                 return -ENOMEM;
