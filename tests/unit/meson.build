@@ -75,6 +75,7 @@ else
     'string-util' : [[], basic],
     'table' : [['../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'text-diff' : [[], basic],
+    'timer-trigger' : [[], systemd],
     'trust' : [[], disk],
     'untrusted-path' : [[], disk],
     'txn' : [['txn-world.c'], txn],

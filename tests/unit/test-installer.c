@@ -10,6 +10,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "deephaven/cnf/cluster-cnf.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 
 #define CNF "DH_NODE_1_ADDRESS=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"
@@ -263,13 +264,32 @@ static void test_acl(void **state) {
 
 #define CASE(f) cmocka_unit_test_setup_teardown(f, make_folder, remove_folder)
 
+static void test_older_version(void **state) {
+        static const char *const ascending[] = { "1.20231218.532",     "1.20240517.09",   "1.20240517.010",
+                                                 "1.20240517.344beta", "1.20240517.1000", "2026.01.001" };
+
+        for (size_t i = 0; i < ELEMENTSOF(ascending); i++)
+                for (size_t k = 0; k < ELEMENTSOF(ascending); k++)
+                        assert_int_equal(deephaven_version_is_older(ascending[i], ascending[k]), i < k);
+
+        assert_false(deephaven_version_is_older(NULL, "1.2.3"));
+        assert_false(deephaven_version_is_older("1.2.3", NULL));
+        assert_false(deephaven_version_is_older("latest", "1.2.3"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
-                CASE(test_whole),         CASE(test_odd_cnf),
-                CASE(test_jar_is_needed), CASE(test_cnf),
-                CASE(test_script),        CASE(test_others_can_change_it),
-                CASE(test_folders_above), CASE(test_acl),
-                CASE(test_links),         CASE(test_all_faults_at_once),
+                cmocka_unit_test(test_older_version),
+                CASE(test_whole),
+                CASE(test_odd_cnf),
+                CASE(test_jar_is_needed),
+                CASE(test_cnf),
+                CASE(test_script),
+                CASE(test_others_can_change_it),
+                CASE(test_folders_above),
+                CASE(test_acl),
+                CASE(test_links),
+                CASE(test_all_faults_at_once),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -218,12 +218,49 @@ static void test_rollback(void **state) {
         assert_int_equal(job_check_rollback(j, NULL), -EINVAL);
 }
 
+static void test_stop(void **state) {
+        const StopFacts before = { .log_readable = true }, unknown = {};
+        const StopFacts installing = { .log_readable = true, .installer_running = true };
+        const StopFacts promoted = { .log_readable = true, .promoted = true };
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *add = make(&q, "add", JOB_RUNNING), *grow = make(&q, "grow", JOB_QUEUED);
+
+        assert_int_equal(job_stop_effect(add, &before), STOP_CANCELS);
+        assert_int_equal(job_stop_effect(add, &promoted), STOP_CANCELS);
+
+        assert_int_equal(json_object_set_new(grow->options, "installer-dir", json_string("/opt")), 0);
+        assert_int_equal(job_stop_effect(grow, &unknown), STOP_CANCELS);
+
+        grow->state = JOB_RUNNING;
+        assert_int_equal(job_stop_effect(grow, &before), STOP_CANCELS_SPARING_INSTALLER);
+        assert_int_equal(job_stop_effect(grow, &installing), STOP_LEAVES_JOB);
+        assert_int_equal(job_stop_effect(grow, &promoted), STOP_LEAVES_JOB);
+        assert_int_equal(job_stop_effect(grow, &unknown), STOP_LEAVES_JOB);
+        assert_null(job_find_canceling(&q, grow->nodes));
+
+        /* The installer or the promotion has overtaken the first request. */
+        grow->cancel = grow->spare_installer = true;
+        assert_int_equal(job_stop_effect(grow, &installing), STOP_WAITS);
+        assert_int_equal(job_stop_effect(grow, &promoted), STOP_LEAVES_JOB);
+
+        /* A stop does not weaken an earlier "dhetcd cancel". */
+        grow->spare_installer = false;
+        assert_int_equal(job_stop_effect(grow, &before), STOP_WAITS);
+        assert_int_equal(job_stop_effect(grow, &promoted), STOP_WAITS);
+
+        assert_ptr_equal(job_find_canceling(&q, grow->nodes), grow);
+        assert_null(job_find_canceling(&q, (char *[]){ (char *) "10.0.0.3", NULL }));
+        grow->state = JOB_ROLLED_BACK;
+        assert_null(job_find_canceling(&q, grow->nodes));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_admission),   cmocka_unit_test(test_behind_a_stuck_job),
                 cmocka_unit_test(test_next_verb),   cmocka_unit_test(test_cancel),
                 cmocka_unit_test(test_ending),      cmocka_unit_test(test_displaced),
                 cmocka_unit_test(test_recover_all), cmocka_unit_test(test_rollback),
+                cmocka_unit_test(test_stop),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

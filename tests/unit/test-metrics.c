@@ -32,7 +32,11 @@ static void log_types(const Job *j, const char *const *types) {
         assert_true(mkdir_durable(path, 0700) >= 0);
         assert_int_equal(txn_log_open(path, true, &l, NULL), 0);
         for (; *types; types++)
-                assert_int_equal(txn_log_append(l, *types, NULL, NULL), 0);
+                assert_int_equal(txn_log_append(l, *types,
+                                                &(TxnRecord){ .step = "lock",
+                                                              .state = streq(*types, "end") ? "rolled-back" : NULL },
+                                                NULL),
+                                 0);
 }
 
 static void assert_has(const char *text, const char *line) {
@@ -59,7 +63,8 @@ static void test_the_last_job(void **state) {
         add(&q, nodes, JOB_STUCK, 100, 150);
         last = add(&q, nodes, JOB_ROLLED_BACK, 110, 200);
         add(&q, nodes, JOB_QUEUED, 120, 0);
-        log_types(last, (const char *const[]){ "begin", "intent", "done", "commit", "undo", "undo-failed", NULL });
+        log_types(last,
+                  (const char *const[]){ "begin", "intent", "done", "commit", "undo", "undo-failed", "end", NULL });
 
         text = metrics_format(&q, dir, &(BackupStore){ dir });
         info = format("dhetcd_last_job_info{job=\"%s\",kind=\"add\",state=\"rolled-back\"} 1", last->id);

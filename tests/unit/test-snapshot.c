@@ -394,6 +394,10 @@ static void test_too_large(void **state) {
                 assert_int_equal(symlink("x", at(text)), 0);
         }
         take("before", digest);
+
+        _cleanup_free_ char *omitted = snapshot_omissions(in_store("before"));
+        assert_non_null(strstr(omitted ?: "", "tree/a/disk (too large) and at least "));
+
         make_copies("before", change_content);
         assert_int_equal(snapshot_change(in_store("before"), NULL, NULL), 1);
         undo("before");

@@ -18,6 +18,9 @@ from .oracle import need
 
 INSTALLED = "/etc/sysconfig/deephaven/cluster.cnf"
 # The name of a case chooses one of each, so a case is repeated exactly.
+# "stop" is the request that a unit sends for "systemctl stop".
+CANCEL_COMMANDS = {"cancel": ["dhetcd", "cancel"],
+                   "stop": ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager", "StopJob", "s"]}
 INSTALLERS = ("stops", "stops", "stops", "upgrades", "keeps")
 SCHEDULED = 4  # One of so many cases is started by a timer.
 SCHEDULE_SECONDS = 5
@@ -92,7 +95,7 @@ class GrowingReady(Growing):
 
 class Grow:
     steps = (*BEFORE_INSTALLER, "install", "install-again")
-    faults, uses_up = (*faults.FAULTS, "cancel"), True
+    faults, uses_up = (*faults.FAULTS, "cancel", "stop"), True
     shapes = {"growing": Growing}
     bring_back = staticmethod(jobs.bring_back)
 
@@ -184,12 +187,10 @@ class Grow:
                                              "pkill -KILL -x dhetcd-worker"], check=False)
 
     def inject(self, lab: Growing, job: str, point: str, fault: str) -> None:
-        began = time.time()
         if fault == "kill-worker":
             self.kill_worker(lab)
-        elif fault == "cancel":
-            if lab.exec(lab.roles.job, ["dhetcd", "cancel", job], check=False).returncode == 0:
-                self.note_end(began)
+        elif fault in CANCEL_COMMANDS:
+            if lab.exec(lab.roles.job, [*CANCEL_COMMANDS[fault], job], check=False).returncode == 0:
                 time.sleep(1)  # systemd delivers the signal after the command has returned.
             faults.disarm(lab)
         else:
@@ -210,7 +211,7 @@ class Grow:
     def check(self, bench: Bench, job: str, writer: Writer, point: str, fault: str) -> str:
         lab, before, is_revert = bench.lab, bench.before, points.is_revert(point)
         state = oracle.check_end(lab, job, is_revert, may_be_retold=fault in ("kill-daemon", "power-job"),
-                                 may_fail=True)
+                                 may_fail=fault != "stop")
         has_committed = any(record["type"] == "commit" for record in oracle.log(lab, job))
         has_grown = has_committed and not is_revert
         need(has_grown or state != "succeeded", "it has succeeded without a commit")
@@ -250,6 +251,8 @@ class Grow:
     def check_no_false_alarm(self, lab: Growing, account: night.Account, state: str, fault: str) -> None:
         if fault.startswith(faults.AWAY_FAULTS) or fault == "kill-daemon":
             return
+        if fault in CANCEL_COMMANDS and state == "rolled-back" and self.installer == "stops":
+            need(not account.missing, f"the canceled job has not started {night.listed(account.missing)}")
         if state == "succeeded":
             night.check_good(account)
         if self.installer == "keeps" or lab.installer_runs() == 0:

@@ -22,7 +22,7 @@ ARGUMENTS = {
     "AddNodes": ["1", address(2), "0", "0"], "Install": ["/opt", "0", "0"], "Grow": ["/opt", "1", address(2), "0", "0"],
     "Schedule": ["1", address(2), "0", "0", NEVER, ""],
     **dict.fromkeys(("Unschedule", "AddScheduled"), [address(4)]), "RollbackJob": ["JOB", "false"],
-    **dict.fromkeys(("CancelJob", "TakeOver", "GetJob", "SettleJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
+    **dict.fromkeys(("CancelJob", "StopJob", "TakeOver", "GetJob", "SettleJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
     "Resolve": ["dh2", "false"],
 }
 
@@ -181,6 +181,7 @@ class Rights(LabCase):
         self.wait("no job is open", lambda: not self.open_jobs())
         kinds = {j["kind"]: j["job"] for j in map(json.loads, self.job_files("dh1"))}
         for method, job, action, words in (("CancelJob", ours, "rollback", "cancel job .*adding"),
+                                           ("StopJob", ours, "rollback", "cancel job .*adding"),
                                            ("CancelJob", kinds["rescue"], "rescue", "cancel job .*rescuing"),
                                            ("CancelJob", kinds["repair"], "repair", "cancel job .*repairing"),
                                            ("RecoverJob", ours, "rollback", "recover job .*adding")):
