@@ -91,7 +91,8 @@ program should run only those that it knows.
 	back), "displaced" (changed while a script ran, rolled back, and kept as a copy) and "host" (left out).
 
 *deephaven*
-	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before.
+	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before, and
+	*recovered* those that were down before the job and are running now.
 	*missing*, *started* (by the job) and *outdated* (older than their client files) list processes, and *unchecked* lists hosts. An element has *host*,
 	and perhaps *name*, *status*, *command* and *unknown*. *not_started* says why the job has started none, and *outdated_known* whether monit could
 	tell of all processes. *configuration_server_down* is true if monit lists one, and none runs.
@@ -105,6 +106,15 @@ program should run only those that it knows.
 *etcd_trouble*
 	Present if etcd was not in order after a rollback or a run of the installer. *state* is "down", "degraded" or "unknown". *members* lists those
 	that are down, as *missing* lists processes.
+
+*cnf_edited*, *cnf_restored*
+	True if the job has edited the installer's _cluster.cnf_, and if its rollback has restored that file. Otherwise absent.
+
+*installer_ran*
+	True if the job has started _master_install.sh_, whose changes are not in *changes*. Otherwise absent.
+
+*spare_installer*
+	True if the job was canceled by *systemctl stop* and uses the installer, which such a request never terminates. Otherwise absent.
 
 *installer_overdue*
 	True while the installer of a running job has outlasted the window. *deephaven* then says what was down at the window's end.

@@ -167,10 +167,12 @@ _/usr/share/doc/dhetcd/maintenance.md_ describes the last three.
 
 *cancel* _JOB_
 	Drop a queued job, or roll back a running one. A job that has passed its point of no return is completed instead. The vendor's
-	installer is stopped, and its changes stay.
+	installer is stopped, and its changes stay. Canceling while the installer runs, or just before its last run, can leave Deephaven
+	stopped; *systemctl stop* of the unit lets the job continue in both cases.
 
 *rollback* _JOB_
-	Undo a finished addition. Its nodes leave the cluster, their data is moved aside, and every host gets its earlier files back.
+	Undo a finished addition. Its nodes leave the cluster, their data is moved aside, and every host gets its earlier etcd configuration back.
+	The edit of _cluster.cnf_ and the changes made by the Deephaven installer are not undone.
 
 	The rollback is refused if the job is stuck, a host is unreachable, the cluster is not healthy, or files have changed since (see
 	*--force*). It is also refused if a later job has changed the members or restored the cluster, or if the old files would break a peer or

@@ -89,8 +89,9 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	Returns an array of objects with *nodes*, *options*, *on*, *until*, *uid*, *requested_by* and *next_usec* (0: unknown, or no date is left). *since_usec*
 	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
 	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*. A timer with the admin's own date has its name in *timer*.
+	*fault* is present if the timer will not fire as expected: "no-time", "stopped", "not-armed", "expired", "random-delay" or "overridden".
 
-*StopJob*(_s_ job) → _b_ continues
+*StopJob*(_s_ job) → (_b_ continues)
 	What *systemctl stop* requests; see STOPPING in *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,
 	and may be repeated. The result is true if the job continues for the sake of the installer.
 
@@ -113,7 +114,8 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	Returns an array of entries, oldest first. Each has *entry*, *job*, *kind* (a job's, "rollback" or "adoption"), *nodes*, *usec*, *host*,
 	*requested_by*, *outcome* ("succeeded", "failed", "rolled-back", or "decided" if the job never reached its end), *taken_over*, *ended_job*,
 	*etcd_cluster_id* and *unfinished*. It has the addresses of the resulting *members*, of those that *left*, and of those that had *missed* a job.
-	After a takeover it has *taken_over_by*, and *host* is the host that took over.
+	After a takeover it has *taken_over_by*, and *host* is the host that took over. *installer_unknown* is true if a "grow" has added its nodes, but
+	this host has no record of how its last installer run finished.
 
 *ListJobs*() → (_s_ json)
 	Returns an array of objects with *job*, *kind*, *nodes*, *state*, *queued_usec*, *ended_usec* (0 until the end), *text*, *position* in the queue
