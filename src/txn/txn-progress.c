@@ -120,10 +120,17 @@ Error *txn_recall_error(const Txn *t, const char *text) {
 
 /* ---- asking ---- */
 
+/* A step that returns STEP_RESULT_SKIPPED may already have made preparations, which the rollback has to undo. */
+static bool has_started(const Txn *t, size_t i) {
+        if (t->progress[i] == STEP_SKIPPED)
+                return txn_is_recorded(txn_log_records(t->log), "intent", t->steps[i]->name, NULL);
+        return t->progress[i] != STEP_UNTOUCHED;
+}
+
 /* Whether only steps that ask nothing of any host were begun: then nothing was changed. */
 static bool nothing_asked(const Txn *t) {
         for (size_t i = 0; i < t->n_steps; i++)
-                if (t->progress[i] != STEP_UNTOUCHED && t->progress[i] != STEP_SKIPPED && !t->steps[i]->refuses)
+                if (has_started(t, i) && !t->steps[i]->refuses)
                         return false;
         return true;
 }
