@@ -155,6 +155,10 @@ static void advance(Dispatcher *d, Job *j) {
 
         if (!begun && end_behind_stuck(s, j))
                 return;
+        if (!begun && (json_object_get(j->options, "timer") || json_object_get(j->options, "scheduled-for")))
+                log_event(EVENT_JOB_NOTE, LOG_INFO, JOB_CONTEXT(j), "To cancel this scheduled run: dhetcd cancel %s",
+                          j->id);
+
         text = present_text(j);
         store_set_job(s, j, JOB_RUNNING, text ?: "running");
         r = job_run_begin(s, j, on_run_ended, d, &d->run);

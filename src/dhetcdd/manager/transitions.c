@@ -110,10 +110,6 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
                 return r;
 
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, JOB_CONTEXT(j), "Job %s: %s, requested by %s", j->id, what, who ?: "?");
-        if (j->state == JOB_QUEUED &&
-            (json_object_get(j->options, "timer") || json_object_get(j->options, "scheduled-for")))
-                log_event(EVENT_JOB_NOTE, LOG_INFO, JOB_CONTEXT(j), "To cancel this scheduled run: dhetcd cancel %s",
-                          j->id);
         store_report_job(s, j);
         store_wake(s);
         return 0;
