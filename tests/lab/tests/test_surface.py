@@ -35,6 +35,16 @@ def fields(value, path):
             yield from fields(item, f"{path}[]")
 
 
+def listed(wanted):
+    """The lines of the releases that `wanted` selects by their version. Each line is only in its first release."""
+    return {line for path in LISTS.glob("*-lab.txt") if wanted(version(path.stem))
+            for line in path.read_text().splitlines() if not line.startswith("#")}
+
+
+def version(text):
+    return [int(number) for number in re.findall(r"\d+", text)]
+
+
 class PublicSurface(LabCase):
     seconds = 120
     lab_options = {"hosts": 2, "members": 1, "dhetcd": not PACKAGED,
@@ -60,11 +70,11 @@ class PublicSurface(LabCase):
             self.see_maintenance()
         if RELEASE:
             typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
+            earlier = listed(lambda other: other < version(RELEASE))
             (LISTS / f"{RELEASE}-lab.txt").write_text(
-                f"# JSON fields and exit codes of dhetcd {RELEASE}, as tests/lab/tests/test_surface.py saw them.\n"
-                + "".join(f"{line}\n" for line in sorted(self.seen - typed)))
-        promised = [line for path in LISTS.glob("*-lab.txt") for line in path.read_text().splitlines()
-                    if not line.startswith("#") and path.name.startswith(RELEASE or "")]
+                f"# JSON fields and exit codes that dhetcd {RELEASE} introduced.\n"
+                + "".join(f"{line}\n" for line in sorted(self.seen - typed - earlier)))
+        promised = sorted(listed(lambda other: not RELEASE or other <= version(RELEASE)))
         self.assertGreater(len(promised), 100)
         self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
 
