@@ -28,7 +28,7 @@ start the unit can then run the installer. The job is refused if the installer w
 
 # STOPPING
 
-Stopping *dhetcd-add@* or *dhetcd-scheduled@* never terminates the Deephaven installer. Its effect depends on how far the job has come:
+*systemctl stop* of *dhetcd-add@* or *dhetcd-scheduled@* never terminates the Deephaven installer. Its effect depends on how far the job has come:
 
 The job does not use the installer
 	The job is canceled as by *dhetcd cancel*, and *systemctl stop* waits until it has finished.
@@ -42,7 +42,8 @@ While _master_install.sh_ is running, or after the last promotion
 	then, but may leave Deephaven stopped.
 
 During a shutdown
-	The unit does not wait. The next boot completes the job or rolls it back.
+	The unit does not wait. The next boot completes the job or rolls it back. A shutdown does terminate a running installer; the job then
+	fails, and Deephaven may stay down.
 
 Whenever a job leaves Deephaven or etcd down, *journalctl -p err -u dhetcd-add@*_ADDRESS_ reports it.
 

@@ -58,7 +58,7 @@ for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *-
 	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
 
 	Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore print "added" instead of
-	"succeeded". Their JSON keeps "succeeded" for the addition, and that of *history* also sets *installer_unknown*.
+	"succeeded". In JSON the state remains "succeeded", and *history* also sets *installer_unknown*.
 
 *plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
 	Make the checks below, say how often the installer will run, and show or rehearse the addition. See REHEARSING in *dhetcd-steps*(7).
@@ -81,7 +81,7 @@ cluster.cnf
 
 The version
 	_DH_VERSION_ is not older than the installed Deephaven. An older installer is never taken from *Directory=*, and a scheduled run is refused if
-	Deephaven was upgraded after it was scheduled. If you name an older installer with *--installer-dir=*, it runs with a warning. The check needs
+	its installer became outdated after it was scheduled. If you name an older installer with *--installer-dir=*, it runs with a warning. The check needs
 	a literal _DH_VERSION_ in _cluster.cnf_.
 
 The jar, if it will run

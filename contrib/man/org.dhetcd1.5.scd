@@ -92,7 +92,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	*fault* is present if the timer will not fire as expected: "no-time", "stopped", "not-armed", "expired", "random-delay" or "overridden".
 
 *StopJob*(_s_ job) → (_b_ continues)
-	What *systemctl stop* requests; see STOPPING in *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,
+	What *systemctl stop* requests; see *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,
 	and may be repeated. The result is true if the job continues for the sake of the installer.
 
 *CancelJob*(_s_ job)

@@ -37,7 +37,8 @@ int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SI
 int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note,
                       Error **reterr) _must_check_;
 
-/* Describes the files that a snapshot omits because they kept changing or exceeded the limits. Returns NULL if it omits none. Caller frees. */
+/* Describes the files that a snapshot omits because they kept changing or exceeded the limits. Returns NULL if it omits
+ * none. Caller frees. */
 char *snapshot_omissions(const char *path);
 
 /* The directories in which a change of the roots, and its undo, is made: each root that was one, and those that the

@@ -512,7 +512,8 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (r == 0)
                 return end_without_date(bus, entry, node);
 
-        /* From here on a stop cancels the job. Without a job, dhetcd-schedules.service would start this unit again, which is wanted only after a shutdown. */
+        /* From here on a stop cancels the job. Without a job, dhetcd-schedules.service would start this unit again,
+         * which is wanted only after a shutdown. */
         follow_block_signals(NULL);
         wait_after_boot(bus, entry, &due);
         if (host_goes_down())

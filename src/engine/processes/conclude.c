@@ -66,7 +66,8 @@ static int ask_first_time(Conclusion *c) {
         return process_hosts_ask(&c->hosts);
 }
 
-/* Starting the services is part of the rollback that a cancellation asks for, so a cancellation does not cut it short. */
+/* Starting the services is part of the rollback that a cancellation asks for, so a cancellation does not cut it
+ * short. */
 static bool must_stop_waiting(const Conclusion *c) {
         if (c->told)
                 return work_is_interrupted(c->work);

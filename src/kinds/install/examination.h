@@ -22,7 +22,8 @@ char *installer_upgrade(const Installer *i);
 /* Fails if the installer is known to bring neither the installed version nor the announced one. NULL allows any. */
 int installer_refuse_upgrade(const Work *w, const Installer *i, const char *announced, Error **reterr) _must_check_;
 
-/* Fails if the installer is older than the installed version, or only warns if the operator has chosen it explicitly. */
+/* Fails if the installer is older than the installed version, or only warns if the operator has chosen it
+ * explicitly. */
 int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) _must_check_;
 
 /* ---- processes.c ---- */
