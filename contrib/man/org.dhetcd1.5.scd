@@ -89,7 +89,7 @@ Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands
 	Returns an array of objects with *nodes*, *options*, *on*, *until*, *uid*, *requested_by* and *next_usec* (0: unknown, or no date is left). *since_usec*
 	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
 	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*. A timer with the admin's own date has its name in *timer*.
-	*fault* is present if the timer will not fire as expected: "no-time", "stopped", "not-armed", "expired", "random-delay" or "overridden".
+	*fault* is present if the timer will not fire as expected: "no-time", "stopped", "not-armed", "expired", "random-delay", "overridden" or "blocked".
 
 *StopJob*(_s_ job) → (_b_ continues)
 	What *systemctl stop* requests; see *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,

@@ -59,6 +59,7 @@ const TimerFault *timer_fault_find(const char *id) {
                 { TIMER_RANDOM_DELAY,
                   "has RandomizedDelaySec=, so its node will be added in a separate job from the nodes of other timers",
                   "edit" },
+                { TIMER_BLOCKED, "starts no job while a schedule names its node, even a missed one", "cat" },
                 { TIMER_OVERRIDDEN, "is not armed for the scheduled time, because a drop-in changes it", "cat" },
         };
 

@@ -41,6 +41,7 @@ DECLARE_RECORD(ScheduleTurn, schedule_turn);
 #define TIMER_EXPIRED "expired"
 #define TIMER_RANDOM_DELAY "random-delay"
 #define TIMER_OVERRIDDEN "overridden"
+#define TIMER_BLOCKED "blocked"
 
 typedef struct TimerFault {
         const char *id;

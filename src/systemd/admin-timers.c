@@ -105,6 +105,9 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         if (streq(fault, TIMER_EXPIRED) && state.elapsed_usec > 0 && trigger_matches_calendar(&state, &settings) != 0)
                 return 0;
 
+        if (other && !other->timer && state.next_usec > 0)
+                fault = TIMER_BLOCKED;
+
         FOREACH_ITEM (time, &settings, entries)
                 if (strv_append(&dates, time->text) < 0)
                         return -ENOMEM;
@@ -156,6 +159,8 @@ static void inspect_stored(sd_bus *bus, ScheduleEntry *entry) {
                 return;
 
         entry->next_usec = state.next_usec;
+        if (schedule_is_spent(entry) && entry->last->missed && state.next_usec > entry->last->usec)
+                entry->fault = TIMER_BLOCKED;
         if (entry->unreadable || schedule_is_spent(entry) || state.running)
                 return;
 

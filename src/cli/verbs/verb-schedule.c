@@ -266,12 +266,10 @@ static void print_fault(const ScheduleEntry *entry) {
                   advise("Run", "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer))));
 }
 
-static void print_remarks(const ScheduleList *schedules, const ScheduleEntry *entry) {
+static void print_remarks(const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
-        if (args.legend && entry->timer && !schedule_list_find(schedules, node)->timer)
-                printf("%s starts no job while a schedule names its node.\n", entry->timer);
-        else if (args.legend && entry->timer && !entry->fault)
+        if (args.legend && entry->timer && !entry->fault)
                 printf("%s has its date from systemd: it has no window, and dhetcd does not catch up on it.\n",
                        entry->timer);
         if (!args.legend || address_check(node) < 0)
@@ -312,7 +310,7 @@ int schedules_print(const ScheduleList *schedules) {
                 return k;
 
         FOREACH_ITEM (entry, schedules, items)
-                print_remarks(schedules, entry);
+                print_remarks(entry);
         FOREACH_ITEM (entry, schedules, items)
                 print_fault(entry);
         return EXIT_DONE;
@@ -480,6 +478,11 @@ static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char 
         if (!schedule_is_spent(entry) && (!entry->last || entry->last->usec + SCHEDULE_LATE_MAX < now_real()))
                 return fail_unit(error_new("%s is scheduled for '%s', which is not now. %s", node, entry->schedule.on,
                                            advise("To add the node now", "dhetcd add %s", node)));
+
+        if (entry->last->missed && entry->last->usec + SCHEDULE_LATE_MAX < now_real())
+                return fail_unit(
+                        error_new("No job was started, because %s still has a missed schedule. %s", node,
+                                  advise("Remove it before you set another time", "dhetcd unschedule %s", node)));
 
         printf("The date %s already has job %s; nothing was started.\n", SCHEDULE_DATE(entry->last->date_usec),
                entry->last->job);

@@ -2,10 +2,10 @@
 
 #include "front-units.h"
 
-#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/node-name.h"
 #include "disk/add-timer.h"
+#include "disk/schedule-dates.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
@@ -16,10 +16,18 @@ void front_units_done(FrontUnits *units) {
         pool_free(units->pool);
 }
 
-static bool has_stored_schedule(const char *unit) {
-        _cleanup_free_ char *node = node_name_of_unit(unit), *path = add_timer_path(ADD_TIMERS_DIR, node ?: "");
+/* A schedule that has missed its only time requests no job, so a manual timer must have started its unit. */
+static bool runs_stored_schedule(const char *unit) {
+        _cleanup_(schedule_list_done) ScheduleList all = {};
+        _cleanup_free_ char *node = node_name_of_unit(unit);
 
-        return path && path_exists(path) > 0;
+        if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
+                return false;
+
+        FOREACH_ITEM (entry, &all, items)
+                if (streq(entry->schedule.nodes[0], node))
+                        return !schedule_is_spent(entry) || !entry->last->missed;
+        return false;
 }
 
 static int append_front_unit(sd_bus *bus, const char *name, uint32_t start_job, FrontUnits *units, Error **reterr) {
@@ -77,7 +85,7 @@ int front_units_list(sd_bus *bus, bool scheduled, FrontUnits *ret, Error **reter
                                         &job_type, NULL)) > 0) {
                 bool starting = streq(job_type, "start") || streq(job_type, "restart");
 
-                if ((!starting && !streq(state, "failed")) || (scheduled && has_stored_schedule(name)))
+                if ((!starting && !streq(state, "failed")) || (scheduled && runs_stored_schedule(name)))
                         continue;
 
                 r = append_front_unit(bus, name, starting ? job : 0, ret, reterr);

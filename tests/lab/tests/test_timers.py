@@ -111,6 +111,16 @@ class Warnings(TimerCase):
         self.edit(f"OnCalendar=\n{FAR}", only_edit=True)
         self.assert_fault("overridden")
 
+    def test_missed_schedule_blocks_a_timer(self):
+        self.said("schedule", "--no-check", "--on=2097-01-01", NEW[0])
+        missed = {"on": "2097-01-01 00:00:00 UTC", "job": "0123abcd", "date_usec": 1, "usec": 1, "missed": True}
+        self.lab.write("dh1", f"/etc/systemd/system/{TIMER}.d/last.json", json.dumps(missed))
+        self.edit(FAR)
+        self.assert_fault("blocked")
+        job = self.elapse(*NEW)
+        self.assertEqual(job["state"], "refused")
+        self.assertIn(f"dhetcd-scheduled@{NEW[0]}", job["cause"])
+
     def test_doctor_checks_the_job(self):
         self.lab.write("dh1", CONF, "[job]\nRequireOdd=yes\n")
         self.edit(FAR)
