@@ -73,9 +73,9 @@ To add a node at a set time, give its timer an *OnCalendar=*. Use the same comma
 elapsed ignores a new time until it is restarted:
 
 ```
+systemctl stop dhetcd-add@10.128.1.150.timer
 systemctl edit dhetcd-add@10.128.1.150.timer
-systemctl enable dhetcd-add@10.128.1.150.timer
-systemctl restart dhetcd-add@10.128.1.150.timer
+systemctl enable --now dhetcd-add@10.128.1.150.timer
 dhetcd schedule
 ```
 

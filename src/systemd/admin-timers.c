@@ -102,7 +102,9 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
 
         /* A timer that has had its last run is no longer a schedule. */
         fault = find_fault(&state, &settings);
-        if (streq(fault, TIMER_EXPIRED) && state.elapsed_usec > 0 && trigger_matches_calendar(&state, &settings) != 0)
+        if (streq(fault, TIMER_EXPIRED) && state.elapsed_usec > 0 &&
+            trigger_judge(&state, &settings, trigger_matches_calendar(&state, &settings), state.elapsed_usec) !=
+                    TRIGGER_NOT_DUE)
                 return 0;
 
         if (other && !other->timer && state.next_usec > 0)

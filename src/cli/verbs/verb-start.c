@@ -51,7 +51,7 @@ static void log_not_due(const char *timer, const char *node) {
 
         log_event(EVENT_TIMER_NOT_DUE, LOG_WARNING, &(EventContext){ .node = node, .unit = timer, .job_units = units },
                   "%s fired outside its scheduled time, so no job was started. systemd does that when a timer is "
-                  "edited or started after a matching time has passed",
+                  "edited or started after a matching time has passed, or when the clock jumps forward",
                   timer);
 }
 

@@ -22,9 +22,9 @@ class TimerCase(Units, NightCase):
     lab_options = {"hosts": 3, "members": 1, "keys": 30, "switches": {"ca": "same"}}
 
     def edit(self, settings, node=NEW[0], only_edit=False):
-        commands = re.search(r"```\n(systemctl edit .*?)```", MANUAL.read_text(), re.S)[1].splitlines()
+        commands = re.search(r"```\n(systemctl stop .*?)```", MANUAL.read_text(), re.S)[1].splitlines()
         self.lab.write("dh1", "/root/editor", f"#!/bin/sh\nfor f; do :; done\necho '[Timer]\n{settings}' >$f\n", 0o755)
-        for command in commands[:1] if only_edit else commands:
+        for command in commands[1:2] if only_edit else commands:
             self.typed(f"SYSTEMD_EDITOR=/root/editor PAGER=cat script -qec '{command.replace(NEW[0], node)}' /dev/null")
 
     def faults(self):
