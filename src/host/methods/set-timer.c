@@ -11,6 +11,7 @@
 #include "basic/node-name.h"
 #include "basic/string-util.h"
 #include "disk/add-timer.h"
+#include "disk/calendar.h"
 #include "disk/schedule-dates.h"
 #include "host/method.h"
 #include "systemd/admin-timers.h"
@@ -70,6 +71,11 @@ static int arm_timer(const Call *c, const char *timer, const char *on, bool has_
         r = timer_read_state(c->bus, timer, &state);
         if (r < 0)
                 return fail(reterr, r, "the next date of %s is unknown: %s", timer, strerror(-r));
+
+        /* systemd counts from the timer's previous start, so a recurring time may have fired it at once. The service
+         * checks whether that is due. */
+        if (state.running && !calendar_is_fixed(on))
+                return 0;
         if (state.next_usec == 0)
                 return fail(reterr, -EINVAL, "systemd finds no future date in '%s'; %s", on, advise_on_date(on));
 
@@ -96,8 +102,10 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
                 return r;
 
         r = arm_timer(c, timer, schedule->on, streq(before->sub_state, "elapsed"), &why);
-        if (r < 0)
+        if (r == -EINVAL)
                 return blame_drop_ins(c, node, timer, CAUSE(why, r), reterr);
+        if (r < 0)
+                return fail_with(reterr, r, why);
         return 0;
 }
 
