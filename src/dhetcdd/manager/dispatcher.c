@@ -247,10 +247,15 @@ static StopFacts read_stop_facts(const JobStore *s, const Job *j) {
 
         facts.log_readable = true;
         facts.promoted = txn_was_committed(records);
-        FOREACH_ITEM (step, &view, steps)
-                if (streq(step->state, "running") &&
-                    (streq(step->step, "install") || streq(step->step, "install-again")))
-                        facts.installer_running = job_has_started_installer(records);
+        FOREACH_ITEM (step, &view, steps) {
+                if (!streq(step->state, "running"))
+                        continue;
+                if (streq(step->step, "install"))
+                        facts.installer_running =
+                                job_has_started_installer(records) && !txn_noted(records, "first-run-exited");
+                if (streq(step->step, "install-again"))
+                        facts.installer_running = true;
+        }
         return facts;
 }
 

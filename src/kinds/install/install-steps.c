@@ -134,6 +134,8 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
 
         r = program_run_keeping_members(w, script, end, &failure);
         end_overdue(w);
+        if (expects)
+                (void) (NOTE(w, install_notes, first_run_exited, true, NULL) < 0);
         if (r < 0 && end->status <= 0)
                 return fail_with(reterr, r, failure);
 
