@@ -50,7 +50,7 @@ Whenever a job leaves Deephaven or etcd down, *journalctl -p err -u dhetcd-add@*
 A scheduled run is requested by *dhetcd-scheduled@*_ADDRESS_*.service*, so use that unit for *systemctl status* and for an *OnFailure=* of
 your own. *systemctl stop dhetcd-add@*_ADDRESS_ stops it too, with two limits: the command does not wait for the rollback, and for
 *dhetcd schedule* it works only with the first node of the schedule. A unit that is started or restarted while the job of its node is still being
-canceled is refused.
+canceled is refused. If the job uses the installer and is still running, the unit follows that job instead of requesting another.
 
 # SEVERAL NODES
 
@@ -64,7 +64,7 @@ address. It is also refused if a unit has sent no request after 10 seconds; that
 In three cases the remaining nodes are added without the others:
 
 - systemd never started one of the units, because it is masked or polkit denied it. dhetcd cannot see such a unit.
-- You restart only one unit of a pair. That cancels the job, and then requests this node alone.
+- You restart only one unit of a pair. If that cancels the job, the unit then requests this node alone.
 - *dhetcdd* restarts while it waits. Units that have not yet sent their request become a second job.
 
 # THE TIMER

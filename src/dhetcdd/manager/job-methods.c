@@ -58,6 +58,18 @@ static int refuse_while_canceling(const JobStore *s, const JobRequest *q, Error 
                     advise("Wait for it before you start the unit again", "dhetcd watch %s", j->id));
 }
 
+/* A unit that is restarted while its job continues follows that job again. A second job would run the installer as
+ * soon as the first one has failed or is canceled. */
+static Job *find_job_to_follow(const JobStore *s, const JobRequest *q) {
+        Job *j = job_queue_running(&s->queue);
+
+        if (!q->gather || q->nodes[1] || !j || j->revert || !json_object_get(j->options, "installer-dir"))
+                return NULL;
+        if (!j->audit.requested_by || !strv_contains(j->units, j->audit.requested_by->unit ?: ""))
+                return NULL;
+        return strv_contains(j->nodes, q->nodes[0]) ? j : NULL;
+}
+
 static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, Error **reterr) {
         _cleanup_(caller_done) Caller caller = {};
         int r;
@@ -75,6 +87,10 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         r = refuse_while_canceling(&m->store, q, reterr);
         if (r < 0)
                 return r;
+
+        *ret = find_job_to_follow(&m->store, q);
+        if (*ret)
+                return 0;
 
         r = gather_join(&m->gather, q, &caller, ret, reterr);
         if (r != 0)

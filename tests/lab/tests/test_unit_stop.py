@@ -56,6 +56,7 @@ class StopWithInstaller(Stops, SiteCase):
         self.wait_for_process("[m]aster_install.sh")
         self.systemctl("stop", f"dhetcd-scheduled@{NEW[0]}")
         self.assertEqual(self.newest_job()["state"], "running")
+        self.assertEqual((self.start(NEW[0]), len(self.job_files("dh1"))), (0, 1))
         job = self.ended()
         self.assertEqual((job["state"], job["cancel"], self.judge(job).down), ("succeeded", False, set()))
         self.assertIn(f"job {job['job']} continues", self.unit_journal("warning"))
