@@ -80,9 +80,20 @@ static bool is_awaited(const Gather *g, const FrontUnit *unit) {
         return true;
 }
 
+/* Returns whether this invocation of the unit has had a job, or has already refused one. A job that was canceled
+ * before all units had joined does not count. */
+static bool is_accounted_for(const Gather *g, const FrontUnit *unit) {
+        const json_t *request = json_object_get(g->requests, unit->name);
+        const Job *j = job_queue_find(&g->store->queue, json_get_string(request, "job"));
+
+        if (j && j->state == JOB_CANCELED && j->gathering_since > 0)
+                return false;
+        return request_time(request) >= unit->started_usec;
+}
+
 /* Returns whether the unit was started together with one of the job's units, and has failed without getting a job. */
 static bool is_failed_sibling(const Gather *g, const Job *j, const FrontUnits *units, const FrontUnit *unit) {
-        if (unit->start_job != 0 || request_time(json_object_get(g->requests, unit->name)) >= unit->started_usec)
+        if (unit->start_job != 0 || is_accounted_for(g, unit))
                 return false;
 
         FOREACH_ITEM (own, units, items)
