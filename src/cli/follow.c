@@ -40,7 +40,7 @@ typedef struct Follow {
         char *end;           /* the job's final state; NULL until the job has ended */
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
-        bool silence_reported;
+        bool silence_reported, stop_error_reported;
         bool stopping;  /* systemd is stopping the unit of this process */
         bool any_line;  /* the journal can be read */
         bool end_shown; /* the newest line of the journal was the job's end */
@@ -309,6 +309,12 @@ static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *u
         int continues;
 
         f->cancel_slot = sd_bus_slot_unref(f->cancel_slot);
+        if (sd_bus_message_is_method_error(reply, NULL) && !f->stop_error_reported) {
+                f->stop_error_reported = true;
+                say_error("dhetcd: Job %s could not be canceled yet: %s. %s\n", f->job,
+                          SHORT(sd_bus_message_get_error(reply)->message ?: "no answer"),
+                          advise("To cancel it yourself", "dhetcd cancel %s", f->job));
+        }
         if (sd_bus_message_read_basic(reply, 'b', &continues) <= 0 || !continues)
                 return 0;
 
