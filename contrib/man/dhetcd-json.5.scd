@@ -113,6 +113,9 @@ program should run only those that it knows.
 *installer_ran*
 	True if the job has started _master_install.sh_, whose changes are not in *changes*. Otherwise absent.
 
+*older_installer*
+	True if the job's installer was older than the installed Deephaven. Otherwise absent.
+
 *spare_installer*
 	True if the job was canceled by *systemctl stop* and uses the installer, which such a request never terminates. Otherwise absent.
 

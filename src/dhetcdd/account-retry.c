@@ -68,7 +68,8 @@ int account_add_retry(JobView *view) {
                 return 0;
         if (json_is_true(json_object_get(order->options, "incomplete")))
                 return 0;
-        if (downgrade_check_version("", json_get_string(order->options, "announced-version"), NULL) < 0)
+        if (view->older_installer ||
+            downgrade_check_version("", json_get_string(order->options, "announced-version"), NULL) < 0)
                 return 0;
         /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
         if (json_is_true(json_object_get(order->options, "retry")) ||

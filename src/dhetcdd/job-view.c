@@ -94,6 +94,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->cnf_edited = notes.edited_cnf || (records && txn_noted(records, "cnf-edited"));
         ret->cnf_restored = records && txn_noted(records, "undone-step");
         ret->installer_ran = job_has_started_installer(records);
+        ret->older_installer = notes.older_installer;
         ret->installer_overdue = notes.installer_overdue;
         ret->unfinished_installation = notes.unfinished_installation;
         ret->left = notes.left;

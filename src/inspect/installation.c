@@ -149,7 +149,9 @@ static const char *commands_to_unschedule(char *const *nodes, Pool **pool) {
 
 int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, Pool **pool,
                           UnfinishedInstallation *ret) {
-        const char *install = pool_format(pool, "dhetcd install --installer-dir=%s", SHELL_QUOTED(run->dir));
+        _cleanup_free_ char *current = installer_dir_unless_older(strdup(run->dir)) ?: find_installer_dir();
+        const char *dir = current ?: "INSTALLER-FOLDER";
+        const char *install = pool_format(pool, "dhetcd install --installer-dir=%s", SHELL_QUOTED(dir));
         _cleanup_strv_ char **newcomers = NULL;
         _cleanup_free_ char *removal = NULL;
         const char *unschedule;
@@ -161,7 +163,7 @@ int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, 
 
         if (!members) {
                 if (run->nodes) /* "grow" adds only those that are not members yet */
-                        ret->finish = command_to_grow(run->dir, run->nodes, pool);
+                        ret->finish = command_to_grow(dir, run->nodes, pool);
                 return ret->finish ? 0 : -ENOMEM;
         }
 
@@ -172,12 +174,12 @@ int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, 
         if (names_this_host(newcomers))
                 return advise_addition_by_member(newcomers, members[0], pool, ret);
 
-        removal = cnf_command("remove", run->dir, newcomers);
+        removal = cnf_command("remove", dir, newcomers);
         unschedule = commands_to_unschedule(run->nodes ?: newcomers, pool);
         if (!removal || !unschedule)
                 return -ENOMEM;
 
-        ret->finish = command_to_grow(run->dir, run->nodes ?: newcomers, pool);
+        ret->finish = command_to_grow(dir, run->nodes ?: newcomers, pool);
         ret->give_up = pool_format(pool, "%s%s && %s", unschedule, removal, install);
         return ret->finish && ret->give_up ? 0 : -ENOMEM;
 }

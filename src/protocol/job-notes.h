@@ -125,6 +125,7 @@ typedef struct JobNotes {
         const EtcdTrouble *etcd_trouble;
         bool partial;           /* a rehearsal leaves a new node untried */
         bool edited_cnf;        /* the job has changed the installer's cluster.cnf; never set up to release 1.6.0 */
+        bool older_installer;   /* the installer is older than the installed version */
         bool installer_overdue; /* it is running, although the job's window has ended */
         const UnfinishedInstallation *unfinished_installation;
         char *const *members; /* their addresses after the job */

@@ -66,7 +66,7 @@ typedef struct JobView {
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
         bool cnf_edited, cnf_restored; /* the installer's cluster.cnf: by the job, and by its rollback */
-        bool installer_ran;
+        bool installer_ran, older_installer;
         bool installer_overdue;
         const UnfinishedInstallation *unfinished_installation;
         const char *cluster_id;

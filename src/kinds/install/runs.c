@@ -66,19 +66,23 @@ static bool may_downgrade(const Work *w) {
 }
 
 int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) {
+        bool was_known = NOTES(w, job_notes).older_installer; /* The examination is repeated before each run. */
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = downgrade_check_version(i->dir, installer_version(i), &why);
-        if (r >= 0)
+        if (downgrade_check_version(i->dir, installer_version(i), &why) >= 0)
                 return 0;
-        if (!may_downgrade(w))
-                return fail(reterr, r, "%s. %s", CAUSE(why, r),
-                            advise("Use the installer of the current version. To make its directory the default, run",
-                                   "dhetcd setup --installer-dir=DIR"));
 
-        if (!NOTES(w, engine_notes).installs) /* The examination is repeated before each run. */
-                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Warning: %s", error_text(why, r));
+        r = NOTE(w, job_notes, older_installer, true, reterr);
+        if (r < 0)
+                return r;
+
+        if (!may_downgrade(w))
+                return fail(reterr, -EUCLEAN, "%s. %s", CAUSE(why, -EUCLEAN),
+                            advise("To use the installer of the current version from now on",
+                                   "dhetcd setup --installer-dir=DIR"));
+        if (!was_known)
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Warning: %s", error_text(why, -EUCLEAN));
         return 0;
 }
 
