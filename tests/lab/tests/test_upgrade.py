@@ -88,6 +88,26 @@ class ScheduleOf150(UpgradeCase):
         self.assertEqual(self.newest_job()["state"], "succeeded")
 
 
+class TimersOf160(UpgradeCase):
+    release = "1.6.0"
+    packages = (release, "present")
+    seconds = 100
+    lab_options = {"hosts": 3, "members": 1, "keys": 30, **SHAPE}
+
+    def test_schedule_and_timer_run_after_the_upgrade(self):
+        """The new nodes keep the earlier release."""
+        when = self.lab.exec("dh1", ["date", "-d", "+60sec", "+%F %T"]).stdout.strip()
+        timer = f"dhetcd-add@{address(3)}.timer"
+        self.ok("schedule", "--no-check", address(2), "--on", when)
+        self.lab.write("dh1", f"/etc/systemd/system/{timer}.d/override.conf", f"[Timer]\nOnCalendar={when}\n")
+        self.lab.exec("dh1", ["systemctl", "enable", "--now", timer])
+        self.upgrade("dh1")
+        self.assertEqual([entry.get("fault") for entry in self.ask("schedule")], [None, None])
+        self.wait("both jobs have succeeded",
+                  lambda: [json.loads(job)["state"] for job in self.job_files("dh1")] == ["succeeded"] * 2, 400)
+        self.assert_voters(3)
+
+
 class HistoryOf120(UpgradeCase):
     seconds = 75
     release = "1.2.0"

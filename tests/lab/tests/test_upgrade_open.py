@@ -94,6 +94,13 @@ class OpenNight150(OpenNight140):
     packages = (release, "present")
 
 
+class OpenNight160(OpenNight140):
+    """Its log has no notes about the edit of cluster.cnf or the exit of the first installer run."""
+
+    release = "1.6.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 
