@@ -28,6 +28,11 @@ SWITCHES = {
                  "what unpackage-server makes below /var/lib/etcd/dh"),
     "writes": (("own", "elsewhere"), "own", "what the scripts write to: what they are for, or "
                                             "also /var/opt/deephaven"),
+    "unit_type": (("notify", "simple"), "notify", "Type= of dh-etcd.service"),
+    "unit_exec": (("direct", "bash", "ionice", "env", "script-exec", "script"), "direct",
+                  "ExecStart= runs etcd directly, through another program, or by a script with or without exec"),
+    "unit_restart": (("on-failure", "always"), "on-failure", "Restart= of dh-etcd.service"),
+    "http_port": (("shared", "separate"), "shared", "etcd serves HTTP on its gRPC port, or only on 127.0.0.1:2382"),
     "monit": (("none", "unit"), "none", "Debian's monit supervises stand-ins of Deephaven's processes; only with `up`"),
     "installer": (("keeps", "stops", "upgrades"), "keeps", "master_install.sh leaves the processes alone, stops them "
                                                            "until its successful end, or also brings another version"),

@@ -13,6 +13,7 @@ from dhlab.etcd import COMPILED
 DEFAULT_SECONDS = 30
 DEFAULT_SUITE = "trixie"
 ETCD_VARIABLE = "DHETCD_LAB_ETCD"  # the version for the classes that name none
+SWITCHES_VARIABLE = "DHETCD_LAB_SWITCHES"  # NAME=VALUE words, for the classes that do not set those switches
 
 
 class UsageError(Exception):

@@ -10,7 +10,7 @@ import signal
 import sys
 import time
 
-from dhlab import CannotRun, Lab, LabError, etcd, paths, preconditions
+from dhlab import CannotRun, Lab, LabError, etcd, paths, preconditions, switches
 from dhlab.run import run
 
 from . import catalog, draw, report
@@ -29,6 +29,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--seed", type=int, help="draws the rotation (default: what tests/seed prints)")
     parser.add_argument("--all", action="store_true", help="run every test")
     parser.add_argument("--etcd", choices=etcd.VERSIONS, help="for the chosen classes that name no version themselves")
+    parser.add_argument("--switch", action="append", default=[], metavar="NAME=VALUE",
+                        choices=[f"{name}={value}" for name, row in switches.SWITCHES.items() for value in row[0]],
+                        help="for the chosen classes that do not set this switch themselves")
     parser.add_argument("--list", action="store_true", help="print the tests that would run, and run none")
     parser.add_argument("--prepare", action="store_true", help="unpack and compile what the tests need, and run none")
     parser.add_argument("--jobs", type=int, default=draw.LABS, help=f"labs at a time ({draw.LABS})")
@@ -123,6 +126,7 @@ def work(args: argparse.Namespace) -> int:
     os.environ["DHETCD_SEED"] = str(args.seed)  # for tests that draw something themselves
     if args.etcd:
         os.environ[catalog.ETCD_VARIABLE] = args.etcd
+    os.environ[catalog.SWITCHES_VARIABLE] = " ".join(args.switch)
     classes = catalog.load(TESTS)
     chosen, how = choose(classes, args)
     if args.list:

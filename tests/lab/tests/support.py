@@ -154,6 +154,8 @@ class LabCase(unittest.TestCase):
     def new_lab(cls):
         prefix = os.environ.get("DHETCD_LAB_PREFIX", "")  # two checkouts may run the same class at once
         options = {"etcd_version": os.environ.get("DHETCD_LAB_ETCD"), **cls.lab_options}  # see run-tests --etcd
+        switches = dict(word.split("=") for word in os.environ.get("DHETCD_LAB_SWITCHES", "").split())
+        options["switches"] = {**switches, **options.get("switches", {})}
         cls.lab = Lab(name=(prefix + cls.__name__.lower())[:31], replace=True, thrifty=True, **options)
         cls.lab.up()
 
