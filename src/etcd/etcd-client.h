@@ -164,10 +164,10 @@ typedef struct EtcdMetrics {
 } EtcdMetrics;
 /* Reads ENDPOINT/metrics. -EPROTO or -ENODATA where the member serves its metrics elsewhere. */
 int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, Error **reterr) _must_check_;
-/* Reads "etcd_server_has_leader" from ENDPOINT/metrics, which needs neither token nor quorum: 1, 0, -ENODATA. */
-int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
-/* Reads "etcd_server_is_learner" from ENDPOINT/metrics: 1, 0, -ENODATA where it is not there (before 3.4). */
-int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
+
+/* These return 1 or 0, as the member itself sees it. They need neither a login nor a quorum. */
+int etcd_has_leader(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
+int etcd_is_learner(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
 /* Logs in at this endpoint, anew. Returns 0 also where authentication is off. */
 int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;

@@ -243,6 +243,7 @@ int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, co
                 .deadline = q->deadline,
                 .idle = q->idle,
                 .fresh = q->changes_cluster,
+                .needs_leader = q->needs_leader,
                 .cancel_fd = c->cancel_fd,
                 .on_message = q->on_message,
                 .userdata = q->userdata,

@@ -49,6 +49,7 @@ typedef struct EtcdRequest {
         const ProtobufCMessage *message;
         EtcdLogin login;
         bool changes_cluster; /* must not be sent twice unseen */
+        bool needs_leader;    /* as in GrpcCall */
         uint64_t deadline;
         uint64_t idle; /* as in GrpcCall: > 0 makes it a stream */
         GrpcOnMessage on_message;

@@ -432,26 +432,6 @@ static int find_metric(const char *text, const char *endpoint, const char *name,
         return fail(reterr, -ENODATA, "/metrics at %s: %s was not found", endpoint, name);
 }
 
-/* A gauge that is 0 or 1. */
-static int read_flag(EtcdClient *c, const char *endpoint, const char *name, uint64_t timeout, Error **reterr) {
-        _cleanup_free_ char *text = NULL;
-        double value;
-        int r;
-
-        r = read_metrics(c, endpoint, timeout, &text, reterr);
-        if (r >= 0)
-                r = find_metric(text, endpoint, name, &value, reterr);
-        return r < 0 ? r : value != 0;
-}
-
-int etcd_is_learner_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
-        return read_flag(c, endpoint, "etcd_server_is_learner", timeout, reterr);
-}
-
-int etcd_has_leader_metric(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
-        return read_flag(c, endpoint, "etcd_server_has_leader", timeout, reterr);
-}
-
 /* The lines are etcd_network_active_peers{Local="ID",Remote="ID"} 0 or 1. */
 static void find_active_peers(const char *text, EtcdMetrics *metrics) {
         static const char name[] = "\netcd_network_active_peers{";

@@ -15,7 +15,9 @@ typedef struct Row {
 /* The first row that fits wins: texts before codes, longer texts before those they contain. etcd sends some of these
  * with different codes from version to version, so the text alone decides wherever it is specific. */
 static const Row rows[] = {
-        { ANY_CODE, "not supported for learner", { -EOPNOTSUPP, "a learner does not serve this call" } },
+        { ANY_CODE,
+          "not supported for learner",
+          { -EOPNOTSUPP, "a learner does not serve this call", .learner = true } },
         { ANY_CODE,
           "authentication is not enabled",
           { -EOPNOTSUPP, "authentication is disabled in this cluster", .auth_off = true } },
@@ -40,7 +42,7 @@ static const Row rows[] = {
         { ANY_CODE,
           "unhealthy cluster",
           { -EHOSTDOWN, "a member is down, or was connected less than 5 s ago; try again, or check its unit" } },
-        { ANY_CODE, "no leader", { -EHOSTDOWN, "the cluster has no leader" } },
+        { ANY_CODE, "no leader", { -EHOSTDOWN, "the cluster has no leader", .no_leader = true } },
         { ANY_CODE, "leader changed", { -EHOSTDOWN, "the leader changed during the request" } },
         { ANY_CODE, "server stopped", { -EHOSTDOWN, "the member is stopping" } },
         { ANY_CODE, "raft proposal dropped", { -EHOSTDOWN, "the cluster has no leader" } },

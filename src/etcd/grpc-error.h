@@ -30,6 +30,8 @@ typedef struct GrpcError {
         const char *sentence; /* without endpoint and call */
         bool login;           /* a new token may help */
         bool auth_off;        /* the cluster has authentication off */
+        bool no_leader;       /* the member knows no leader */
+        bool learner;         /* the member is a learner */
 } GrpcError;
 
 /* Maps a gRPC status to an error. Never returns NULL; the errno is always negative, even for status 0, which callers

@@ -71,6 +71,11 @@ static int call_headers(const GrpcCall *call, struct curl_slist **ret) {
                 if (r < 0)
                         return r;
         }
+        if (call->needs_leader) {
+                r = add_header(&list, "hasleader: true");
+                if (r < 0)
+                        return r;
+        }
         if (call->token) {
                 r = add_token(&list, call->token);
                 if (r < 0)

@@ -48,6 +48,7 @@ typedef struct GrpcCall {
         uint64_t deadline; /* CLOCK_BOOTTIME; for a stream: of the first message */
         uint64_t idle;     /* 0: one message is awaited; else a stream, and this the time from message to message */
         bool fresh;        /* on a new connection: libcurl silently repeats a request that fails on a used one */
+        bool needs_leader; /* a member without a leader refuses the call at once */
         int cancel_fd;     /* -1: none */
         GrpcOnMessage on_message;
         void *userdata;

@@ -202,7 +202,7 @@ static int try_list(const Inspector *in, const char *endpoint, ListSource source
         return 1;
 }
 
-/* Asks the endpoints for a quorum's list. With `ret_alive` those are passed over whose metrics show that they have
+/* Asks the endpoints for a quorum's list. With `ret_alive` those are passed over which report that they have
  * none, and those that answer are returned. */
 static int find_list_of_quorum(const Inspector *in, char *const *endpoints, uint64_t cluster_id, ViewCluster *c,
                                char ***ret_alive) {

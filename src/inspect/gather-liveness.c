@@ -10,9 +10,10 @@
 #define ROUNDS 4U
 #define ROUND_PAUSE (2 * USEC_PER_SEC) /* an election takes one second, and two in a bad network */
 
-/* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. */
+/* The peer port asks for a certificate that the worker does not have, and so shows that the member is there. Any
+ * HTTP request would do; the peer port has no metrics. */
 bool inspect_peer_answers(const Inspector *in, const char *peer_url) {
-        int r = etcd_has_leader_metric(in->etcd, peer_url, LIVENESS_TIMEOUT, NULL);
+        int r = etcd_metrics(in->etcd, peer_url, LIVENESS_TIMEOUT, &(EtcdMetrics){}, NULL);
 
         return r >= 0 || !etcd_error_is_transient(r) || r == -ECONNRESET;
 }
@@ -22,7 +23,7 @@ int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, Err
         int r;
 
         *ret = SIGN_UNKNOWN;
-        r = etcd_has_leader_metric(in->etcd, endpoint, LIVENESS_TIMEOUT, &why);
+        r = etcd_has_leader(in->etcd, endpoint, LIVENESS_TIMEOUT, &why);
         if (r == -ECANCELED || etcd_error_is_transient(r))
                 return fail_with(reterr, r, why);
         if (r >= 0)

@@ -57,7 +57,7 @@ int view_take_list(View *v, EtcdMembers *list) _must_check_;
 /* Returns whether a member answers at its peer URL, and so is alive even if clients get no answer. */
 bool inspect_peer_answers(const Inspector *in, const char *peer_url);
 
-/* Reads from an endpoint's metrics whether its member knows a leader. Returns an error of etcd-client.h only if nothing
+/* Queries an endpoint whether its member knows a leader. Returns an error of etcd-client.h only if nothing
  * answers there. */
 int inspect_sign(const Inspector *in, const char *endpoint, MemberSign *ret, Error **reterr) _must_check_;
 

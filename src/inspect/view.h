@@ -23,7 +23,7 @@ typedef enum MemberHealth {
         MEMBER_HEALTHY,
 } MemberHealth;
 
-/* What a member's metrics say. They need no login, and so no quorum. */
+/* What a member reports without a login, and so without a quorum. */
 typedef enum MemberSign { SIGN_UNKNOWN, SIGN_NO_LEADER, SIGN_LEADER } MemberSign;
 
 typedef enum MemberData {

@@ -196,9 +196,9 @@ static int call(EtcdClient *c, char letter, Error **reterr) {
         case 'S':
                 return take_snapshot(c, reterr);
         case 'L':
-                return etcd_is_learner_metric(c, ENDPOINT, TIMEOUT, reterr);
+                return etcd_is_learner(c, ENDPOINT, TIMEOUT, reterr);
         default:
-                return etcd_has_leader_metric(c, ENDPOINT, TIMEOUT, reterr);
+                return etcd_has_leader(c, ENDPOINT, TIMEOUT, reterr);
         }
 }
 

@@ -141,7 +141,7 @@ static void test_auth_off(EtcdClient *nobody, EtcdClient *root) {
         CHECK_CALL(member_count(nobody, first.endpoint, &why), 1);
         CHECK_CALL(member_count(root, first.endpoint, &why), 1); /* a user is no hindrance */
         CHECK_CALL(etcd_put_and_read(root, first.endpoint, "a", "b", PATIENCE, &why), 0);
-        CHECK_CALL(etcd_is_learner_metric(root, first.endpoint, PATIENCE, &why), 0);
+        CHECK_CALL(etcd_is_learner(root, first.endpoint, PATIENCE, &why), 0);
         CHECK_CALL(member_count(nobody, "http://127.0.0.1:1", &why), -EINVAL);
         CHECK_CALL(member_count(nobody, "https://localhost:1", &why), -ECONNREFUSED);
         CHECK_CALL(member_count(nobody, "https://user@localhost:1", &why), -EINVAL);
@@ -164,7 +164,7 @@ static void test_auth_on(EtcdClient *nobody, EtcdClient *root) {
         CHECK_CALL(etcd_put_and_read(plain, first.endpoint, "a", "d", PATIENCE, &why), -EACCES);
         CHECK_CALL(status_of(root, first.endpoint, NULL, &why), 0);
         CHECK_CALL(status_of(plain, first.endpoint, NULL, &why), 0);
-        CHECK_CALL(etcd_is_learner_metric(nobody, first.endpoint, PATIENCE, &why), 0);
+        CHECK_CALL(etcd_is_learner(nobody, first.endpoint, PATIENCE, &why), 0);
 }
 
 static void test_calls(EtcdClient *root) {
@@ -189,7 +189,7 @@ static void test_calls(EtcdClient *root) {
                 CHECK_CALL(status_of(root, first.endpoint, NULL, &why), 0);
                 CHECK_CALL(etcd_put_and_read(root, first.endpoint, "a", "b", PATIENCE, &why), 0);
         }
-        CHECK_CALL(etcd_is_learner_metric(root, first.endpoint, PATIENCE, &why), 0);
+        CHECK_CALL(etcd_is_learner(root, first.endpoint, PATIENCE, &why), 0);
         CHECK(connection_to(first.port) == port);
 }
 
@@ -253,7 +253,7 @@ static void test_learner(EtcdClient *root) {
         write_config(&second, cluster, "existing", false);
         start_node(&second);
         await_ready(root, &second);
-        CHECK_CALL(etcd_is_learner_metric(root, second.endpoint, PATIENCE, &why), 1);
+        CHECK_CALL(etcd_is_learner(root, second.endpoint, PATIENCE, &why), 1);
         CHECK_CALL(status_of(root, second.endpoint, &s, &why), 0);
         CHECK(s.learner && s.member_id == id && s.leader == id_of(root, &first));
 
@@ -286,12 +286,12 @@ static void test_learner(EtcdClient *root) {
         }
         CHECK(r == 0);
         /* The new voter learns of its promotion a moment after the leader answered. */
-        while (etcd_is_learner_metric(root, second.endpoint, PATIENCE, NULL) != 0) {
+        while (etcd_is_learner(root, second.endpoint, PATIENCE, NULL) != 0) {
                 CHECK(now_boot() <= end);
                 sleep_msec(20);
         }
         CHECK_CALL(etcd_put_and_read(root, second.endpoint, "a", "two", PATIENCE, &why), 0);
-        CHECK_CALL(etcd_is_learner_metric(root, second.endpoint, PATIENCE, &why), 0);
+        CHECK_CALL(etcd_is_learner(root, second.endpoint, PATIENCE, &why), 0);
         CHECK_CALL(etcd_member_list(root, second.endpoint, true, PATIENCE, &m, &why), 0);
         CHECK(!etcd_members_find_id(m, id)->learner && streq(etcd_members_find_id(m, id)->name, second.name));
         CHECK(streq(etcd_members_find_id(m, id)->client_urls[0], second.endpoint));
@@ -531,7 +531,7 @@ static void test_urls(EtcdClient *root) {
         start = now_boot();
         CHECK_CALL(status_of(root, wrong, &s, &why), -EHOSTUNREACH);
         CHECK(now_boot() - start < PATIENCE);
-        CHECK_CALL(etcd_has_leader_metric(root, right, PATIENCE, &why), 1);
+        CHECK_CALL(etcd_has_leader(root, right, PATIENCE, &why), 1);
 }
 
 /* A key that is deleted later was there all the same; in other data it never was. */

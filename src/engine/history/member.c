@@ -43,10 +43,10 @@ int peer_has_quorum(Exchange *x, const Peer *p) {
         if (!url || !exchange_open_etcd(x))
                 return -ENOMEM;
 
-        r = etcd_has_leader_metric(x->work->etcd, url, LIVENESS_TIMEOUT, NULL);
+        r = etcd_has_leader(x->work->etcd, url, LIVENESS_TIMEOUT, NULL);
         if (r <= 0)
                 return r;
-        return etcd_is_learner_metric(x->work->etcd, url, LIVENESS_TIMEOUT, NULL) <= 0;
+        return etcd_is_learner(x->work->etcd, url, LIVENESS_TIMEOUT, NULL) <= 0;
 }
 
 uint64_t peer_etcd_cluster(Exchange *x, const Peer *p) {

@@ -10,11 +10,11 @@
 
 #define STUCK_BUDGETS 12U /* an hour by default */
 
-/* The metrics need no login. A restored member has another ID than the roster has. */
+/* This query needs no login. A restored member has another ID than the roster has. */
 static bool has_leader(Work *w, const Host *h) {
         _cleanup_free_ char *endpoint = h->client_url ? strndup(h->client_url, strcspn(h->client_url, "#")) : NULL;
 
-        return endpoint && w->etcd && etcd_has_leader_metric(w->etcd, endpoint, LIVENESS_TIMEOUT, NULL) > 0;
+        return endpoint && w->etcd && etcd_has_leader(w->etcd, endpoint, LIVENESS_TIMEOUT, NULL) > 0;
 }
 
 static bool lacks_quorum(Work *w) {

@@ -108,7 +108,7 @@ static int promote_prove(void *world, Error **reterr) {
         r = cluster_wait_caught_up(w, new, w->config->step_timeout_usec, reterr);
         if (r < 0)
                 return r;
-        r = etcd_is_learner_metric(w->etcd, new->client_url, ETCD_TIMEOUT, reterr);
+        r = etcd_is_learner(w->etcd, new->client_url, ETCD_TIMEOUT, reterr);
         if (r != 0)
                 return r < 0 ? r : fail(reterr, -EUCLEAN, "%s still reports that it is a learner", new->client_url);
 
