@@ -103,8 +103,8 @@ static int on_status(const uint8_t *data, size_t size, void *userdata) {
         return r;
 }
 
-/* Where listen-client-http-urls is set, the other URLs have no metrics. Newer versions of etcd answer only to who has
- * logged in, which nobody has yet: then 0, and *ret_id is left alone. */
+/* Where listen-client-http-urls is set, the other URLs have no metrics. Newer versions of etcd require a login for
+ * their status. Until the client has a valid token, this returns 0 and leaves *ret_id unchanged. */
 static int read_id_from_status(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *ret_id, Error **reterr) {
         Pb__StatusRequest request = PB__STATUS_REQUEST__INIT;
         EtcdRequest q = {
@@ -122,6 +122,11 @@ static int read_id_from_status(EtcdClient *c, const char *url, uint64_t deadline
         if (r >= 0 || !refused)
                 return r;
         grpc_clear_error(reterr);
+
+        /* A member without a leader might wait until the deadline to validate the token. */
+        q.needs_leader = true;
+        if (c->token)
+                (void) (etcd_request_once(c, &q, c->token, &refused, &messages, NULL) < 0);
         return 0;
 }
 
@@ -147,13 +152,17 @@ static int read_id(EtcdClient *c, const char *url, uint64_t deadline, uint64_t *
         return 0;
 }
 
-/* 0: it does; what answers as another member is not reached there. */
+/* Returns 1 if the member answers at this URL, 0 if an unidentified member does, and an error for another member. */
 static int answers_as(EtcdClient *c, const char *url, uint64_t id, uint64_t deadline, Error **reterr) {
-        uint64_t other = id;
+        uint64_t other = 0;
         int r = read_id(c, url, deadline, &other, reterr);
 
-        if (r < 0 || id == 0 || other == id)
+        if (r < 0)
                 return r;
+        if (id == 0 || other == id)
+                return 1;
+        if (other == 0)
+                return 0;
         return fail(reterr, -EHOSTUNREACH, "%s: member %" PRIx64 " answers at this URL, not %" PRIx64, url, other, id);
 }
 
@@ -176,7 +185,7 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **re
                 if (r >= 0) {
                         memmove(route->urls + 1, route->urls, i * sizeof(char *));
                         route->urls[0] = url;
-                        route->found = true;
+                        route->found = r > 0; /* otherwise the next call searches again, perhaps with a token */
                         return 0;
                 }
                 if (r == -ECANCELED || r == -ENOMEM)
