@@ -522,7 +522,7 @@ int inspect_metrics(const Inspector *in, View *v) {
                 if (!member_works(m))
                         continue;
 
-                /* A member may serve its metrics on another port. An alarm then shows a full database. */
+                /* A member may serve its metrics on another port. */
                 r = etcd_metrics(in->etcd, m->endpoint, in->timeout, &m->metrics, NULL);
                 if (is_fatal(r))
                         return r;

@@ -277,6 +277,12 @@ bool view_quorum_is_lost(const View *v) {
         return !view_majority_is_alive(v);
 }
 
+uint64_t member_quota(const ViewMember *m, const HostFacts *facts) {
+        if (m->has_metrics)
+                return m->metrics.quota ?: UINT64_MAX;
+        return facts ? host_facts_quota(facts) : UINT64_MAX;
+}
+
 uint64_t view_db_size(const View *v) {
         uint64_t size = 0;
 

@@ -282,3 +282,7 @@ Error *view_explain_alarms(const View *v, bool by_address);
 
 /* The status borrows nothing from the view. */
 int view_cluster_status(const View *v, ClusterStatus *ret) _must_check_;
+
+/* Returns the size at which a member raises NOSPACE, from its metrics or else from its config.yaml. Returns UINT64_MAX
+ * if there is no limit, or if neither is known. `facts` may be NULL. */
+uint64_t member_quota(const ViewMember *m, const HostFacts *facts);

@@ -118,6 +118,7 @@ static int set_config(const Call *c, const char *text, size_t size, const Config
                 { .key = "force-new-cluster", .value = has_data(c) ? "true" : NULL, .plain = true },
                 { .key = "log-outputs", .json = outputs },
                 { .key = "enable-log-rotation" },
+                { .key = "listen-client-http-urls" }, /* the quota is read from the metrics of the client port */
                 { .key = "unsafe-no-fsync", .value = "true", .plain = true }, /* the copy never reaches the disk */
         };
         r = config_yaml_edit(text, size, edits, ELEMENTSOF(edits), &edited, &size, reterr);

@@ -174,14 +174,15 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
 }
 
 void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
+        uint64_t quota = member_quota(m, facts);
         Finding *f;
 
-        if (!m->has_metrics || m->metrics.quota == 0 || m->metrics.size <= m->metrics.quota / 10 * 9)
+        if (!member_works(m) || m->status.db_size <= quota / 10 * 9)
                 return;
 
         f = finding_add(e, m->address, NULL,
                         "the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64 " MiB",
-                        m->metrics.size / MIB, m->metrics.quota / MIB);
+                        m->status.db_size / MIB, quota / MIB);
         finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history; or raise quota-backend-bytes");
         if (f)
                 finding_message(f,

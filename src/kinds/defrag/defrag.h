@@ -22,9 +22,6 @@ typedef struct DefragNotes {
 } DefragNotes;
 DECLARE_RECORD_PART(DefragNotes, defrag_notes);
 
-/* Returns the size at which a member raises NOSPACE. `facts` count where the member serves no metrics. */
-uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts);
-
 /* For Plan.missing. Each returns a sentence or NULL; the caller frees it. */
 Error *compact_missing(Work *w);
 Error *disarm_missing(Work *w);

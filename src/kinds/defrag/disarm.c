@@ -48,7 +48,7 @@ static int find_cause(const Work *w, const View *v, Error **ret) {
                         return 1;
                 }
 
-                quota = defrag_quota(m, &h->facts);
+                quota = member_quota(m, &h->facts);
                 if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
                         *ret = error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
                                          " MiB. %s: %s",

@@ -17,12 +17,6 @@
 #define ROOM_MARGIN (16 * MIB)
 #define LITTLE_GAIN "no member would gain a tenth of its database and 16 MiB"
 
-uint64_t defrag_quota(const ViewMember *m, const HostFacts *facts) {
-        if (m->has_metrics)
-                return m->metrics.quota ?: UINT64_MAX;
-        return host_facts_quota(facts);
-}
-
 static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
 
@@ -55,7 +49,7 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
 static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
         uint64_t size = m->status.db_size, used = m->status.db_size_in_use;
 
-        if (w->request->force || OPTIONS(w, defrag_options).compact || !fits_quota(size, defrag_quota(m, &h->facts)))
+        if (w->request->force || OPTIONS(w, defrag_options).compact || !fits_quota(size, member_quota(m, &h->facts)))
                 return true;
         return size >= used + GAIN_MIN && size - used >= size / 10;
 }
@@ -83,7 +77,7 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
 }
 
 static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
-        uint64_t quota = defrag_quota(m, &h->facts);
+        uint64_t quota = member_quota(m, &h->facts);
 
         if (!OPTIONS(w, defrag_options).compact && !fits_quota(m->status.db_size_in_use, quota))
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
