@@ -48,7 +48,7 @@ unsigned forecast_stop_seconds(const Work *w) {
         bool waits = !w->stops_at_once;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                waits = waits || json_object_get(h->facts.config.all_settings, "listen-client-http-urls");
+                waits = waits || json_object_get(h->facts.outline, "listen-client-http-urls");
         return STOP_SECONDS + (waits ? forecast_request_timeout(w) : 0);
 }
 

@@ -132,7 +132,7 @@ static void test_a_port_for_grpc_alone_makes_every_version_wait(void **state) {
         _cleanup_json_ json_t *settings = json_pack("{ss}", "listen-client-http-urls", "https://10.9.0.1:2381");
         _cleanup_(work_freep) Work *w = make_job_on("add", 1, "3.5.16", 0);
 
-        w->roster.hosts[0].facts.config.all_settings = settings;
+        w->roster.hosts[0].facts.outline = settings;
         assert_int_equal(forecast_pause_seconds(w), 11);
 }
 
