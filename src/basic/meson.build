@@ -11,6 +11,7 @@ basic_sources = files(
   'firewall.c',
   'fs.c',
   'json-file.c',
+  'listen-urls.c',
   'node-name.c',
   'pool.c',
   'problem.c',

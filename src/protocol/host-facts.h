@@ -85,6 +85,7 @@ typedef struct HostFacts {
         int64_t time_usec; /* its clock; CLOCK_REALTIME */
         char *const *addresses;
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
+        char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */
         char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
         struct { /* where [backup] Directory= is set; else NULL */

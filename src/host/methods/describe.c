@@ -35,6 +35,7 @@
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/etcd-account.h"
+#include "host/listeners.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
 #include "host/settings.h"
@@ -43,7 +44,6 @@
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
-#define PROC_NET_SIZE_MAX (8U * 1024U * 1024U)
 #define DIRECTORIES_MAX 256U
 
 /* ---- the machine ---- */
@@ -58,55 +58,6 @@ static void add_identity(HostFacts *facts) {
         if (sd_id128_get_boot(&id) >= 0)
                 facts->boot_id = pool_text(&facts->pool, sd_id128_to_string(id, text));
         facts->time_usec = (int64_t) now_real();
-}
-
-/* "  0: 0100007F:094B 00000000:0000 0A …": local address and port, remote ones, state; 0A is LISTEN. */
-static bool listens(const char *table, unsigned port) {
-        for (const char *line = strchr(table, '\n'); line; line = strchr(line + 1, '\n')) {
-                unsigned local, state;
-
-                if (sscanf(line + 1, " %*u: %*[0-9A-Fa-f]:%x %*[0-9A-Fa-f]:%*x %x", &local, &state) == 2 &&
-                    local == port && state == 0x0a)
-                        return true;
-        }
-        return false;
-}
-
-/* /proc files have no size, so read_file() does not read them. */
-static char *read_proc(const char *path) {
-        _cleanup_(fclosep) FILE *f = fopen(path, "re");
-        _cleanup_free_ char *text = NULL;
-        size_t size = 0, n = 0;
-
-        while (f && n < PROC_NET_SIZE_MAX) {
-                size_t got;
-
-                if (n + 4096 >= size) {
-                        char *grown = realloc(text, size = size * 2 + 16384);
-
-                        if (!grown)
-                                return NULL;
-                        text = grown;
-                }
-                got = fread(text + n, 1, 4096, f);
-                if (got == 0)
-                        break;
-                n += got;
-        }
-        if (text)
-                text[n] = '\0';
-        return TAKE_PTR(text);
-}
-
-static json_t *listening(void) {
-        static const unsigned ports[] = { DH_ETCD_CLIENT_PORT, DH_ETCD_PEER_PORT, SCRATCH_CLIENT_PORTS };
-        _cleanup_free_ char *four = read_proc("/proc/self/net/tcp"), *six = read_proc("/proc/self/net/tcp6");
-        json_t *list = json_array();
-
-        for (size_t i = 0; i < ELEMENTSOF(ports); i++)
-                if (listens(four ?: "", ports[i]) || listens(six ?: "", ports[i]))
-                        (void) json_array_append_new(list, json_integer(ports[i]));
-        return list;
 }
 
 /* Returns the free space of the file system that the path is on, or would be; -1 if that cannot be found out. */
@@ -618,7 +569,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         next_boot_add_facts(c->bus, ret);
         ret->firewall = find_firewall(c->bus);
         ret->package_digest = package_digest(&ret->pool);
-        ret->listening = pool_take_json(&ret->pool, listening());
+        listeners_add_facts(ret);
         add_lock(ret);
         add_backup_directory(ret);
         return add_history(ret);

@@ -5,6 +5,8 @@
 #include <arpa/inet.h>
 
 #include "basic/advice.h"
+#include "basic/listen-urls.h"
+#include "deephaven/yaml/config-settings.h"
 #include "subjects.h"
 #include "systemd/stopped-member.h"
 
@@ -297,12 +299,64 @@ void check_other_etcd(Examiner *e, const ViewHost *h) {
         finding_command(f, h->address, "systemctl disable --now %s", unit);
 }
 
+static bool was_member(const ViewHost *h) {
+        return h->role == ROLE_MEMBER || h->role == ROLE_LEAVING;
+}
+
+static bool members_agree_on(const View *v, const char *key, const json_t *value) {
+        FOREACH_VIEW_HOST (h, v)
+                if (was_member(h) && !json_equal(value, json_object_get(h->facts.outline, key)))
+                        return false;
+        return true;
+}
+
+/* Returns the first port of these URLs that is in use on the host, or 0. */
+static uint16_t find_taken_port(const HostFacts *facts, const char *urls) {
+        ListenUrl wanted, open;
+
+        while (listen_urls_next(&urls, &wanted))
+                STRV_FOREACH (listener, facts->listeners)
+                        if (listen_urls_next(&(const char *){ *listener }, &open) &&
+                            listen_url_is_taken(&wanted, &open))
+                                return wanted.port;
+        return 0;
+}
+
+static Phrase *advise_on_port(const ViewHost *h, uint16_t port) {
+        return advise_on(h->address, "To find the process, run", "ss -lptn 'sport = :%u'", port);
+}
+
+/* A new node gets each listen-*-urls setting on which all members agree. */
+static void check_copied_listeners(Examiner *e, const ViewHost *node) {
+        const json_t *outline = NULL;
+        const char *key;
+        json_t *value;
+
+        FOREACH_VIEW_HOST (h, e->view)
+                if (was_member(h))
+                        outline = h->facts.outline;
+
+        json_object_foreach ((json_t *) outline, key, value) {
+                _cleanup_free_ char *urls = config_listen_urls_for(key, json_string_value(value) ?: "", node->address);
+                uint16_t port = find_taken_port(&node->facts, urls);
+
+                if (port != 0 && members_agree_on(e->view, key, value))
+                        finding_add(e, node->address, NULL,
+                                    "port %u is already in use, and etcd needs it for the members' setting %s. %s",
+                                    port, key, advise_on_port(node, port));
+        }
+}
+
 void check_port_in_use(Examiner *e, const ViewHost *h) {
         uint16_t port = host_facts_listens(&h->facts, DH_ETCD_CLIENT_PORT) ? DH_ETCD_CLIENT_PORT : DH_ETCD_PEER_PORT;
 
-        if (h->role == ROLE_JOINING && host_facts_listens(&h->facts, port) && !unit_is_active(&h->facts))
-                finding_add(e, h->address, NULL, "port %u is already in use. %s", port,
-                            advise_on(h->address, "To find the process, run", "ss -lptn 'sport = :%u'", port));
+        if (h->role != ROLE_JOINING || unit_is_active(&h->facts))
+                return;
+
+        if (host_facts_listens(&h->facts, port))
+                finding_add(e, h->address, NULL, "port %u is already in use. %s", port, advise_on_port(h, port));
+        else
+                check_copied_listeners(e, h);
 }
 
 /* ---- the next boot ---- */
