@@ -3,7 +3,9 @@
 #include "member-stop.h"
 
 #include "basic/advice.h"
+#include "basic/listen-urls.h"
 #include "basic/names.h"
+#include "deephaven/yaml/config-settings.h"
 #include "forecast.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
@@ -41,11 +43,34 @@ void member_check_dependents(Work *w) {
                                            h->address, *unit, shell_word(*unit, "UNIT"));
 }
 
+/* Reads a member's metrics at its client port, or else at the first of its HTTP URLs that this host may reach. */
+static bool read_member_metrics(Work *w, const ViewMember *m, EtcdMetrics *ret) {
+        static const char key[] = "listen-client-http-urls";
+        const Host *h = work_find_host(w, m->address);
+        _cleanup_free_ char *urls = NULL;
+        ListenUrl url;
+
+        if (etcd_metrics(w->etcd, m->endpoint, ETCD_TIMEOUT, ret, NULL) >= 0)
+                return true;
+        if (!h)
+                return false;
+
+        urls = config_listen_urls_for(key, json_get_string(h->facts.outline, key) ?: "", h->address);
+        for (const char *rest = urls; listen_urls_next(&rest, &url);) {
+                const char *address = listen_url_is_wildcard(&url) ? h->address : url.address;
+                _cleanup_free_ char *endpoint = address_url(address, url.port);
+
+                if (endpoint && url.tls && (h->this_host || streq(address, h->address)))
+                        return etcd_metrics(w->etcd, endpoint, LIVENESS_TIMEOUT, ret, NULL) >= 0;
+        }
+        return false;
+}
+
 /* Returns NULL for a member that does not run. A status may need a login, and so a quorum; the metrics need neither. */
 static const char *version_of_member(Work *w, const ViewMember *m, EtcdMetrics *buffer) {
         if (m && m->health > MEMBER_OTHER)
                 return m->status.version;
-        if (!m || !member_runs_without_status(m) || etcd_metrics(w->etcd, m->endpoint, ETCD_TIMEOUT, buffer, NULL) < 0)
+        if (!m || !member_runs_without_status(m) || !read_member_metrics(w, m, buffer))
                 return NULL;
         return buffer->version[0] ? buffer->version : NULL;
 }
@@ -56,12 +81,18 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = h->facts.unit.program };
         const ViewHost *seen = view_host(v, h->address);
         const SurveyAnswer *answer = seen ? &seen->survey : &survey;
+        const ViewMember *member = view_member_at(v, h->address);
         const char *running, *installed;
         EtcdMetrics metrics;
 
-        running = version_of_member(w, view_member_at(v, h->address), &metrics);
+        running = version_of_member(w, member, &metrics);
         FOREACH_VIEW_MEMBER (m, v)
                 running = running ?: version_of_member(w, m, &metrics);
+        if (!running && member && member_runs_without_status(member))
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                           "%s: The running etcd does not report its version, so it was not compared with the "
+                           "installed one",
+                           h->address);
         if (!running)
                 return 0;
 
