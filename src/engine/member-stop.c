@@ -9,6 +9,7 @@
 #include "forecast.h"
 #include "inspect/checks/check.h"
 #include "inspect/hazards.h"
+#include "inspect/installed-etcd.h"
 
 void member_announce_dependents(Work *w) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
@@ -78,7 +79,7 @@ static const char *version_of_member(Work *w, const ViewMember *m, EtcdMetrics *
 static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
         _cleanup_free_ Error *why = NULL;
-        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = h->facts.unit.program };
+        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(&h->facts) };
         const ViewHost *seen = view_host(v, h->address);
         const SurveyAnswer *answer = seen ? &seen->survey : &survey;
         const ViewMember *member = view_member_at(v, h->address);
@@ -101,6 +102,8 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
                 answer = &survey;
                 if (host_survey(h->client, /* job= */ NULL, &request, &survey, &why) == -ECANCELED)
                         return -ECANCELED;
+
+                (void) installed_etcd_reject_guess(&h->facts, running, &survey);
         }
 
         installed = answer->etcd.version;
@@ -127,13 +130,13 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
                         "Install etcd %s again, or finish the upgrade yourself. If members were added before 3.5.20, "
                         "first " WAY_TO_3_6 ", or etcd may exit with \"too many learner members\"; %s",
                         h->address, SHORT(installed), running, running,
-                        advise_on(h->address, "see", "%s --version", SHELL_QUOTED(h->facts.unit.program)));
+                        advise_on(h->address, "see", "%s --version", SHELL_QUOTED(request.etcd)));
 
         return fail(reterr, -EUCLEAN,
                     "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one. "
                     "Install etcd %s again, or restart " DH_ETCD_UNIT " yourself to finish the upgrade; %s",
                     h->address, SHORT(installed), running, running,
-                    advise_on(h->address, "see", "%s --version", SHELL_QUOTED(h->facts.unit.program)));
+                    advise_on(h->address, "see", "%s --version", SHELL_QUOTED(request.etcd)));
 }
 
 int member_refuse_upgrade(Work *w, Examined *x, Error **reterr) {

@@ -9,6 +9,7 @@ host_sources = files(
   'edit-config.c',
   'etc-frame.c',
   'etcd-account.c',
+  'etcd-binary.c',
   'listeners.c',
   'member.c',
   'method.c',

@@ -7,6 +7,7 @@
 #include "basic/error.h"
 #include "basic/threads.h"
 #include "cnf-compare.h"
+#include "installed-etcd.h"
 #include "rejection.h"
 
 typedef struct Survey {
@@ -164,17 +165,6 @@ static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, 
         return 0;
 }
 
-/* A new node has no unit yet. The vendor's script will make it the same one as on the members. */
-static const char *etcd_program(const View *v, const ViewHost *node) {
-        if (node->facts.unit.program)
-                return node->facts.unit.program;
-
-        FOREACH_VIEW_HOST (h, v)
-                if (h->facts.unit.program && view_member_at(v, h->address))
-                        return h->facts.unit.program;
-        return NULL;
-}
-
 static const char *etcd_account(const View *v, const ViewHost *node) {
         if (node->facts.unit.user)
                 return node->facts.unit.user;
@@ -209,10 +199,10 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, Er
         int r;
 
         if (waits || is_in_scratch_cluster(s->view, host->address)) {
-                request.etcd = etcd_program(s->view, host);
+                request.etcd = host_facts_etcd(&installed_etcd_source(s->view, host)->facts);
                 request.account = etcd_account(s->view, host);
         } else if (s->flags & SURVEY_INSTALLED_ETCD)
-                request.etcd = host->facts.unit.program;
+                request.etcd = host_facts_etcd(&host->facts);
 
         if (s->flags & SURVEY_NEW_NODES)
                 request.syncs = folder_to_time(s->view, host, &request.pool);
@@ -344,5 +334,6 @@ int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags fla
                 if (surveys[i].result < 0)
                         return surveys[i].result;
 
+        installed_etcd_check_guesses(v);
         return gather_journals(hosts, v);
 }

@@ -14,6 +14,7 @@ inspect_sources = files(
   'gather-undo.c',
   'hazards.c',
   'installation.c',
+  'installed-etcd.c',
   'installer-folder.c',
   'rejection.c',
   'running-clients.c',

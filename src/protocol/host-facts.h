@@ -155,6 +155,8 @@ typedef struct HostFacts {
         struct { /* dh-etcd, in systemd's words */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
                 const char *program;              /* that it starts */
+                const char *etcd;                 /* see host_facts_etcd() */
+                bool etcd_guessed;                /* ExecStart= does not name that binary */
                 const char *user;                 /* the name of its User=; NULL: unknown, as from dhetcd 1.2 */
                 bool user_changed;                /* it was started as another user, and still runs */
                 bool job;                         /* one is queued, or under way */
@@ -213,6 +215,12 @@ bool host_facts_data_is_known(const HostFacts *f);
 
 /* Replaces `to` with a copy. */
 int host_facts_copy(const HostFacts *from, HostFacts *to) _must_check_;
+
+/* Returns the path of the etcd binary, or NULL without a unit. dhetcd 1.6 reports only the unit's program, which may be
+ * a wrapper. */
+static inline const char *host_facts_etcd(const HostFacts *f) {
+        return f->unit.etcd ?: f->unit.program;
+}
 
 bool host_facts_listens(const HostFacts *f, uint16_t port);
 

@@ -6,7 +6,7 @@
 DEFINE_RECORD(TrialInput, trial_input,
         FIELD_RECORD(request, try_member_request),
         FIELD(timeout),
-        FIELD(program),
+        FIELD(program, .required = true),
         FIELD(config, .required = true),
         FIELD(user, .required = true),
         FIELD(group),

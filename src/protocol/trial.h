@@ -14,7 +14,7 @@ typedef struct TrialInput {
         TryMemberRequest request;
         uint64_t timeout; /* for the start, and for each question that reads all data */
 
-        const char *program;      /* NULL: the etcd of /usr/local/bin or /usr/bin */
+        const char *program;      /* the etcd binary */
         const char *config;       /* the text of config.yaml */
         const char *user, *group; /* as the unit has them; the group may be NULL */
         char *const *groups, *const *environment;

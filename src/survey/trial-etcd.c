@@ -46,14 +46,10 @@ static int become_etcd(const TrialInput *input, Error **reterr) {
         return 0;
 }
 
-static const char *installed_etcd(void) {
-        return access("/usr/local/bin/etcd", X_OK) >= 0 ? "/usr/local/bin/etcd" : "/usr/bin/etcd";
-}
-
 /* Returns only after a failure. The standard input has root's password, so etcd does not inherit it. */
 static int exec_etcd(const TrialInput *input, int log, Error **reterr) {
         _cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-        const char *program = input->program ?: installed_etcd();
+        const char *program = input->program;
         int r;
 
         if (null < 0 || dup2(null, STDIN_FILENO) < 0 || dup2(log, STDOUT_FILENO) < 0 || dup2(log, STDERR_FILENO) < 0 ||

@@ -15,6 +15,7 @@ void unit_state_done(UnitState *s) {
         free(s->unit_file_state);
         free(s->result);
         free(s->program);
+        strv_free(s->arguments);
         free(s->user);
         free(s->group);
         strv_free(s->groups);
@@ -56,14 +57,23 @@ static int read_program(sd_bus_message *m, UnitState *s) {
                 return r;
 
         while ((r = sd_bus_message_enter_container(m, 'r', "sasbttttuii")) > 0) {
+                _cleanup_strv_ char **arguments = NULL;
                 const char *path;
 
                 r = sd_bus_message_read(m, "s", &path);
                 if (r < 0)
                         return r;
 
-                s->program = s->program ?: strdup(path);
-                r = sd_bus_message_skip(m, "asbttttuii");
+                r = sd_bus_message_read_strv(m, &arguments);
+                if (r < 0)
+                        return r;
+
+                if (!s->program) {
+                        s->program = strdup(path);
+                        s->arguments = TAKE_PTR(arguments);
+                }
+
+                r = sd_bus_message_skip(m, "bttttuii");
                 if (r < 0)
                         return r;
 

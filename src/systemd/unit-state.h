@@ -30,6 +30,7 @@ typedef struct UnitState {
         char *group;           /* its Group=, or "" */
         char **groups;         /* its SupplementaryGroups= */
         char *program;         /* of its first ExecStart=; NULL: it has none */
+        char **arguments;      /* of that command, starting with argv[0] */
         char *type;            /* of a service */
         char **stops;          /* the units to which systemd passes on a stop of this one */
         char **drop_ins;       /* those that systemd has read */

@@ -235,7 +235,7 @@ static int sort_logins(Backup *b, json_t *present, const ProofRequest *request, 
 
 /* The unit of dh-etcd may start a wrapper, which would bring the member's own configuration. */
 static const char *find_etcd(const HostFacts *own) {
-        const char *program = own->unit.program, *name = program ? strrchr(program, '/') : NULL;
+        const char *program = host_facts_etcd(own), *name = program ? strrchr(program, '/') : NULL;
 
         return streq(name, "/etcd") ? program : "etcd";
 }

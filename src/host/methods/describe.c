@@ -35,6 +35,7 @@
 #include "host/after-undo.h"
 #include "host/clients/client-folder.h"
 #include "host/etcd-account.h"
+#include "host/etcd-binary.h"
 #include "host/listeners.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
@@ -508,6 +509,11 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
         facts->unit.unit_file_state = pool_text(&facts->pool, u->unit_file_state);
         facts->unit.invocation_id = pool_text(&facts->pool, u->invocation_id);
         facts->unit.program = pool_text(&facts->pool, u->program);
+        if (u->program) {
+                _cleanup_free_ char *etcd = etcd_binary_find(u, &facts->unit.etcd_guessed);
+
+                facts->unit.etcd = pool_text(&facts->pool, etcd);
+        }
         facts->unit.job = u->job != 0;
         facts->unit.started_usec = (int64_t) u->started_usec;
         if (u->ready_usec > 0)

@@ -21,6 +21,7 @@
 #include "disk/data-path.h"
 #include "host/command.h"
 #include "host/etcd-account.h"
+#include "host/etcd-binary.h"
 #include "protocol/method-files.h"
 #include "protocol/trial.h"
 #include "systemd/unit-state.h"
@@ -131,7 +132,6 @@ static int set_config(const Call *c, const char *text, size_t size, const Config
 
 /* A reinstalled host has no unit yet. */
 static int set_account(const Call *c, const UnitState *unit, TrialInput *input, Error **reterr) {
-        const char *name = unit->program ? strrchr(unit->program, '/') : NULL;
         ServiceAccount etcd;
         int r;
 
@@ -149,8 +149,6 @@ static int set_account(const Call *c, const UnitState *unit, TrialInput *input, 
         input->group = unit->group;
         input->groups = unit->groups;
         input->environment = unit->environment;
-        if (streq(name, "/etcd")) /* a wrapper would bring the real config.yaml */
-                input->program = unit->program;
         return 0;
 }
 
@@ -306,6 +304,11 @@ int try_member_run(const Call *c, json_t **ret, Error **reterr) {
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)
                 return r;
+
+        /* A wrapper is bypassed, because it would use the real config.yaml. */
+        input.program = pool_take(&input.pool, etcd_binary_find(&unit, &(bool){ false }));
+        if (!input.program)
+                return -ENOMEM;
 
         r = set_account(c, &unit, &input, reterr);
         if (r < 0)

@@ -20,7 +20,8 @@ static bool is_as_before(const HostFacts *before, const HostFacts *now) {
                 if (!json_equal(json_object_get(a, keys[i]), json_object_get(b, keys[i])))
                         return false;
         return streq(before->data_directory.path, now->data_directory.path) &&
-               streq(before->unit.program, now->unit.program) && streq(before->unit.user, now->unit.user);
+               streq(before->unit.program, now->unit.program) && streq(host_facts_etcd(before), host_facts_etcd(now)) &&
+               streq(before->unit.user, now->unit.user);
 }
 
 /* Why a member stays stopped. The command starts it only if the job has found nothing against that. */
@@ -30,7 +31,7 @@ typedef struct Obstacle {
 
 /* Returns an empty Obstacle if there is none. `member` has its status from before the installer, or is NULL. */
 static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member) {
-        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = before->unit.program };
+        const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(before) };
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts now = {};
 
