@@ -295,6 +295,7 @@ int examine_run(Work *w, Error **reterr) {
                 identify_cluster,
                 kind->conclude,
                 member_refuse_upgrade,
+                member_refuse_installer,
         };
         _cleanup_(examined_done) Examined x = {};
 
