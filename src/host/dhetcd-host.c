@@ -11,6 +11,7 @@
 #include "basic/string-util.h"
 #include "defrag-copy.h"
 #include "disk/own-address.h"
+#include "host/connections/accept-probe.h"
 #include "host/connections/closer.h"
 #include "host/methods/try-connect.h"
 #include "host/scripts/script.h"
@@ -110,6 +111,8 @@ int main(int argc, char *argv[]) {
                 return script_exec(argv[2], argv + 3);
         if (argc >= 2 && streq(argv[1], "connect"))
                 return connect_all(argv + 2, (unsigned) argc - 2) < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
+        if (argc == 4 && streq(argv[1], "accepts"))
+                return accept_probe_main(argv[2], argv[3]);
         if (argc == 7 && streq(argv[1], "close"))
                 return closer_main(argv[2], argv[3],
                                    &(EventContext){ .job = argv[4], .step = argv[5], .host = argv[6] });

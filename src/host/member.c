@@ -2,13 +2,12 @@
 
 #include "member.h"
 
-#include <time.h>
-
 #include "basic/advice.h"
 #include "basic/fs.h"
 #include "disk/lock-file.h"
 #include "host/connections/closer-unit.h"
 #include "host/scripts/join-failure.h"
+#include "member-ready.h"
 #include "stop-calls.h"
 #include "systemd/journal.h"
 #include "systemd/unit-dependents.h"
@@ -18,7 +17,6 @@
 
 #define UNIT_DIR "/etc/systemd/system"
 #define LINES_MAX 8U
-#define LATE_LINES_NSEC 300000000
 #define RELOAD_TIMEOUT (120 * USEC_PER_SEC)
 #define UNDO_PATIENCE (10 * USEC_PER_SEC) /* without a quorum etcd is never ready: it is enough that it has begun */
 #define DEPENDENTS_PATIENCE (3 * USEC_PER_SEC) /* for all of them; systemd goes on starting them afterwards */
@@ -39,7 +37,6 @@ static int fail_with_lines(const char *verb, uint64_t begun, int error, const Er
         _cleanup_free_ Error *complaints = NULL;
         _cleanup_strv_ char **lines = NULL;
 
-        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
         complaints = join_failure_text(begun);
         if (complaints)
                 return fail(reterr, -EIO, "%s failed: %s. %s. %s", verb, CAUSE(why, error), complaints, advice);
@@ -198,6 +195,19 @@ static bool is_starting(const Call *c) {
         return unit_read_state(c->bus, DH_ETCD_UNIT, &unit, NULL) >= 0 && unit_runs(&unit);
 }
 
+static int start_and_wait(const Call *c, const UnitState *unit, Start how, uint64_t deadline, Error **reterr) {
+        int r;
+
+        if (how == START_AGAIN)
+                r = run_stopping_verb(c, "RestartUnit", deadline, reterr);
+        else
+                r = unit_run_verb(c->bus, "StartUnit", DH_ETCD_UNIT, time_left(deadline), reterr);
+        if (r < 0 || unit_reports_ready(unit))
+                return r;
+
+        return member_wait_ready(c, deadline, reterr);
+}
+
 static int start_etcd(const Call *c, Start how, Error **reterr) {
         uint64_t begun = now_real(), timeout = how == START_UNTIL_RUNNING ? UNDO_PATIENCE : call_timeout(c);
         const char *verb = how == START_AGAIN ? "restart" : "start";
@@ -210,8 +220,15 @@ static int start_etcd(const Call *c, Start how, Error **reterr) {
                 return r;
 
         /* An active unit may have a stop queued behind a dependent that hangs. The start cancels that stop. */
-        if (how != START_AGAIN && streq(unit.active_state, "active") && unit.job == 0)
+        if (how != START_AGAIN && streq(unit.active_state, "active") && unit.job == 0) {
+                if (how == START_UNTIL_RUNNING || unit_reports_ready(&unit))
+                        return 0;
+
+                r = member_wait_ready(c, now_boot() + timeout, &why);
+                if (r < 0)
+                        return fail_with_lines(verb, begun, r, why, reterr);
                 return 0;
+        }
         if (how == START_UNTIL_RUNNING && streq(unit.active_state, "activating"))
                 return 0;
 
@@ -220,10 +237,7 @@ static int start_etcd(const Call *c, Start how, Error **reterr) {
                 return r;
 
         unit_reset_failed(c->bus, DH_ETCD_UNIT); /* blocked attempts may have used up the start limit */
-        if (how == START_AGAIN)
-                r = run_stopping_verb(c, "RestartUnit", now_boot() + timeout, &why);
-        else
-                r = unit_run_verb(c->bus, "StartUnit", DH_ETCD_UNIT, timeout, &why);
+        r = start_and_wait(c, &unit, how, now_boot() + timeout, &why);
         if (r < 0 && how == START_UNTIL_RUNNING && is_starting(c))
                 return 0;
         if (r < 0)

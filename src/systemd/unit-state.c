@@ -36,6 +36,10 @@ bool unit_has_processes(const UnitState *s) {
         return unit_runs(s) || streq(s->active_state, "deactivating");
 }
 
+bool unit_reports_ready(const UnitState *s) {
+        return streq(s->type, "notify") || streq(s->type, "notify-reload");
+}
+
 const char *unit_user(const UnitState *s) {
         if (!streq(s->load_state, "loaded") || !s->user)
                 return NULL;

@@ -44,6 +44,9 @@ bool unit_runs(const UnitState *s);
 /* Like unit_runs(), but also true while the unit is stopping. */
 bool unit_has_processes(const UnitState *s);
 
+/* Returns whether the service becomes active only after its process has reported that it is ready. */
+bool unit_reports_ready(const UnitState *s);
+
 /* Returns the User= of a service, which may be a number, or "root". Returns NULL if there is no such unit, or if
  * root starts another program than etcd, which may change to any account. */
 const char *unit_user(const UnitState *s);

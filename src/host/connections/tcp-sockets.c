@@ -16,6 +16,24 @@
 
 /* ---- addresses ---- */
 
+socklen_t tcp_make_sockaddr(const char *address, uint16_t port, struct sockaddr_storage *ret) {
+        struct sockaddr_in6 *six = (struct sockaddr_in6 *) ret;
+        struct sockaddr_in *four = (struct sockaddr_in *) ret;
+
+        *ret = (struct sockaddr_storage){};
+        if (inet_pton(AF_INET, address, &four->sin_addr) == 1) {
+                four->sin_family = AF_INET;
+                four->sin_port = htons(port);
+                return sizeof(*four);
+        }
+        if (inet_pton(AF_INET6, address, &six->sin6_addr) == 1) {
+                six->sin6_family = AF_INET6;
+                six->sin6_port = htons(port);
+                return sizeof(*six);
+        }
+        return 0;
+}
+
 static bool has_address(const TcpSocket *s, const void *address) {
         size_t size = s->idiag_family == AF_INET ? sizeof(struct in_addr) : sizeof(struct in6_addr);
 

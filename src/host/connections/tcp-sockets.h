@@ -31,6 +31,9 @@ int tcp_list_accepted(const TcpSocket *listener, TcpSockets *ret) _must_check_;
 /* Resets a connection, which needs CAP_NET_ADMIN. Returns 1, or 0 if no socket has that cookie any more. */
 int tcp_destroy(const TcpSocket *s) _must_check_;
 
+/* Returns the size of the socket address, or 0 if `address` is not an IP address. */
+socklen_t tcp_make_sockaddr(const char *address, uint16_t port, struct sockaddr_storage *ret);
+
 bool tcp_same_socket(const TcpSocket *a, const TcpSocket *b);
 
 /* Returns whether the listener takes connections at the local address and port of `s`. */

@@ -84,6 +84,28 @@ static int check_readable(const Call *c, Error **reterr) {
         return fail(reterr, -EACCES, "%s; %s exited after its start", unreadable, DH_ETCD_UNIT);
 }
 
+/* Depending on the script and on the unit's Type=, etcd may still be starting when the script has finished. */
+static int wait_after_script(const Call *c, TransferWatch *watch, LearnerRestart *restart, Error **reterr) {
+        _cleanup_(unit_state_done) UnitState unit = {};
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        if (r < 0)
+                return r;
+        if (streq(unit.active_state, "inactive") && unit.job == 0) /* the worker reports that nothing was started */
+                return 0;
+
+        restart->awaited = true;
+        r = transfer_wait(watch, &why);
+        learner_restart_done(restart);
+        if (restart->requested && !watch->stalled)
+                return transfer_wait(watch, reterr);
+        if (r < 0)
+                return fail_with(reterr, r, why);
+        return 0;
+}
+
 static int run_with_restart(const Call *c, const Script *script, TransferWatch *watch, Error **reterr) {
         _cleanup_(learner_restart_done) LearnerRestart restart = {};
         int r;
@@ -93,12 +115,19 @@ static int run_with_restart(const Call *c, const Script *script, TransferWatch *
                 return r;
 
         r = script_run(c, script, reterr);
-        learner_restart_done(&restart);
 
         /* If the start ended just before the restart, the script has seen etcd stop. */
         if (r < 0 && restart.requested && !watch->stalled && !watch->is_long)
-                return script_run(c, script, reterr);
-        return r;
+                r = script_run(c, script, reterr);
+        if (r < 0 && !transfer_goes_on(watch))
+                return r;
+        if (r < 0)
+                call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE,
+                           "The vendor's script has stopped waiting for etcd, which is still receiving its data. The "
+                           "job keeps "
+                           "waiting");
+
+        return wait_after_script(c, watch, &restart, reterr);
 }
 
 /* The folder may be another account's, so only an open file of the guessed account with no other name is changed. */
@@ -201,15 +230,10 @@ static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
                 return corrected;
         if (r < 0 && corrected > 0)
                 r = run_with_restart(c, &script, watch, &why);
-        if (r >= 0)
-                return check_readable(c, reterr);
-        if (!transfer_goes_on(watch))
+        if (r < 0)
                 return explain_failure(c, begun, r, why, reterr);
 
-        call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE,
-                   "The vendor's script has stopped waiting for etcd, which is still receiving its data. The job keeps "
-                   "waiting");
-        return transfer_wait(watch, reterr);
+        return check_readable(c, reterr);
 }
 
 int enable_run(const Call *c, json_t **ret, Error **reterr) {

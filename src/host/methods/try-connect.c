@@ -13,6 +13,7 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "host/command.h"
+#include "host/connections/tcp-sockets.h"
 #include "host/method.h"
 
 #define CONNECT_TIMEOUT (5 * USEC_PER_SEC)
@@ -22,30 +23,12 @@
 
 /* ---- in the unit ---- */
 
-static socklen_t make_sockaddr(const char *address, uint16_t port, struct sockaddr_storage *ret) {
-        struct sockaddr_in6 *six = (struct sockaddr_in6 *) ret;
-        struct sockaddr_in *four = (struct sockaddr_in *) ret;
-
-        *ret = (struct sockaddr_storage){};
-        if (inet_pton(AF_INET, address, &four->sin_addr) == 1) {
-                four->sin_family = AF_INET;
-                four->sin_port = htons(port);
-                return sizeof(*four);
-        }
-        if (inet_pton(AF_INET6, address, &six->sin6_addr) == 1) {
-                six->sin6_family = AF_INET6;
-                six->sin6_port = htons(port);
-                return sizeof(*six);
-        }
-        return 0;
-}
-
 /* A socket that connects, left to the end of the process; or -1, and *ret_error says what became of it at once. */
 static int begin_connect(const char *url, int *ret_error) {
         struct sockaddr_storage to;
         char address[ADDRESS_MAX];
         uint16_t port;
-        socklen_t size = address_from_url(url, address, &port) < 0 ? 0 : make_sockaddr(address, port, &to);
+        socklen_t size = address_from_url(url, address, &port) < 0 ? 0 : tcp_make_sockaddr(address, port, &to);
         int fd = size > 0 ? socket(to.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0) : -1;
 
         if (size == 0)

@@ -2,11 +2,14 @@
 
 #include "join-failure.h"
 
+#include <time.h>
+
 #include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "systemd/journal.h"
 
+#define LATE_LINES_NSEC 300000000 /* for journald to store the last lines */
 #define JOURNAL_LINES 200U
 #define COMPLAINTS_MAX 3U
 #define COMPLAINT_SIZE_MAX 180U
@@ -26,6 +29,10 @@ static char *complaint_of(const char *line) {
 
         /* An etcd that exits closes its connections. Those errors would displace the cause. */
         if (strstr(line, "use of closed network connection"))
+                return NULL;
+
+        /* A readiness probe causes this line. */
+        if (strstr(line, "rejected connection") && streq(json_string_value(error), "EOF"))
                 return NULL;
 
         if (json_is_string(message) && json_is_string(error) && !strstr(line, "\"level\":\"info\""))
@@ -56,6 +63,7 @@ Error *join_failure_text(uint64_t since) {
         _cleanup_free_ char *all = NULL;
         Error *result;
 
+        (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
         if (journal_read_unit(DH_ETCD_UNIT, since, JOURNAL_LINES, &lines) < 0)
                 return NULL;
 

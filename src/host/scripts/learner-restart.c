@@ -99,8 +99,12 @@ static int consider_restart(LearnerRestart *l) {
         r = unit_read_state(l->call->bus, DH_ETCD_UNIT, &unit, NULL);
         if (r < 0)
                 return r;
-        if (!streq(unit.sub_state, "start") || unit.job == 0)
+
+        /* With another Type= the unit is active already. The caller then ends this watch when etcd is ready. */
+        if (unit_reports_ready(&unit) && (!streq(unit.sub_state, "start") || unit.job == 0))
                 return 0;
+        if (!unit_reports_ready(&unit) && (!streq(unit.active_state, "active") || !l->awaited))
+                return 1;
         if (!has_applied_snapshot(&unit))
                 return 1;
 

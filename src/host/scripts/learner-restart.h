@@ -12,6 +12,7 @@ typedef struct LearnerRestart {
         const Call *call;
         const char *data_path;
         uint64_t created, applied; /* when the database and the applied snapshot were first seen; CLOCK_BOOTTIME */
+        bool awaited;              /* the script has finished, and the caller is waiting until etcd is ready */
         bool requested;
         sd_event_source *timer;
 } LearnerRestart;

@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
+#include "host/member-ready.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
@@ -148,17 +149,18 @@ bool transfer_goes_on(const TransferWatch *w) {
         if (!w->is_long || w->stalled || unit_read_state(w->call->bus, DH_ETCD_UNIT, &unit, NULL) < 0)
                 return false;
 
-        return streq(unit.active_state, "activating") && streq(unit.sub_state, "start");
+        return member_is_starting(w->call, &unit);
 }
 
 int transfer_wait(TransferWatch *w, Error **reterr) {
-        uint64_t spent = now_boot() - w->begun, limit = call_timeout(w->call);
         _cleanup_free_ Error *why = NULL;
+        const char *script_unit = w->unit;
         char span[32];
         int r;
 
         w->unit = DH_ETCD_UNIT;
-        r = unit_run_verb(w->call->bus, "StartUnit", DH_ETCD_UNIT, spent < limit ? limit - spent : 1, &why);
+        r = member_wait_ready(w->call, w->begun + call_timeout(w->call), &why);
+        w->unit = script_unit;
         if (r >= 0)
                 return 0;
 

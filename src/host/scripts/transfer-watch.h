@@ -34,7 +34,7 @@ void transfer_watch_done(TransferWatch *w);
 /* Returns whether dh-etcd is still starting, and has been getting its data for long. */
 bool transfer_goes_on(const TransferWatch *w);
 
-/* Waits for the end of that start. Fails if etcd does not become ready, or no more data arrives. */
+/* Waits until the started etcd is ready. Fails if it exits, or no more data arrives. */
 int transfer_wait(TransferWatch *w, Error **reterr) _must_check_;
 
 /* Gives dh-etcd its own start timeout back, if a watch of this job has taken it away. */
