@@ -152,7 +152,7 @@ typedef struct HostFacts {
         AsideFacts *set_aside;
         size_t n_set_aside;
 
-        struct { /* dh-etcd, in systemd's words */
+        struct { /* dh-etcd, in systemd's words; with any Type=, it is "activating" while etcd waits for a quorum */
                 const char *load_state, *active_state, *sub_state, *unit_file_state, *invocation_id;
                 const char *program;              /* that it starts */
                 const char *etcd;                 /* see host_facts_etcd() */

@@ -37,6 +37,7 @@
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
 #include "host/listeners.h"
+#include "host/member-ready.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
 #include "host/settings.h"
@@ -522,6 +523,24 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
                 facts->unit.served_usec = u->left_usec - u->ready_usec;
 }
 
+/* Readers take "active" to mean that etcd has had a quorum, so every unit is described as if it had Type=notify. */
+static int read_etcd_unit(const Call *c, UnitState *ret, Error **reterr) {
+        int r;
+
+        r = unit_read_state(c->bus, DH_ETCD_UNIT, ret, reterr);
+        if (r < 0)
+                return r;
+        if (!streq(ret->active_state, "active") || !member_is_starting(c, ret))
+                return 0;
+
+        free(ret->active_state);
+        free(ret->sub_state);
+        ret->active_state = strdup("activating");
+        ret->sub_state = strdup("start");
+        ret->ready_usec = ret->left_usec = 0;
+        return ret->active_state && ret->sub_state ? 0 : -ENOMEM;
+}
+
 static void add_account(HostFacts *facts, const UnitState *u) {
         ServiceAccount etcd;
 
@@ -553,7 +572,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
-        r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
+        r = read_etcd_unit(c, &unit, reterr);
         if (r < 0)
                 return r;
 
