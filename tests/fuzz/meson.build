@@ -22,6 +22,7 @@ if get_option('fuzz')
     'known-hosts' : [[], remote, []],
     'login-keys' : [[], disk, []],
     'last-words' : [[], remote, []],
+    'listen-urls' : [[], basic, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'monit-output' : [['../../src/engine/processes/login.c'], inspect, []],
     'next-command' : [[], protocol, []],

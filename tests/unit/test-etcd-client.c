@@ -312,6 +312,12 @@ static void test_two_voters(EtcdClient *root) {
         freeze(&second);
         CHECK_CALL(etcd_put_and_read(root, first.endpoint, "a", "c", SEC, &why), -ETIMEDOUT);
         CHECK_CALL(status_of(root, first.endpoint, NULL, &why), 0);
+        while ((r = etcd_has_leader(root, first.endpoint, PATIENCE, NULL)) > 0) {
+                CHECK(now_boot() <= end);
+                sleep_msec(50);
+        }
+        CHECK(r == 0);
+        CHECK_CALL(etcd_is_learner(root, first.endpoint, PATIENCE, &why), 0);
         kill(second.pid, SIGCONT);
         await_ready(root, &first);
         end = now_boot() + 60 * SEC;

@@ -1,0 +1,159 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Jobs behave the same with every reasonable dh-etcd.service and config.yaml, or refuse before the first change."""
+
+import unittest
+
+import test_installations
+import test_learner_restart
+import test_vendor_night
+from support import REFUSED, ROLLED_BACK, SUCCEEDED, address, members, states
+from test_installations import CONFIG, InstallationCase
+from test_vendor_night import NEW
+from test_whole_night import AT
+
+AWKWARD = {"unit_type": "simple", "unit_exec": "script", "unit_restart": "always", "http_port": "separate"}
+
+
+def shaped(options, **switches):
+    return {**options, "switches": {**options.get("switches", {}), **switches}}
+
+
+class ShapeCase(InstallationCase):
+    lab_options = {"hosts": 3, "members": 1, "keys": 20}
+
+    def said(self, *argv, expect=SUCCEEDED):
+        done = self.dhetcd(*argv)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        return " ".join((done.stdout + done.stderr).split())
+
+    def assert_refused(self, cause):
+        before, list_before, started = states(self.lab), members(self.lab), self.etcd_started("dh1")
+        for verb in ("plan", "add"):
+            self.assertIn(cause, self.said(verb, *NEW, expect=REFUSED))
+        done = self.dhetcd("rehearse", *NEW)
+        self.assertNotEqual(done.returncode, SUCCEEDED)
+        self.assertIn(cause, " ".join((done.stdout + done.stderr).split()))
+        self.assertEqual(self.etcd_started("dh1"), started)
+        self.assert_unchanged(before, list_before)
+
+
+class ShapeDirect(ShapeCase):
+    seconds = 70
+
+    def test_rollback_and_addition(self):
+        """The second node's etcd exits at its start, when the first node is already a voter."""
+        self.assertNotIn("unknown", self.said("plan", *NEW))
+        before, list_before = states(self.lab), members(self.lab)
+        self.sh("dh3", f"before $ENABLE '^cat >' 'echo tls-min-version: TLS9 >>{CONFIG}'")
+        self.assertRegex(self.said("add", *NEW, expect=ROLLED_BACK), "unexpected TLS version.*TLS9")
+        self.assert_unchanged(before, list_before)
+
+        self.sh("dh3", "sed -i /TLS9/d $ENABLE")
+        self.add(*NEW)
+        self.assert_voters(3)
+        self.lab.check_clients(complete=True)
+        self.assert_nothing_left()
+        self.check_writes()
+
+
+class ShapeSimple(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_type="simple")
+
+
+class ShapeBash(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="bash", unit_restart="always")
+
+
+class ShapeIonice(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="ionice", http_port="separate")
+
+
+class ShapeEnv(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="env")
+
+
+class ShapeScriptExec(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="script-exec")
+
+
+class ShapeScript(ShapeDirect):
+    lab_options = shaped(ShapeCase.lab_options, unit_exec="script")
+
+
+class ShapeAwkward(ShapeDirect):
+    lab_options = {**shaped(ShapeCase.lab_options, **AWKWARD), "etcd_version": "3.5.30"}
+
+
+class SimpleSlowLink(test_installations.SlowLink):
+    lab_options = shaped(test_installations.SlowLink.lab_options, unit_type="simple")
+    test_a_rehearsal_foresees_a_timeout = None
+
+
+class SimpleLearnerRestart(test_learner_restart.LearnerRestart):
+    lab_options = shaped(test_learner_restart.LearnerRestart.lab_options, unit_type="simple")
+    test_not_beside_a_dependent_unit = None
+
+
+class AwkwardPair(ShapeCase):
+    """etcd 3.5.30 reports its status only after a login."""
+
+    seconds = 45
+    lab_options = {"hosts": 2, "members": 2, "keys": 20, "switches": AWKWARD, "etcd_version": "3.5.30"}
+
+    def doctor(self):
+        return " ".join(self.dhetcd("doctor").stdout.split())
+
+    def test_member_without_quorum_is_not_active(self):
+        self.writer.stop()
+        self.sh("dh2", "systemctl stop dh-etcd")
+        self.sh("dh1", "systemctl restart dh-etcd")
+        self.assertIn("dh-etcd.service is activating", self.doctor())
+
+        # A member that hangs may have served clients.
+        self.sh("dh1", "systemctl kill --signal=STOP dh-etcd")
+        self.assertIn("dh-etcd.service is active", self.doctor())
+
+    def test_rescue_refuses_an_upgrade(self):
+        self.writer.stop()
+        self.lab.cut_power("dh2")
+        self.sh("dh1", f"""sed -i 's|^ExecStart=.*|& /opt/etcd|' /etc/systemd/system/dh-etcd.service
+            printf '#!/bin/sh\\necho etcd Version: 3.6.5\\n' >/opt/etcd; chmod 755 /opt/etcd; systemctl daemon-reload
+            grep -q listen-client-http-urls {CONFIG}; sleep 5""")
+        self.assertIn("etcd 3.6.5 is installed, but the cluster runs 3.5.30",
+                      self.said("rescue", "--yes-i-lose-quorum", expect=REFUSED))
+
+    def test_another_member_answers_first(self):
+        self.sh("dh2", f"sed -i 's|^advertise-client-urls: |&https://{address(1)}:2379,|' {CONFIG}")
+        self.sh("dh2", "systemctl restart dh-etcd")
+        self.wait("both URLs are advertised",
+                  lambda: f"{address(1)}:2379,https" in self.lab.etcdctl("dh1", "member", "list", check=False).stdout)
+        self.assertIn("2 of 2 voters healthy", self.said("cluster"))
+
+
+class EarlyRefusals(ShapeCase):
+    lab_options = shaped(ShapeCase.lab_options, **AWKWARD)
+
+    def test_copied_listener_is_taken(self):
+        listen = "systemd-run -q --unit=holder --socket-property=ListenStream={} true"
+        self.sh("dh3", listen.format(f"{address(3)}:2382"))
+        self.said("plan", *NEW)
+        self.sh("dh3", "systemctl stop holder.socket; " + listen.format(2382))
+        self.assert_refused("port 2382 is already in use, and etcd needs it for the members' setting listen-client-http-urls")
+
+
+class WrapperUnderMonit(test_vendor_night.EtcdUnderMonit):
+    lab_options = shaped(test_vendor_night.SiteCase.lab_options, **AWKWARD)
+    test_advice_after_a_restore_spares_etcd = test_changed_member_gets_only_a_command = None
+
+    def test_unknown_binary_is_refused(self):
+        self.lab.write("dh1", "/usr/local/bin/etcd", "#!/bin/sh\necho etcd Version: 3.3.11\n", 0o755)
+        for verb in (["plan", "grow"], ["rehearse"], ["grow"]):
+            self.assertIn("The job could not start it again", self.said(*verb, AT, *NEW, expect=REFUSED))
+        self.assertEqual(self.lab.installer_runs(), 0)
+
+        self.typed("ln -sf /usr/bin/etcd /usr/local/bin/etcd")
+        self.said("plan", "grow", AT, *NEW)
+
+
+if __name__ == "__main__":
+    unittest.main()
