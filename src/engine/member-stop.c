@@ -139,16 +139,30 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
                     advise_on(h->address, "see", "%s --version", SHELL_QUOTED(request.etcd)));
 }
 
+/* A rehearsal restarts nobody, but answers for the addition, which may. */
+static bool may_stop_member(Work *w, const Host *h) {
+        return forecast_stops_member(w, h) || (w->request->kind->rehearses && host_is_member(h));
+}
+
+int member_refuse_unit(Work *w, Examined *x, Error **reterr) {
+        FOREACH_HOST (h, w, HOSTS_PRESENT)
+                if (h->facts.unit.restart_obstacle && may_stop_member(w, h))
+                        return fail(reterr, -EUCLEAN,
+                                    "%s: the job cannot restart etcd, because " DH_ETCD_UNIT
+                                    " has %s. Remove that setting and reload systemd; %s",
+                                    h->address, SHORT(h->facts.unit.restart_obstacle),
+                                    advise_on(h->address, "see", "systemctl cat " DH_ETCD_UNIT));
+        return 0;
+}
+
 int member_refuse_upgrade(Work *w, Examined *x, Error **reterr) {
         int result = 0;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
-                /* A rehearsal restarts nobody, but answers for the addition, which may. */
-                bool restarts = forecast_stops_member(w, h) || (w->request->kind->rehearses && host_is_member(h));
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
-                if (!restarts || h->joins > 0 || !h->facts.unit.program)
+                if (!may_stop_member(w, h) || h->joins > 0 || !h->facts.unit.program)
                         continue;
 
                 r = check_installed(w, &x->view, h, &why);

@@ -16,6 +16,9 @@ void member_check_dependents(Work *w);
  * runs if it is stopped. It warns where the installed version is unknown. */
 int member_refuse_upgrade(Work *w, Examined *x, Error **reterr) _must_check_;
 
+/* Fails if the job may stop a member whose unit does not allow that. */
+int member_refuse_unit(Work *w, Examined *x, Error **reterr) _must_check_;
+
 /* Fails if the job's installer may stop a member that the job could not start again. */
 int member_refuse_installer(Work *w, Examined *x, Error **reterr) _must_check_;
 

@@ -19,6 +19,7 @@ host_sources = files(
   'outline.c',
   'places.c',
   'put-back.c',
+  'restart-obstacle.c',
   'run-unit.c',
   'stage.c',
   'stop-calls.c',

@@ -163,6 +163,7 @@ typedef struct HostFacts {
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */
                 uint64_t served_usec;             /* how long it was active before it exited by itself with status 0 */
                 char *const *dependents;          /* the active units that systemd stops with it */
+                const char *restart_obstacle;     /* a setting with which no job can restart etcd, or NULL */
                 bool blocked;                     /* START_BLOCK_PATH exists */
         } unit;
         struct {

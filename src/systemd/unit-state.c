@@ -20,6 +20,7 @@ void unit_state_done(UnitState *s) {
         free(s->group);
         strv_free(s->groups);
         free(s->type);
+        free(s->kill_mode);
         free(s->status_text);
         strv_free(s->environment);
         strv_free(s->stops);
@@ -95,6 +96,14 @@ static int read_program(sd_bus_message *m, UnitState *s) {
         return sd_bus_message_exit_container(m);
 }
 
+static int read_stop_command(sd_bus_message *m, UnitState *s) {
+        _cleanup_(unit_state_done) UnitState stop = {};
+        int r = read_program(m, &stop);
+
+        s->has_stop_command = stop.program;
+        return r;
+}
+
 static bool propagates_stop(const char *property) {
         return streq(property, "RequiredBy") || streq(property, "RequisiteOf") || streq(property, "BoundBy") ||
                streq(property, "ConsistsOf") || streq(property, "PropagatesStopTo");
@@ -142,6 +151,7 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 { "User", &s->user },
                 { "Group", &s->group },
                 { "Type", &s->type },
+                { "KillMode", &s->kill_mode },
         };
         const char *text;
         const void *bytes;
@@ -173,6 +183,14 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 return sd_bus_message_read(m, "v", "t", &s->started);
         if (streq(name, "ExecStart"))
                 return read_program(m, s);
+        if (streq(name, "ExecStop"))
+                return read_stop_command(m, s);
+        if (streq(name, "MainPID"))
+                return sd_bus_message_read(m, "v", "u", &s->main_pid);
+        if (streq(name, "RefuseManualStop"))
+                return read_bool(m, &s->refuses_stop);
+        if (streq(name, "RefuseManualStart"))
+                return read_bool(m, &s->refuses_start);
         if (streq(name, "Job"))
                 return sd_bus_message_read(m, "v", "(uo)", &s->job, &text);
         if (streq(name, "NeedDaemonReload"))

@@ -32,6 +32,11 @@ typedef struct UnitState {
         char *program;         /* of its first ExecStart=; NULL: it has none */
         char **arguments;      /* of that command, starting with argv[0] */
         char *type;            /* of a service */
+        char *kill_mode;       /* of a service */
+        uint32_t main_pid;     /* 0: it has none */
+        bool has_stop_command; /* ExecStop= is set */
+        bool refuses_start;    /* RefuseManualStart= */
+        bool refuses_stop;     /* RefuseManualStop= */
         char **stops;          /* the units to which systemd passes on a stop of this one */
         char **drop_ins;       /* those that systemd has read */
         bool stale;            /* its files have changed since systemd read them */

@@ -294,6 +294,7 @@ int examine_run(Work *w, Error **reterr) {
                 kind->judge ?: examine_judge,
                 identify_cluster,
                 kind->conclude,
+                member_refuse_unit,
                 member_refuse_upgrade,
                 member_refuse_installer,
         };

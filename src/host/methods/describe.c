@@ -40,6 +40,7 @@
 #include "host/member-ready.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
+#include "host/restart-obstacle.h"
 #include "host/settings.h"
 #include "systemd/stopped-member.h"
 #include "systemd/unit-dependents.h"
@@ -515,6 +516,7 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
 
                 facts->unit.etcd = pool_text(&facts->pool, etcd);
         }
+        facts->unit.restart_obstacle = restart_obstacle_find(u);
         facts->unit.job = u->job != 0;
         facts->unit.started_usec = (int64_t) u->started_usec;
         if (u->ready_usec > 0)

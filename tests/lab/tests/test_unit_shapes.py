@@ -140,6 +140,19 @@ class EarlyRefusals(ShapeCase):
         self.sh("dh3", "systemctl stop holder.socket; " + listen.format(2382))
         self.assert_refused("port 2382 is already in use, and etcd needs it for the members' setting listen-client-http-urls")
 
+    def test_unit_cannot_be_restarted(self):
+        for section, setting in (("Service", "KillMode=process"), ("Unit", "RefuseManualStop=yes")):
+            self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/site.conf", f"[{section}]\n{setting}\n")
+            self.sh("dh1", "systemctl daemon-reload")
+            self.assert_refused(f"dh-etcd.service has {setting}")
+
+    def test_kill_mode_without_a_wrapper_is_accepted(self):
+        self.sh("dh1", r"""systemctl stop dh-etcd
+            sed -i 's/^ExecStart=.*/& exec\nKillMode=process/' /etc/systemd/system/dh-etcd.service
+            systemctl daemon-reload; systemctl start dh-etcd""")
+        self.lab.wait_healthy(1)
+        self.said("plan", *NEW)
+
 
 class WrapperUnderMonit(test_vendor_night.EtcdUnderMonit):
     lab_options = shaped(test_vendor_night.SiteCase.lab_options, **AWKWARD)
