@@ -24,6 +24,17 @@ Host *settings_source(const Work *w) {
         return source;
 }
 
+/* A missing directory is no reason to refuse, because the installer or the unit may still create it. */
+static void warn_of_log_files(Work *w, const Host *source) {
+        const char *outputs = json_get_string(source->facts.config.all_settings, "log-outputs");
+
+        if (outputs && strstr(outputs, "\"/") && !strstr(outputs, "\"/dev/"))
+                work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
+                           "The members have log-outputs %s. etcd starts on a new node only if it can write to that "
+                           "directory, which dhetcd does not create.",
+                           SHORT(outputs));
+}
+
 int settings_announce(Work *w, Error **reterr) {
         const Host *source = settings_source(w);
         _cleanup_strv_ char **lines = NULL;
@@ -36,6 +47,8 @@ int settings_announce(Work *w, Error **reterr) {
         if (source->facts.config.settings_error)
                 return fail(reterr, -EUCLEAN, "%s: this member's settings cannot be copied to the new nodes: %s",
                             source->address, source->facts.config.settings_error);
+
+        warn_of_log_files(w, source);
 
         json_object_foreach ((json_t *) source->facts.config.all_settings, key, value) {
                 _cleanup_free_ char *line = NULL;

@@ -138,7 +138,13 @@ class EarlyRefusals(ShapeCase):
         self.sh("dh3", listen.format(f"{address(3)}:2382"))
         self.said("plan", *NEW)
         self.sh("dh3", "systemctl stop holder.socket; " + listen.format(2382))
-        self.assert_refused("port 2382 is already in use, and etcd needs it for the members' setting listen-client-http-urls")
+        self.assert_refused("port 2382 is already in use, and etcd needs it for the members' setting "
+                            "listen-client-http-urls")
+
+    def test_log_directory_is_missing(self):
+        self.sh("dh1", f"sed -i 's|^log-outputs:.*|log-outputs: [/var/log/etcd/etcd.log]|' {CONFIG}")
+        self.assertIn("only if it can write to that directory", self.said("plan", *NEW))
+        self.assertIn("etcd.log: no such file or directory", self.said("rehearse", *NEW, expect=ROLLED_BACK))
 
     def test_unit_cannot_be_restarted(self):
         for section, setting in (("Service", "KillMode=process"), ("Unit", "RefuseManualStop=yes")):
