@@ -206,7 +206,7 @@ The root client logs in, reads a key and, except in a renewal, writes one. Unles
 the peer port must accept the member's own certificate. A failure ends the job before its point of no return; the whole log is in the journal of
 _dhetcd-trial-\*_. Defragmentations and renewals also try the start alone, before they stop a member.
 
-A trial does not cover the network, a wrapper around etcd, or the unit's other settings. If a member still fails after the point of no return,
+A trial does not cover the network, _listen-client-http-urls_, a wrapper around etcd, or the unit's other settings. If a member still fails after the point of no return,
 it is retried for _BudgetSec=_. With a quorum the job then leaves that member out, and ends as failed. A rollback does the same with an
 unreachable host.
 
@@ -264,7 +264,40 @@ event etcd has compacted.
 
 A package update replaces etcd's program while the old one runs. A job that may restart a member is refused if that would start another minor
 version, because no rollback undoes an upgrade of the data. A stopped member is compared with one that runs; if none runs, the installed version
-is started. If the unit starts a wrapper, the job warns that the version is unknown.
+is started.
+
+The binary is the first absolute word of *ExecStart=* that is an executable file named _etcd_, also inside the argument of *bash -c*. If there is
+none, as with a start script, dhetcd tries _/usr/local/bin/etcd_, or _/usr/bin/etcd_ if that does not exist. It accepts this guess only if the
+binary has the minor version of the running member. Otherwise the job warns that the version is unknown, and no new node counts as ready.
+
+A job does not start an etcd of unknown version after the Deephaven installer has stopped it. An addition with the installer is therefore refused
+if the version is unknown, and monit either has a service with "etcd" in its name or cannot be queried. To fix that, name the binary in
+*ExecStart=*, or link it as _/usr/local/bin/etcd_.
+
+# THE DH-ETCD UNIT
+
+After starting etcd, a job waits until etcd is ready, which means that it has its data and has reached a quorum. With *Type=notify*, systemd reports
+that. With any other type, the host waits until etcd accepts a connection at one of its _listen-client-urls_. etcd may log these probes as rejected
+connections with the error "EOF". If etcd exits before it is ready, the start has failed, whatever *Restart=* says, and the job quotes etcd's errors
+from the journal. Errors that etcd writes only to a log file are not quoted.
+
+dhetcd calls the unit _activating_ while etcd waits for its first quorum, even if systemd shows a *Type=simple* unit as _active_.
+
+A job that may restart a member is refused if the member's unit has one of these settings:
+
+- *RefuseManualStart=yes* or *RefuseManualStop=yes*
+- *KillMode=none* without *ExecStop=*
+- *KillMode=process* without *ExecStop=*, if the main process is a wrapper that does not handle SIGTERM
+
+# A SEPARATE HTTP PORT
+
+With _listen-client-http-urls_, the client port serves only gRPC and has no _/metrics_. All jobs work with this setting, with these differences:
+
+- The quota is read from _config.yaml_ instead of from the running member.
+- There is no warning about a learner's slow WAL syncs. Preflight still measures the node's disk.
+- Connections between members are judged only by dhetcd's own tests of the peer ports, which *dhetcd cluster* does not run.
+- Without a quorum, recent etcd releases report their version only in the metrics. A job reads them at the HTTP URL if that uses TLS and is
+  reachable. Otherwise it warns that the installed version was not compared with the running one.
 
 # SETTINGS
 
@@ -272,8 +305,11 @@ A new node gets every key of the members' _config.yaml_, and loses the generated
 decides. These keys are a member's own, and stay as generated: _name_, _data-dir_, _wal-dir_, _force-new-cluster_, all that end in _-urls_ or
 _-instance-id_ or begin with _initial-cluster_ or _discovery_, and the paths of its certificates, keys and trusted CAs.
 
-A _listen-\*-urls_ key is copied too if all members agree on it, and it names only their own address, loopback or all interfaces. In
-_log-outputs_, a member's name, address and host name become the new node's; the directory must exist there.
+A _listen-\*-urls_ key is copied too if all members agree on it, and it names only their own address, loopback or all interfaces. If another
+process on a new node listens at such an address and port, preflight refuses the job (_port-in-use_).
+
+In _log-outputs_, a member's name, address and host name become the new node's. The directory must exist there when etcd starts: preflight warns
+about that, and a rehearsal on ready nodes tests it.
 
 Files that the settings name are copied: the keys of _auth-token: jwt_, and the value of each key that ends in _-file_, up to 8 files and 640 KiB.
 A file keeps its path if that is unused and below _/etc/etcd/dh/latest_, or if the node has the same file there, outside _/etc/etcd/dh_. Otherwise the

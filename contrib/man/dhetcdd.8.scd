@@ -30,6 +30,10 @@ get sandboxed transient units:
 *dhetcd-survey-*_PID_*.service*
 	Tries each client folder as its owner, and the peer ports as etcd's account. It can write none of the host's files.
 
+*dhetcd-connect-*_PID_*.service*
+	Opens TCP connections, as a user who owns nothing, and sends no data. It tests whether other hosts are reachable and, unless *dh-etcd* has
+	*Type=notify*, whether this host's etcd is ready. _/run/dhetcd/etcd-ready_ records the last invocation of *dh-etcd* that was ready.
+
 *dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
 	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second unit runs only if the first could not read a file, and
 	if only root can change the vendor's scripts (see *WritableByOthers=*). It may read everything except the secrets that
