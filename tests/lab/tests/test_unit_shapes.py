@@ -141,6 +141,12 @@ class EarlyRefusals(ShapeCase):
         self.assert_refused("port 2382 is already in use, and etcd needs it for the members' setting "
                             "listen-client-http-urls")
 
+    def test_wrong_guess_is_only_a_warning(self):
+        self.lab.write("dh1", "/usr/local/bin/etcd", "#!/bin/sh\necho etcd Version: 3.3.11\n", 0o755)
+        said = self.said("plan", *NEW)
+        self.assertIn("does not name the etcd binary, and the default one is missing or differs", said)
+        self.assertIn("the members' etcd binary was not found", said)
+
     def test_log_directory_is_missing(self):
         self.sh("dh1", f"sed -i 's|^log-outputs:.*|log-outputs: [/var/log/etcd/etcd.log]|' {CONFIG}")
         self.assertIn("only if it can write to that directory", self.said("plan", *NEW))
