@@ -137,7 +137,7 @@ A service that ran or was starting gets *start*, unless it is passive. Any other
 answered before, or whose version is unknown, gets only a printed command. So does a service with the word "all", "up" or "down" in its name, or a
 word that begins with a dash. Where monit itself is stopped on a host with dhetcd, the job runs "dh_monit up", if that starts only what it may start.
 
-If the installer has stopped a member, as where monit supervises etcd, the job starts it once. The job must not be canceled and the host not
+If the installer has stopped a member, as where monit supervises etcd, the job starts it once. The installer must not have been canceled, the host must not be
 locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
 
 In every other case dhetcd starts and stops none of Deephaven's processes.

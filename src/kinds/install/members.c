@@ -30,7 +30,8 @@ typedef struct Obstacle {
 } Obstacle;
 
 /* Returns an empty Obstacle if there is none. `member` has its status from before the installer, or is NULL. */
-static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member) {
+static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member,
+                                const ProgramEnd *end) {
         const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(before) };
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts now = {};
@@ -52,7 +53,7 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
                                                "another one may convert its data for good",
                                    "systemctl cat " DH_ETCD_UNIT
                                    " # if its program has the version that you want: " START };
-        if (work_is_stopped(w))
+        if (work_is_interrupted(w) || (work_is_stopped(w) && end->status < 0))
                 return (Obstacle){ NOT_STARTED "the job was canceled", START };
 
         work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, NULL,
@@ -62,12 +63,12 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
         return (Obstacle){};
 }
 
-static void put_back_members(Work *w, ProcessHosts *hosts, HostFacts *before, const View *v) {
+static void put_back_members(Work *w, ProcessHosts *hosts, HostFacts *before, const View *v, const ProgramEnd *end) {
         EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&hosts->pool, hosts->n, sizeof(ProcessNote)) };
 
         for (size_t i = 0; i < hosts->n; i++) {
                 const Obstacle obstacle = put_back_member(w, hosts->items + i, before + i,
-                                                          view_member_by_id(v, before[i].identity.member_id));
+                                                          view_member_by_id(v, before[i].identity.member_id), end);
 
                 if (obstacle.why && trouble.members)
                         trouble.members[trouble.n_members++] =
@@ -84,7 +85,7 @@ int program_run_keeping_members(Work *w, const Program *p, ProgramEnd *ret, Erro
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         HostFacts *before;
-        int r;
+        int cancel_fd = w->cancel_fd, r;
 
         r = process_hosts_open_noted(w, &hosts);
         if (r < 0)
@@ -100,11 +101,14 @@ int program_run_keeping_members(Work *w, const Program *p, ProgramEnd *ret, Erro
                         (void) (host_describe(hosts.items[i].client, CALL_TIMEOUT, before + i, NULL) < 0);
         }
 
-        /* The installer's host may have no root client, and the installer may change that. */
+        /* The installer's host may have no root client, and the installer may change that. A stop that is too late to
+         * prevent the run must not cancel this query, because no member could be started again without its answer. */
+        w->cancel_fd = -1;
         (void) (view_open(w, &own, NULL) >= 0 && view_gather_cluster(w, &own, &v, NULL) >= 0);
         w->etcd = etcd_client_free(w->etcd);
+        w->cancel_fd = cancel_fd;
 
         r = program_run(w, p, ret, reterr);
-        put_back_members(w, &hosts, before, &v);
+        put_back_members(w, &hosts, before, &v, ret);
         return r;
 }
