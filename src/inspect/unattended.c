@@ -104,10 +104,13 @@ DoctorFigures *view_doctor_figures(const View *v, Pool **pool) {
         if (!f->databases || !f->certificates)
                 return NULL;
 
-        FOREACH_VIEW_MEMBER (m, v)
+        FOREACH_VIEW_MEMBER (m, v) {
+                uint64_t quota = member_quota(m, view_facts(v, m->address));
+
                 if (member_answers(m))
-                        f->databases[f->n_databases++] = (DatabaseSize){ member_label(m), m->status.db_size,
-                                                                         m->has_metrics ? m->metrics.quota : 0 };
+                        f->databases[f->n_databases++] =
+                                (DatabaseSize){ member_label(m), m->status.db_size, quota == UINT64_MAX ? 0 : quota };
+        }
 
         FOREACH_VIEW_HOST (h, v) {
                 EndCollector ends = { f, pool, h->address };
