@@ -65,6 +65,11 @@ class Unknown(LabCase):
 class HungSide(SequenceCase):
     def test_members_that_do_not_answer_are_no_split(self):
         old = ("dh2", "dh3")
+        # A leader polls its peers' versions, and etcd 3.5.16 cannot stop while a frozen peer holds such a request.
+        cluster = self.lab.members()
+        ids = {member["name"]: member["ID"] for member in cluster["members"]}
+        if cluster["status"][0]["Status"]["leader"] == ids["etcd-1"]:
+            self.lab.etcdctl("dh1", "move-leader", f"{int(ids['etcd-2']):x}")
         backup = self.do("backup")
         for host in old:
             self.lab.exec(host, ["sh", "-ec", "systemctl stop ssh dhetcd-recover.timer dhetcd-history; "
