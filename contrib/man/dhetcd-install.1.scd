@@ -139,6 +139,7 @@ word that begins with a dash. Where monit itself is stopped on a host with dhetc
 
 If the installer has stopped a member, as where monit supervises etcd, the job starts it once. The installer must not have been canceled, the host must not be
 locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
+An addition is refused beforehand if monit supervises a member whose etcd binary is unknown; see *dhetcd-steps*(7).
 
 In every other case dhetcd starts and stops none of Deephaven's processes.
 
