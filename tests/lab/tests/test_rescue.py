@@ -196,6 +196,7 @@ class Rescue(RescueCase):
         output = self.add(address(2), expect=STUCK, options=["--move-data-aside"], timeout=900)
         event.done()
         stuck = self.newest_job()
+        self.assertIn("etcd is down: 1 of 2", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{address(2)}"))
         for text in (output, stuck["text"]):
             self.assertIn("The quorum is lost: 1 of 2 members answer", text)
             self.assertIn(f"Bring {address(2)} back (after booting it, run on {address(2)}: systemctl start dh-etcd.service)", text)
