@@ -112,9 +112,9 @@ class Run(TreeCase):
                                      (5, ["old-compiler", "model/run"], "package fuzz")):
             said, calls = self.whole_run(f"--seed={seed}"), self.calls()
             self.assertEqual([call.split()[0] for call in calls if call.startswith(rare)], runs)
-            self.assertIn(f"left out by the seed: {left_out},", said)
+            self.assertIn(f"left out by the seed: {left_out}\n", said)
             self.assertIn(f"crash/run --seed {seed}{' --no-mutants' if 'mutants' in left_out else ''}", calls)
-            self.assertLess({"check/format", f"check/analyzer --seed {seed}", f"lab/run-tests --seed {seed} --jobs 4"},
+            self.assertLess({"check/format", "check/analyzer", f"lab/run-tests --seed {seed} --jobs 4"},
                             set(calls))
             self.assertRegex(said, r"passed .* gcc: (.*\n)+passed .* clang: ")
 
@@ -129,6 +129,31 @@ class Run(TreeCase):
         self.whole_run("--seed=3", status=1)
         self.assertIn("lab/run-tests --prepare --seed 3", self.calls())
         self.call("flock", "--timeout=20", "held", "true")
+
+    def test_quick_suite(self):
+        self.copy("tests/quick")
+        self.program("lab/unit-tests", """echo chatter; [ $1 = --build ] || echo '{"result": "OK"}' >$2""")
+        said = self.call("tests/run")
+        self.assertEqual([call.split()[:2] for call in self.calls()], [
+            ["lab/unit-tests", "--build"], ["lab/unit-tests", "--results"], ["lab/run-tests", "--quick"]])
+        self.assertNotIn("chatter", said)
+        self.assertIn("chatter", (self.tree / "build-tests/quick/log").read_text())
+        self.assertEqual(said.splitlines()[-1], "1 passed, 0 failed, 0 skipped")
+
+        self.program("lab/run-tests", "echo the cause; seq 1000; exit 1")
+        said = self.call("tests/run", status=1)
+        self.assertIn("the cause", said)
+        self.assertEqual(said.splitlines()[-1], "1 passed, 1 failed, 0 skipped")
+
+        self.write("tests/lab/can-run", "#!/bin/sh\necho 'no cgroup'; exit 77\n")
+        self.assertRegex(self.whole_run(), r"(?s)skipped: no cgroup.* 0 failed, 2 skipped")
+
+    def test_extended_suite_leaves_out_only_the_quick_one(self):
+        self.whole_run("--seed=4")
+        calls = set(self.calls())
+        self.whole_run("--extended", "--seed=4")
+        lab = "lab/run-tests --seed 4 --jobs 4"
+        self.assertEqual(calls ^ set(self.calls()), {lab, f"{lab} --no-quick"})
 
     def test_coverage_of_everything(self):
         for name in ("crash/run", "lab/run-tests"):

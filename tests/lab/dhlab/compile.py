@@ -4,6 +4,7 @@
 import hashlib
 import json
 import os
+import pathlib
 import shutil
 import sys
 from collections.abc import Sequence
@@ -41,7 +42,8 @@ def build(suite="trixie", options=(), say=lambda text: print(text, file=sys.stde
         if not (install.is_dir() and stamp.exists() and stamp.read_text() == wanted):
             stamp.unlink(missing_ok=True)
             configure(root, work, install, [*OPTIONS, *with_coverage(options)])
-            meson(root, work, install, ["meson", "compile", "-C", "/build"], "compile")
+            meson(root, work, install, ["ninja", "-C", "/build", "build.ninja"], "configure")
+            meson(root, work, install, ["ninja", "-C", "/build", *installed_targets(work)], "compile")
             shutil.rmtree(install)
             install.mkdir()
             meson(root, work, install, ["env", "DESTDIR=/install", "meson", "install", "-C",
@@ -51,6 +53,12 @@ def build(suite="trixie", options=(), say=lambda text: print(text, file=sys.stde
         if coverage.enabled():
             coverage.register(coverage.programs_in(install))
     return install
+
+
+def installed_targets(work: pathlib.Path) -> list[str]:
+    """The hosts need no test programs. tests/lab/unit-tests compiles those in the same directory."""
+    targets = json.loads((work / "meson-info/intro-targets.json").read_text())
+    return [os.path.relpath(name, "/build") for target in targets if target["installed"] for name in target["filename"]]
 
 
 def sources_digest() -> str:

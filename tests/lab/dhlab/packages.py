@@ -29,7 +29,7 @@ def lists(suite):
         raise LabError(f"no suite named '{suite}': use {', '.join(SUITES)}")
     debian, other = SUITES[suite]
     deps = run(["bash", str(paths.INSTALL_DEPS), "--list", "--debian", debian, "build"])
-    return {"base": sorted(HOST + other), "build": sorted([*deps.stdout.split(), "ccache"])}
+    return {"base": sorted(HOST + other), "build": sorted([*deps.stdout.split(), "ccache", "libcmocka-dev"])}
 
 
 def key(suite, packages, recipe):

@@ -8,6 +8,14 @@ from collections.abc import Iterable
 
 from .catalog import DEFAULT_SUITE, Needs, TestClass, UsageError, named
 
+# The fixed suite of tests/run. All of these use the same build as the demo.
+QUICK = (
+    "test_unit.WholePage",
+    "test_quick",
+    "test_schedule.Schedule.test_7_reboot_then_job",
+    "test_rights.Rights.test_1_stranger",
+)
+
 # Every run has these. A class that is not independent is named whole, or with its first tests.
 CORE = {
     "grow": "test_grow.GrowOneByOne",
@@ -105,6 +113,10 @@ def core(classes: list[TestClass]) -> set[str]:
             raise UsageError(f"the core's test of '{subject}', {name}, was not found; correct CORE in "
                              "tests/lab/runner/draw.py") from e
     return tests
+
+
+def quick(classes: list[TestClass]) -> set[str]:
+    return set().union(*(named(classes, name) for name in QUICK))
 
 
 def rank(seed: int, name: str) -> bytes:

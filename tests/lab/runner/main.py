@@ -28,6 +28,8 @@ def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="run-tests", description=__doc__)
     parser.add_argument("--seed", type=int, help="draws the rotation (default: what tests/seed prints)")
     parser.add_argument("--all", action="store_true", help="run every test")
+    parser.add_argument("--quick", action="store_true", help="run the fixed suite of tests/run")
+    parser.add_argument("--no-quick", action="store_true", help="leave that suite out of the core and the rotation")
     parser.add_argument("--etcd", choices=etcd.VERSIONS, help="for the chosen classes that name no version themselves")
     parser.add_argument("--switch", action="append", default=[], metavar="NAME=VALUE",
                         choices=[f"{name}={value}" for name, row in switches.SWITCHES.items() for value in row[0]],
@@ -56,10 +58,14 @@ def choose(classes: list[TestClass], args: argparse.Namespace) -> tuple[set[str]
         return tests, f"{len(tests)} named tests"
     if args.all:
         return {test for cls in classes for test in cls.tests}, "all tests"
+    if args.quick:
+        return draw.quick(classes), "the quick suite"
     seed = args.seed
     core = draw.core(classes)
     draw.check_drawable(classes, core)
     drawn = draw.rotation(classes, core, seed)
+    if args.no_quick:
+        core, drawn = core - draw.quick(classes), drawn - draw.quick(classes)
     never = sum(len(cls.tests) for cls in classes if cls.needs.beyond_debian)
     return core | drawn, (f"seed {seed}: {len(core)} tests of the core and {len(drawn)} of the rotation, about "
                           f"{draw.estimate(classes, core | drawn):.0f} s on a fresh machine; {never} that need Go or "
