@@ -4,11 +4,33 @@
 
 #include <assert.h>
 
+#include "error-draft.h"
 #include "string-util.h"
 
-Phrase *advise_on(const char *host, const char *purpose, const char *command, ...) {
-        _cleanup_free_ char *line = NULL, *words = NULL;
-        NextCommand next;
+/* An Advice is an Error without a cause. */
+
+Advice *advise_hint(const Hint *hint) {
+        ErrorDraft draft = {};
+
+        draft_add_hint(&draft, hint);
+        return (Advice *) draft_finish(&draft);
+}
+
+Advice *advise_text(const char *fmt, ...) {
+        _cleanup_free_ char *text = NULL;
+        va_list ap;
+
+        va_start(ap, fmt);
+        text = format_args(fmt, ap);
+        va_end(ap);
+        if (!text)
+                return NULL;
+
+        return advise_hint(&(Hint){ .text = text });
+}
+
+Advice *advise_on(const char *host, const char *purpose, const char *command, ...) {
+        _cleanup_free_ char *line = NULL;
         va_list ap;
 
         va_start(ap, command);
@@ -17,18 +39,21 @@ Phrase *advise_on(const char *host, const char *purpose, const char *command, ..
         if (!line)
                 return NULL;
 
-        if (host)
-                words = format("%s%son %s: %s", purpose ?: "", purpose ? " " : "", host, line);
-        else if (purpose)
-                words = format("%s: %s", purpose, line);
-        else
-                words = strdup(line);
-        if (!words)
-                return NULL;
-        text_make_printable(words);
+        return advise_hint(&(Hint){ .text = purpose, .command = line, .host = host });
+}
 
-        next = (NextCommand){ .command = line, .host = host, .text = purpose };
-        return as_phrase(error_copy(&(Error){ .text = words, .next = { &next, 1 } }));
+Advice *advice_join(Advice *first, Advice *second) {
+        return (Advice *) error_new("", first, second);
+}
+
+Advice *advice_of(const Error *error) {
+        ErrorDraft draft = {};
+
+        if (!error)
+                return NULL;
+
+        draft_add_details(&draft, error);
+        return (Advice *) draft_finish(&draft);
 }
 
 Phrase *quote_lines(const char *host, const char *source, char *const *lines, const char *shown) {

@@ -1,19 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The parts of a message that advise a command or quote another program. Each is an argument of fail() or error_new(),
- * which keeps the command or the lines as data; see error.h.
- *
- *      advise("see", "dhetcd list")                    see: dhetcd list
- *      advise(NULL, "dhetcd list")                     dhetcd list
- *      advise_on("10.0.0.2", "Run", "dhetcd rescue")   Run on 10.0.0.2: dhetcd rescue; as advise() if the host is NULL
- *      quote(host, "etcd", line)                       "the line"
- *      quote_lines(host, "etcd", lines, shown)         "the shown line", the last one for NULL; all are the evidence */
+/* Hints and evidence, as arguments of fail() or error_new(). error.h has an example. */
 
 #include "error.h"
 
+/* Each of these makes one hint. Write its text as a sentence with a capital letter and without a full stop.
+ *
+ *      advise_text("Free %u MiB", 80)                     Free 80 MiB
+ *      advise("To list the jobs, run", "dhetcd list")     To list the jobs, run: dhetcd list
+ *      advise_on("10.0.0.2", "Run", "dhetcd rescue")      Run on 10.0.0.2: dhetcd rescue */
+Advice *advise_text(const char *format, ...) _printf_(1, 2) _must_check_;
 #define advise(purpose, ...) advise_on(/* host= */ NULL, purpose, __VA_ARGS__)
-Phrase *advise_on(const char *host, const char *purpose, const char *command, ...) _printf_(3, 4) _must_check_;
+Advice *advise_on(const char *host, const char *purpose, const char *command, ...) _printf_(3, 4) _must_check_;
+Advice *advise_hint(const Hint *hint) _must_check_;
+
+/* Combines two pieces of advice, and frees them. Either may be NULL. */
+Advice *advice_join(Advice *first, Advice *second) _must_check_;
+
+/* Returns the hints and the evidence of an error without its causes; NULL for NULL. */
+Advice *advice_of(const Error *error) _must_check_;
+
+/* These keep the output of another program as evidence, and insert one line of it for a "%s", in quotation marks.
+ * quote_lines() inserts `shown`, or the last line if that is NULL. */
 Phrase *quote(const char *host, const char *source, const char *line) _must_check_;
 Phrase *quote_lines(const char *host, const char *source, char *const *lines, const char *shown) _must_check_;
 

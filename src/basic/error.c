@@ -5,224 +5,149 @@
 #include <assert.h>
 #include <stdarg.h>
 
-#include "pool.h"
+#include "error-draft.h"
 #include "string-util.h"
 
-#define COMMAND_SIZE 4096U
-#define OPENING_SIZE 40U /* of a joined sentence, and then the rest of a word */
-
-/* ---- building an error ---- */
-
-/* The data of an error that is being built. The strings are cut to their limits, and lie in the pool. */
-typedef struct Draft {
-        Pool *pool;
-        size_t size; /* of all strings */
-        bool out_of_memory;
-        const char *host;
-        bool several_hosts;
-        Quotation evidence[QUOTATIONS_MAX];
-        char *lines[QUOTATIONS_MAX][QUOTED_LINES_MAX + 1];
-        size_t n_evidence;
-        NextCommand next[NEXT_COMMANDS_MAX];
-        size_t n_next;
-        char *joined[JOINED_MAX + 1];
-        size_t n_joined;
-} Draft;
-
-static char *copy_line(Draft *d, const char *line, size_t max) {
-        char *copy;
-
-        if (!line)
-                return NULL;
-
-        copy = pool_take(&d->pool, text_limit(line, max, /* printable= */ true));
-        if (!copy) {
-                d->out_of_memory = true;
-                return NULL;
-        }
-
-        d->size += strlen(copy) + 1;
-        return copy;
-}
-
-static void add_command(Draft *d, const NextCommand *command) {
-        NextCommand copy;
-
-        /* Half a command must never be run. */
-        if (d->n_next == NEXT_COMMANDS_MAX || strlen(command->command) > COMMAND_SIZE)
-                return;
-
-        copy.command = copy_line(d, command->command, COMMAND_SIZE);
-        copy.host = copy_line(d, command->host, HOST_MAX);
-        copy.text = copy_line(d, command->text ?: "", PURPOSE_SIZE);
-
-        for (size_t i = 0; i < d->n_next; i++)
-                if (streq(d->next[i].command, copy.command) && streq(d->next[i].host, copy.host))
-                        return;
-        d->next[d->n_next++] = copy;
-}
-
-static bool same_quotation(const Quotation *a, const Quotation *b) {
-        for (size_t i = 0; a->lines[i] || b->lines[i]; i++)
-                if (!streq(a->lines[i], b->lines[i]))
-                        return false;
-        return streq(a->source, b->source) && streq(a->host, b->host);
-}
-
-static void add_quotation(Draft *d, const Quotation *q, const char *host) {
-        size_t n = strv_length(q->lines), first = n > QUOTED_LINES_MAX ? n - QUOTED_LINES_MAX : 0;
-        Quotation copy = { .restricted = q->restricted };
-        char **lines;
-
-        if (n == 0 || d->n_evidence == QUOTATIONS_MAX)
-                return;
-
-        copy.source = copy_line(d, q->source, QUOTED_LINE_SIZE);
-        copy.host = copy_line(d, q->host ?: host, HOST_MAX);
-        copy.lines = lines = d->lines[d->n_evidence];
-        for (size_t i = first; i < n; i++)
-                lines[i - first] = copy_line(d, q->lines[i], QUOTED_LINE_SIZE);
-        lines[n - first] = NULL;
-
-        for (size_t i = 0; i < d->n_evidence; i++)
-                if (same_quotation(d->evidence + i, &copy))
-                        return;
-        d->evidence[d->n_evidence++] = copy;
-}
-
-static void add_data(Draft *d, const Error *from) {
-        if (from->several_hosts || (from->host && d->host && !streq(from->host, d->host)))
-                d->several_hosts = true;
-        if (!d->host)
-                d->host = copy_line(d, from->host, HOST_MAX);
-
-        for (size_t i = 0; i < from->n_evidence; i++)
-                add_quotation(d, from->evidence + i, from->host);
-        for (size_t i = 0; i < from->next.n_items; i++)
-                add_command(d, from->next.items + i);
-        STRV_FOREACH (words, from->joined)
-                if (d->n_joined < JOINED_MAX && !strv_contains(d->joined, *words))
-                        d->joined[d->n_joined++] = copy_line(d, *words, QUOTED_LINE_SIZE);
-}
-
-static char *put_string(char **end, const char *s) {
-        char *copy = *end;
-
-        if (!s)
-                return NULL;
-        *end = stpcpy(copy, s) + 1;
-        return copy;
-}
-
-/* Lays the error out in one allocation: the struct, its arrays, then all strings. */
-static Error *pack(const Draft *d, const char *text) {
-        size_t arrays = d->n_evidence * (sizeof(Quotation) + sizeof(d->lines[0])) + d->n_next * sizeof(NextCommand);
-        char **lines, *end;
-        Error *e;
-
-        arrays += (d->n_joined + 1) * sizeof(char *);
-        e = calloc(1, sizeof(Error) + arrays + d->size + strlen(text) + 1);
-        if (!e)
-                return NULL;
-
-        e->evidence = (Quotation *) (e + 1);
-        e->next.items = (NextCommand *) (e->evidence + d->n_evidence);
-        lines = (char **) (e->next.items + d->n_next);
-        end = (char *) (e + 1) + arrays;
-
-        e->text = put_string(&end, text);
-        e->several_hosts = d->several_hosts;
-        e->host = d->several_hosts ? NULL : put_string(&end, d->host);
-
-        for (const Quotation *q = d->evidence; q < d->evidence + d->n_evidence; q++) {
-                Quotation *copy = e->evidence + e->n_evidence++;
-
-                *copy = (Quotation){ .lines = lines, .restricted = q->restricted };
-                copy->source = put_string(&end, q->source);
-                copy->host = put_string(&end, q->host);
-                STRV_FOREACH (line, q->lines)
-                        *lines++ = put_string(&end, *line);
-                lines++;
-        }
-        for (const NextCommand *next = d->next; next < d->next + d->n_next; next++) {
-                NextCommand *copy = e->next.items + e->next.n_items++;
-
-                copy->command = put_string(&end, next->command);
-                copy->host = put_string(&end, next->host);
-                copy->text = put_string(&end, next->text);
-        }
-
-        e->joined = d->n_joined > 0 ? lines : NULL;
-        for (size_t i = 0; i < d->n_joined; i++)
-                lines[i] = put_string(&end, d->joined[i]);
-        return e;
-}
-
-/* Returns an error with the sentence, and with the data of `n` errors, of which any may be NULL. */
-static Error *combine(const char *text, const Error *const *errors, size_t n) {
-        Error *result = NULL;
-        Draft d = {};
-
-        for (size_t i = 0; i < n; i++)
-                if (errors[i])
-                        add_data(&d, errors[i]);
-
-        if (text && !d.out_of_memory)
-                result = pack(&d, text);
-        pool_free(d.pool);
-        return result;
-}
-
-Error *error_reword(const Error *error, const char *text) {
-        return error ? combine(text, &error, 1) : NULL;
-}
+/* ---- copying and editing ---- */
 
 Error *error_copy(const Error *error) {
-        return error ? combine(error->text, &error, 1) : NULL;
+        ErrorDraft draft = {};
+
+        if (!error || !error->text)
+                return NULL;
+
+        draft_add_error(&draft, error);
+        return draft_finish_as(&draft, error);
 }
 
-/* The error stays as it is if memory runs out. */
-static void amend(Error **error, const Error *data) {
-        Error *amended = combine((*error)->text, (const Error *[]){ *error, data }, 2);
+Error *error_limit(const Error *error, size_t max) {
+        _cleanup_free_ char *text = NULL;
+        ErrorDraft draft = {};
+        Error shortened;
 
-        if (!amended)
+        if (!error || strlen(error->text) <= max)
+                return error_copy(error);
+
+        shortened = *error;
+        shortened.text = text = text_limit(error->text, max, /* printable= */ false);
+        if (!text)
+                return NULL;
+
+        draft_add_error(&draft, &shortened);
+        draft_limit_reasons(&draft, max);
+        return draft_finish_as(&draft, &shortened);
+}
+
+/* Hints and evidence are made printable when they are added. */
+void error_make_printable(Error *error) {
+        if (!error)
                 return;
+
+        text_make_printable((char *) error->text);
+        for (size_t i = 0; i < error->n_reasons; i++)
+                text_make_printable((char *) error->reasons[i].text);
+}
+
+static void delete_string(const char *text, const char *string) {
+        size_t n = strlen(string);
+
+        for (char *at = (char *) text; at && (at = strstr(at, string));)
+                memmove(at, at + n, strlen(at + n) + 1);
+}
+
+void error_delete_string(Error *error, const char *string) {
+        assert(*string);
+
+        if (!error)
+                return;
+
+        delete_string(error->text, string);
+        STRV_FOREACH (words, error->joined)
+                delete_string(*words, string);
+        for (size_t i = 0; i < error->n_reasons; i++)
+                delete_string(error->reasons[i].text, string);
+        for (size_t i = 0; i < error->n_hints; i++) {
+                delete_string(error->hints[i].text, string);
+                delete_string(error->hints[i].command, string);
+        }
+        for (size_t i = 0; i < error->next.n_items; i++)
+                delete_string(error->next.items[i].command, string);
+}
+
+/* Keeps the old error if there was no memory for the new one. */
+static void replace_error(Error **error, Error *replacement) {
+        if (!replacement)
+                return;
+
         free(*error);
-        *error = amended;
+        *error = replacement;
 }
 
 void error_locate(Error **error, const char *host) {
-        if (error && *error && !(*error)->host)
-                amend(error, &(Error){ .host = host });
+        Error located;
+
+        if (!error || !*error || (*error)->host || (*error)->several_hosts)
+                return;
+
+        located = **error;
+        located.host = host;
+        replace_error(error, error_copy(&located));
 }
 
 void error_attach(Error **error, const Quotation *evidence) {
+        ErrorDraft draft = {};
+
         assert(evidence->source);
 
-        if (error && *error)
-                amend(error, &(Error){ .evidence = (Quotation *) evidence, .n_evidence = 1 });
+        if (!error || !*error)
+                return;
+
+        draft_add_error(&draft, *error);
+        draft_add_details(&draft, &(Error){ .evidence = (Quotation *) evidence, .n_evidence = 1 });
+        replace_error(error, draft_finish_as(&draft, *error));
 }
 
 /* ---- formatting ---- */
 
 const char *error_part(ErrorPart *slot, uintptr_t error, bool owned) {
         *slot = (ErrorPart){ .error = (const Error *) error, .owned = owned };
-        return slot->error ? slot->error->text : "";
+        return slot->error ? error_first_cause(slot->error, 0) : "";
+}
+
+/* Returns the host of the causes that were inserted into a format, or NULL if they have different hosts. */
+static const char *common_host(const ErrorPart parts[static PARTS_MAX]) {
+        const char *host = NULL;
+
+        for (size_t i = 0; i < PARTS_MAX; i++) {
+                const Error *part = parts[i].error;
+
+                if (!part || part->n_reasons == 0 || !part->reasons[0].host)
+                        continue;
+                if (host && !streq(host, part->reasons[0].host))
+                        return NULL;
+                host = part->reasons[0].host;
+        }
+        return host;
 }
 
 _printf_(2, 0) static Error *format_parts(ErrorPart parts[static PARTS_MAX], const char *fmt, va_list ap) {
-        _cleanup_free_ char *text = format_args(fmt, ap);
-        const Error *errors[PARTS_MAX];
-        Error *result;
+        _cleanup_free_ char *cause = format_args(fmt, ap);
+        ErrorDraft draft = { .out_of_memory = !cause };
 
-        for (size_t i = 0; i < PARTS_MAX; i++)
-                errors[i] = parts[PARTS_MAX - 1 - i].error;
-        result = combine(text, errors, PARTS_MAX);
+        draft_add_reason(&draft, cause ?: "", common_host(parts));
+        for (size_t slot = PARTS_MAX; slot-- > 0;) {
+                const Error *part = parts[slot].error;
 
-        for (size_t i = 0; i < PARTS_MAX; i++)
-                if (parts[i].owned)
-                        free((Error *) parts[i].error);
-        return result;
+                if (!part)
+                        continue;
+
+                for (size_t i = 1; i < part->n_reasons; i++)
+                        draft_add_reason(&draft, part->reasons[i].text, part->reasons[i].host);
+                draft_add_details(&draft, part);
+                if (parts[slot].owned)
+                        free((Error *) part);
+        }
+        return draft_finish(&draft);
 }
 
 Error *error_format(ErrorPart parts[static PARTS_MAX], const char *format, ...) {
@@ -291,27 +216,9 @@ int fail_to_read(Error **reterr, int r, const char *path, size_t max) {
         return fail(reterr, r, "%s cannot be read: it is larger than the limit of %zu %s", path, max, units[unit]);
 }
 
-/* Returns whether the sentence is one of those that fail_also() has joined, and not merely a part of one. */
-static bool has_sentence(const char *all, const char *sentence) {
-        size_t n = strlen(sentence);
-
-        for (const char *at = all; at; at = strstr(at, "; ")) {
-                at += strspn(at, "; ");
-                if (strncmp(at, sentence, n) == 0 && (at[n] == '\0' || at[n] == ';'))
-                        return true;
-        }
-        return n == 0;
-}
-
-static int append_sentence(Error **reterr, int r, const Error *why) {
-        size_t n = strnlen(why->text, OPENING_SIZE);
-        _cleanup_free_ char *words = strndup(why->text, n + strcspn(why->text + n, " "));
-        const Error separator = { .text = "; ", .joined = (char *[]){ words, NULL } };
-
-        return fail(reterr, r, "%s%s%s", *reterr, &separator, why);
-}
-
 int fail_also(Error **reterr, int first, int r, const Error *why) {
+        ErrorDraft draft = {};
+
         if (r >= 0)
                 return first;
         if (first >= 0)
@@ -319,10 +226,9 @@ int fail_also(Error **reterr, int first, int r, const Error *why) {
         if (!reterr || !*reterr)
                 return first;
 
-        if (!has_sentence((*reterr)->text, error_text(why, r)))
-                return append_sentence(reterr, first, CAUSE(why, r));
-
-        amend(reterr, why);
+        draft_add_error(&draft, *reterr);
+        draft_add_error(&draft, CAUSE(why, r));
+        replace_error(reterr, draft_finish(&draft));
         return first;
 }
 
@@ -332,8 +238,24 @@ const char *error_text(const Error *error, int r) {
         return error ? error->text : strerror(abs(r));
 }
 
+const char *error_first_cause(const Error *error, int r) {
+        if (error && error->n_reasons > 0)
+                return error->reasons[0].text;
+        if (error && error->n_hints > 0)
+                return "";
+        return error_text(error, r);
+}
+
+char *hint_to_string(const Hint *hint) {
+        if (!hint->command || hint->verbatim)
+                return strdup(hint->text);
+
+        return format("%s%s%s: %s%s%s", *hint->text ? hint->text : "Run", hint->host ? " on " : "", hint->host ?: "",
+                      hint->command, hint->comment ? " # " : "", hint->comment ?: "");
+}
+
 bool error_is_plain(const Error *error) {
-        return !error->host && error->n_evidence == 0 && error->next.n_items == 0 && strv_length(error->joined) == 0;
+        return !error->host && error->n_evidence == 0 && error->n_hints == 0 && error->n_reasons <= 1;
 }
 
 bool error_advises(const Error *error, const char *command) {

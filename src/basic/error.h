@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The error convention of the whole tree.
+/* How functions report errors.
  *
- * A function that can fail returns a negative errno; 0 or more is success, and > 0 is documented at the prototype.
- * Where an operator will read the failure, the function also takes `Error **reterr`, which may be NULL. On failure, and
- * only then, it replaces *reterr with an Error: a sentence (cause, host, then the command that fixes it) with its data.
- * An Error is one allocation, which the caller frees with free().
+ * A function that can fail returns a negative errno. If an operator will read the failure, the function also takes
+ * `Error **reterr`, which may be NULL, and sets it with fail():
  *
- * The formats of fail() and error_new() take an Error for "%s", as well as the results of advise() and quote(). The new
- * Error keeps the data of all of them:
+ *      return fail(reterr, -EIO, "etcd on %s exited with %s", host, quote(host, "etcd", line),
+ *                  advise_text("Check that the disk has free space"),
+ *                  advise_on(host, "For details, run", "journalctl -u %s", unit));
  *
- *      return fail(reterr, -EBUSY, "job %s is stuck; %s", id, advise("recover it first", "dhetcd recover %s", id));
+ * This error has one cause (the formatted sentence), one piece of evidence (the quoted line) and two hints. Advice
+ * comes after the arguments of the format and has no "%s", because it is not part of the cause.
+ *
+ * To add context, pass an Error for a "%s". Its first cause is inserted there. Its other causes, its evidence and its
+ * hints are carried over:
+ *
  *      return fail(reterr, r, "%s cannot be started: %s", unit, CAUSE(why, r));
  *
- * So a command is in "next" only if dhetcd itself has advised it, whatever a file's name or a program's output says.
- * Functions of basic, systemd, etcd, txn and host never log above debug. */
+ * An Error is a single allocation, which the caller frees with free(). */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -24,7 +27,8 @@
 #include "cleanup.h"
 
 #define NEXT_COMMANDS_MAX 32U
-#define JOINED_MAX 16U
+#define HINTS_MAX NEXT_COMMANDS_MAX
+#define REASONS_MAX 17U /* further causes are appended to the last one */
 #define PURPOSE_SIZE 512U
 #define QUOTATIONS_MAX 8U
 #define QUOTED_LINES_MAX 8U   /* the last ones are kept */
@@ -48,27 +52,54 @@ typedef struct Quotation {
         bool restricted; /* the lines may hold secrets, so only root and operators see them */
 } Quotation;
 
-typedef struct Error {
+/* One cause of an error. */
+typedef struct Reason {
         const char *text;
-        const char *host;   /* where it happened; NULL if that is no single host, or unknown */
-        bool several_hosts; /* no field: it joins the failures of different hosts */
+        const char *host; /* NULL if the cause is not about one host, or if the host is unknown */
+} Reason;
+
+/* Something that the reader can do. It is printed as "TEXT on HOST: COMMAND # COMMENT". */
+typedef struct Hint {
+        const char *text;
+        const char *command; /* may be NULL */
+        const char *host;    /* where to run the command; NULL for the host that reports the error */
+        const char *comment; /* a shell comment on the command; may be NULL */
+        bool verbatim;       /* print only the text, which an earlier release wrote with the command in it */
+} Hint;
+
+typedef struct Error {
+        Reason *reasons; /* empty in a PLAIN() error, whose only cause is `text` */
+        size_t n_reasons;
         Quotation *evidence;
         size_t n_evidence;
-        NextCommands next;
-        char *const *joined; /* the first words of each sentence that fail_also() has appended; may be NULL */
+        Hint *hints;
+        size_t n_hints;
+
+        const char *host;   /* where it happened; NULL if that is no single host, or unknown */
+        bool several_hosts; /* not stored: the error combines failures of different hosts */
+
+        /* These are derived from the parts above, for logs, JSON and earlier releases. */
+        const char *text;    /* all causes and hints in one line */
+        NextCommands next;   /* the hints that have a command */
+        char *const *joined; /* the first words of every cause but the first; may be NULL */
 } Error;
 
-/* The result of advise() or quote() (advice.h). It must be an argument of exactly one message, which frees it. */
+/* The results of advise() and quote() in advice.h. Each must be passed to exactly one message, which frees it. */
+typedef struct Advice Advice;
 typedef struct Phrase Phrase;
 
 /* An Error that is only a sentence; and `error`, or else strerror(r). Both are borrowed until the block ends. */
 #define PLAIN(sentence) (&(const Error){ .text = (sentence) })
 #define CAUSE(error, r) ((const Error *) ((error) ?: PLAIN(strerror(abs(r)))))
 
-/* Returns the sentence of CAUSE() without its data, for a log or a terminal. */
+/* Return the causes and hints of CAUSE(error, r) in one line, and its first cause alone. */
 const char *error_text(const Error *error, int r);
+const char *error_first_cause(const Error *error, int r);
 
-/* Returns a new Error, or NULL if memory runs out. An argument that is a NULL Error or Phrase adds nothing. */
+/* Returns a hint as it is printed, which may be empty. Caller frees; NULL on OOM. */
+char *hint_to_string(const Hint *hint);
+
+/* Returns a new Error, or NULL if memory runs out. A NULL Error, Phrase or Advice adds nothing. */
 #define error_new(...) WITH_PARTS(error_format(_parts, PARTS_FORMAT(__VA_ARGS__)))
 
 /* Sets *reterr and returns `r`, which must be negative. Any other value is a mistake of the caller and becomes
@@ -85,13 +116,18 @@ int fail_prefix(Error **reterr, int r, const char *format, ...) _printf_(3, 4);
 int fail_to_read(Error **reterr, int r, const char *path, size_t max);
 
 /* Collects the errors of independent attempts: `first` is the result so far, `r` and `why` are this attempt's. Returns
- * the first error, and appends the sentence to *reterr unless it is there already. The data is kept in any case. */
+ * the first error, and adds the causes, evidence and hints of `why` to *reterr, without repeating any. */
 int fail_also(Error **reterr, int first, int r, const Error *why);
 
-/* These return a copy, within the limits above; NULL for NULL, and if memory runs out. error_reword() gives the copy
- * another sentence. The original may be anybody's, such as the answer of a host. */
+/* These return a copy within the limits above, so the original may be untrusted. They return NULL for NULL, and if
+ * memory runs out. error_limit() also shortens the causes to about `max` bytes in total, and the text likewise. */
 Error *error_copy(const Error *error);
-Error *error_reword(const Error *error, const char *text);
+Error *error_limit(const Error *error, size_t max);
+
+/* These edit an allocated error in place, and accept NULL. The first replaces control characters. The second deletes
+ * every occurrence of a string from the causes and hints. */
+void error_make_printable(Error *error);
+void error_delete_string(Error *error, const char *string);
 
 /* These replace *error, unless it is NULL. error_locate() names the host on which it happened, unless that is known.
  * error_attach() adds evidence that the sentence need not show. */
@@ -111,34 +147,42 @@ typedef struct ErrorPart {
         bool owned;
 } ErrorPart;
 
-/* Notes the error in its slot, and returns its sentence. */
+/* Notes the error in its slot, and returns its first cause. */
 const char *error_part(ErrorPart *slot, uintptr_t error, bool owned);
 Error *error_format(ErrorPart parts[static PARTS_MAX], const char *format, ...) _printf_(2, 3);
 int fail_format(ErrorPart parts[static PARTS_MAX], Error **reterr, int r, const char *format, ...) _printf_(4, 5);
 
-/* Each argument that is an Error or a Phrase is replaced by its sentence, so the compiler still checks the format. The
- * slots count from the last argument, since C does not say in which order arguments are evaluated. */
+/* Each argument that is an Error or a Phrase is replaced by its first cause, so the compiler still checks the format.
+ * Advice has no cause and becomes "", for which PARTS_JOIN() appends a "%s" to the format. The slots count from the
+ * last argument, since C does not say in which order arguments are evaluated. */
 /* clang-format off */
 #define WITH_PARTS(call) ({ ErrorPart _parts[PARTS_MAX] = {}; call; })
-#define PART(i, x) _Generic((x),                                                                                       \
+#define PART(i, x) , _Generic((x),                                                                                     \
         Error *: error_part(_parts + (i), (uintptr_t) (x), false),                                                     \
         const Error *: error_part(_parts + (i), (uintptr_t) (x), false),                                               \
         Phrase *: error_part(_parts + (i), (uintptr_t) (x), true),                                                     \
+        Advice *: error_part(_parts + (i), (uintptr_t) (x), true),                                                     \
         default: (x))
+#define PLUS_IF_ADVICE(i, x) + _Generic((x), Advice *: 1, default: 0) /* NOLINT(bugprone-macro-parentheses) */
 #define PARTS_0(...)
-#define PARTS_1(x, ...) , PART(0, x) PARTS_0(__VA_ARGS__)
-#define PARTS_2(x, ...) , PART(1, x) PARTS_1(__VA_ARGS__)
-#define PARTS_3(x, ...) , PART(2, x) PARTS_2(__VA_ARGS__)
-#define PARTS_4(x, ...) , PART(3, x) PARTS_3(__VA_ARGS__)
-#define PARTS_5(x, ...) , PART(4, x) PARTS_4(__VA_ARGS__)
-#define PARTS_6(x, ...) , PART(5, x) PARTS_5(__VA_ARGS__)
-#define PARTS_7(x, ...) , PART(6, x) PARTS_6(__VA_ARGS__)
-#define PARTS_8(x, ...) , PART(7, x) PARTS_7(__VA_ARGS__)
-#define PARTS_9(x, ...) , PART(8, x) PARTS_8(__VA_ARGS__)
-#define PARTS_10(x, ...) , PART(9, x) PARTS_9(__VA_ARGS__)
-#define PARTS_11(x, ...) , PART(10, x) PARTS_10(__VA_ARGS__)
-#define PARTS_12(x, ...) , PART(11, x) PARTS_11(__VA_ARGS__)
+#define PARTS_1(each, x, ...) each(0, x) PARTS_0(each, __VA_ARGS__)
+#define PARTS_2(each, x, ...) each(1, x) PARTS_1(each, __VA_ARGS__)
+#define PARTS_3(each, x, ...) each(2, x) PARTS_2(each, __VA_ARGS__)
+#define PARTS_4(each, x, ...) each(3, x) PARTS_3(each, __VA_ARGS__)
+#define PARTS_5(each, x, ...) each(4, x) PARTS_4(each, __VA_ARGS__)
+#define PARTS_6(each, x, ...) each(5, x) PARTS_5(each, __VA_ARGS__)
+#define PARTS_7(each, x, ...) each(6, x) PARTS_6(each, __VA_ARGS__)
+#define PARTS_8(each, x, ...) each(7, x) PARTS_7(each, __VA_ARGS__)
+#define PARTS_9(each, x, ...) each(8, x) PARTS_8(each, __VA_ARGS__)
+#define PARTS_10(each, x, ...) each(9, x) PARTS_9(each, __VA_ARGS__)
+#define PARTS_11(each, x, ...) each(10, x) PARTS_10(each, __VA_ARGS__)
+#define PARTS_12(each, x, ...) each(11, x) PARTS_11(each, __VA_ARGS__)
 #define PARTS_COUNT(f, a, b, c, d, e, g, h, i, j, k, l, m, n, ...) PARTS_##n
-#define PARTS_JOIN(parts, format, ...) format parts(__VA_ARGS__)
+#define PARTS_JOIN(parts, format, ...)                                                                                 \
+        _Generic((char (*)[1 parts(PLUS_IF_ADVICE, __VA_ARGS__)]) NULL,                                                \
+                char (*)[1]: (format),                                                                                 \
+                char (*)[2]: format "%s",                                                                              \
+                char (*)[3]: format "%s%s",                                                                            \
+                char (*)[4]: format "%s%s%s") parts(PART, __VA_ARGS__)
 #define PARTS_FORMAT(...) PARTS_JOIN(PARTS_COUNT(__VA_ARGS__, 12, 11, 10, 9, 8, 7, 6, 5, 4, 3, 2, 1, 0), __VA_ARGS__)
 /* clang-format on */

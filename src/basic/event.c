@@ -87,6 +87,8 @@ static void fields_add_context(Fields *f, const EventContext *c) {
                 fields_add(f, "ERRNO", "%d", c->error < 0 ? -c->error : c->error);
         STRV_FOREACH (unit, c->job_units)
                 fields_add_string(f, "OBJECT_SYSTEMD_UNIT", *unit);
+        STRV_FOREACH (command, c->commands)
+                fields_add_string(f, "DHETCD_COMMAND", *command);
 }
 
 void log_event_args(EventKind kind, int priority, const EventContext *context, const char *format, va_list ap) {

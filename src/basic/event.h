@@ -114,6 +114,7 @@ typedef struct EventContext {
         int error;                                          /* ERRNO, positive or negative */
 
         char *const *job_units; /* OBJECT_SYSTEMD_UNIT, once for each: "journalctl -u" shows the event under them */
+        char *const *commands;  /* DHETCD_COMMAND, once for each command that the message advises */
 } EventContext;
 
 /* Writes one event. `priority` is LOG_*. Also to standard error when it is a terminal or when no journal is there.

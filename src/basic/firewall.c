@@ -16,7 +16,7 @@ static const char *format_ports(char ret[static PORTS_SIZE], unsigned port, char
         return ret;
 }
 
-Phrase *firewall_advise(const char *host, const char *firewall, unsigned port) {
+Advice *firewall_advise(const char *host, const char *firewall, unsigned port) {
         char ports[PORTS_SIZE];
 
         if (streq(firewall, FIREWALL_UFW))

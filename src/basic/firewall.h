@@ -15,4 +15,4 @@
 
 /* Advises the command that opens a TCP port in the host's firewall; for one of etcd's ports it opens both. For any
  * other firewall, or NULL, the command lists the kernel's rules. */
-Phrase *firewall_advise(const char *host, const char *firewall, unsigned port) _must_check_;
+Advice *firewall_advise(const char *host, const char *firewall, unsigned port) _must_check_;

@@ -2,6 +2,7 @@
 
 #include "json-file.h"
 
+#include "advice.h"
 #include "fs.h"
 
 #define FILE_SIZE_MAX (8U * 1024U * 1024U)
@@ -16,8 +17,9 @@ int record_take_format(json_t *record, const char *path, Error **reterr) {
         if (json_integer_value(version) > RECORD_FORMAT)
                 return fail(reterr, -EPROTONOSUPPORT,
                             "%s has format %" JSON_INTEGER_FORMAT ", and dhetcd " DHETCD_VERSION
-                            " reads formats up to %d; install the newer dhetcd that wrote it",
-                            path, json_integer_value(version), RECORD_FORMAT);
+                            " reads formats up to %d",
+                            path, json_integer_value(version), RECORD_FORMAT,
+                            advise_text("Install the newer dhetcd that wrote it"));
         (void) json_object_del(record, "format");
         return 0;
 }

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "advice.h"
 #include "string-util.h"
 
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
@@ -102,7 +103,7 @@ int process_check_private_network(Error **reterr) {
 
         STRV_FOREACH (address, addresses)
                 if (address_check(*address) >= 0)
-                        return fail(reterr, -EOPNOTSUPP,
-                                    "systemd cannot give etcd a private network; see: sysctl user.max_net_namespaces");
+                        return fail(reterr, -EOPNOTSUPP, "systemd cannot give etcd a private network",
+                                    advise("To check the limit, run", "sysctl user.max_net_namespaces"));
         return 0;
 }

@@ -192,6 +192,9 @@ static int read_fields(const RecordType *type, const json_t *json, Pool **pool, 
                 if (r < 0)
                         return r;
         }
+
+        if (json && type->upgrade)
+                return type->upgrade(record, pool);
         return 0;
 }
 

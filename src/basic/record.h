@@ -62,6 +62,7 @@ struct RecordType {
         size_t size;
         const Field *fields;
         size_t n_fields;
+        int (*upgrade)(void *record, Pool **pool); /* completes a record of an earlier release; may be NULL */
 };
 
 /* Returns -EBADMSG, with the key in *reterr, if a value has the wrong type or a required one is absent. `ret` is
@@ -112,11 +113,12 @@ int record_save(const RecordType *type, const char *path, const void *record, Er
         }                                                                                                              \
         _Static_assert(offsetof(Type, pool) == 0, "a record begins with its pool")
 
-#define DEFINE_RECORD(Type, name, ...)                                                                                 \
+#define DEFINE_RECORD(Type, name, ...) DEFINE_UPGRADED_RECORD(Type, name, NULL, __VA_ARGS__)
+#define DEFINE_UPGRADED_RECORD(Type, name, upgrade, ...)                                                               \
         const RecordType *name##_type(void) {                                                                          \
                 typedef Type Self;                                                                                     \
                 static const Field fields[] = { __VA_ARGS__ };                                                         \
-                static const RecordType type = { sizeof(Self), fields, ELEMENTSOF(fields) };                           \
+                static const RecordType type = { sizeof(Self), fields, ELEMENTSOF(fields), upgrade };                  \
                 return &type;                                                                                          \
         }                                                                                                              \
         _Static_assert(__builtin_types_compatible_p(Type, name##_struct), "the record is declared with another type")

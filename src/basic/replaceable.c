@@ -30,9 +30,8 @@ static int check_attributes(int fd, const char *path, Error **reterr) {
         if (ioctl(fd, FS_IOC_GETFLAGS, &flags) < 0)
                 return 0; /* a file system without them */
         if (flags & (FS_IMMUTABLE_FL | FS_APPEND_FL))
-                return fail(reterr, -EPERM,
-                            "%s cannot be replaced because it is immutable or append-only; run \"chattr -ia %s\"", path,
-                            path);
+                return fail(reterr, -EPERM, "%s cannot be replaced because it is immutable or append-only", path,
+                            advise("To allow changes, run", "chattr -ia %s", path));
         return 0;
 }
 
@@ -50,10 +49,8 @@ static int check_file(int dir_fd, const char *name, const char *path, Error **re
         if (!S_ISREG(st.st_mode))
                 return 0;
         if (mount_of(at) != mount_of(dir_fd))
-                return fail(reterr, -EBUSY,
-                            "%s cannot be replaced because it is a mount point; mount its directory instead, or copy "
-                            "the file there and run \"%s\"",
-                            path, advise(NULL, "umount %s", path));
+                return fail(reterr, -EBUSY, "%s cannot be replaced because it is a mount point", path,
+                            advise("Mount its directory instead, or copy the file there and run", "umount %s", path));
         fd = openat(dir_fd, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
         return fd < 0 ? 0 : check_attributes(fd, path, reterr);
 }

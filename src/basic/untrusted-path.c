@@ -78,8 +78,8 @@ static int follow_symlink(Resolve *s, uid_t owner, Error **reterr) {
 
         if (owner != 0 && owner != geteuid()) {
                 if (!s->guide || (*s->guide != 0 && *s->guide != owner))
-                        return fail(reterr, -EPERM, "%s is a symbolic link that is not owned by root; %s", s->real,
-                                    advise("see", "ls -l %s", s->real));
+                        return fail(reterr, -EPERM, "%s is a symbolic link that is not owned by root", s->real,
+                                    advise("For details, run", "ls -l %s", s->real));
                 *s->guide = owner;
         }
         n = readlink(s->real, target, sizeof(target));

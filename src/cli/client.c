@@ -13,21 +13,26 @@
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
 
+/* The parts of the last error that dhetcdd has sent, or NULL. */
+static Error *last_refusal;
+
 /* Returns what to do about an error of the bus itself, where the daemon could say nothing; else NULL. */
 static Error *explain_bus_error(const sd_bus_error *error) {
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_SERVICE_UNKNOWN))
                 return error_new("dhetcdd is not installed on this host, or the bus was not reloaded after its "
                                  "installation");
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_NO_REPLY))
-                return error_new("dhetcdd did not answer; the request may still be carried out: see \"%s\" and \"%s\"",
-                                 advise(NULL, "dhetcd list"), advise(NULL, "journalctl -u dhetcdd"));
+                return error_new("dhetcdd did not answer; the request may still be carried out",
+                                 advise("To list the jobs, run", "dhetcd list"),
+                                 advise("For details, run", "journalctl -u dhetcdd"));
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_NAME_HAS_NO_OWNER) ||
             sd_bus_error_has_name(error, DBUS_ERROR_TIMED_OUT))
-                return error_new("dhetcdd did not start; see \"%s\" and \"%s\"",
-                                 advise(NULL, "systemctl status dhetcdd"), advise(NULL, "journalctl -u dhetcdd"));
+                return error_new("dhetcdd did not start", advise("For its state, run", "systemctl status dhetcdd"),
+                                 advise("For its log, run", "journalctl -u dhetcdd"));
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED))
-                return error_new("This needs an administrator's authentication. Run it with sudo%s",
-                                 args.ask_password ? "" : ", or on a terminal without --no-ask-password");
+                return error_new("This needs an administrator's authentication",
+                                 advise_text("Run it with sudo%s",
+                                             args.ask_password ? "" : ", or on a terminal without --no-ask-password"));
         return NULL;
 }
 
@@ -37,9 +42,12 @@ int client_error(const sd_bus_error *error) {
         const Error *sent = PLAIN(message ?: strerror(EIO));
         const Error *why = explained ?: sent;
 
+        if (last_refusal && streq(last_refusal->text, message))
+                why = last_refusal;
+
         (void) print_failure("", why, -EIO);
         if (args.unit) /* dhetcd-failed@.service passes it on */
-                (void) sd_notifyf(0, "STATUS=%s", why->text);
+                (void) sd_notifyf(0, "STATUS=%s", error_first_cause(why, -EIO));
         return sd_bus_error_has_name(error, DHETCD_ERROR_BUSY) ? EXIT_BUSY : EXIT_FAILED;
 }
 
@@ -97,7 +105,7 @@ int client_check_names(void) {
                 return EXIT_DONE;
 
         if (args.unit)
-                (void) sd_notifyf(0, "STATUS=%s", args.bad_name->text);
+                (void) sd_notifyf(0, "STATUS=%s", error_first_cause(args.bad_name, -EINVAL));
         return print_failure("", args.bad_name, -EINVAL);
 }
 
@@ -140,10 +148,9 @@ int client_begin(const char *method, sd_bus **ret_bus, sd_bus_message **ret_call
         return k == EXIT_DONE ? client_new_call(*ret_bus, method, ret_call) : k;
 }
 
-/* An error on the bus is only a message, so the daemon is asked for the commands that the message advises. */
+/* An error on the bus is only a message, so the daemon is asked for its causes and hints. */
 static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        _cleanup_free_ Error *failure = NULL;
         _cleanup_json_ json_t *json = NULL;
         const char *text;
 
@@ -156,8 +163,8 @@ static void receive_commands(sd_bus *bus, const sd_bus_error *error) {
                 return;
 
         json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        failure = probe_failure_error(json);
-        json_failure_advise(failure);
+        free(last_refusal);
+        last_refusal = probe_failure_error(json);
 }
 
 int client_call_raw(sd_bus *bus, sd_bus_message *call, sd_bus_error *error, sd_bus_message **ret) {
@@ -193,8 +200,8 @@ int client_call(sd_bus *bus, sd_bus_message *call, sd_bus_message **ret) {
                 r = client_call_raw(bus, older, &error, ret);
         }
         if (r < 0 && args.host && sd_bus_is_open(bus) <= 0) {
-                say_error("dhetcd: The bus of %s is unreachable. %s\n", args.host,
-                          advise("Try", "ssh %s systemd-stdio-bridge --version", args.host));
+                say_error("The bus of %s is unreachable", args.host,
+                          advise("To test it, run", "ssh %s systemd-stdio-bridge --version", args.host));
                 return EXIT_FAILED;
         }
         if (r < 0)

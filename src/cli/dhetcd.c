@@ -173,8 +173,8 @@ static bool is_local(const char *verb) {
 static int check_host_for_verb(const char *verb) {
         if (!args.host || (!is_local(verb) && !args.on)) /* a date is one of the host's own clock */
                 return client_check_host();
-        say_error("dhetcd: \"%s\" cannot be used with -H; %s\n", verb,
-                  advise("run it on that host", "ssh -t %s dhetcd %s", args.host, verb));
+        say_error("\"%s\" cannot be used with -H", verb,
+                  advise("Run it on that host", "ssh -t %s dhetcd %s", args.host, verb));
         return EXIT_USAGE;
 }
 
@@ -200,12 +200,10 @@ static const char *find_similar(const char *word) {
 static int unknown_verb(const char *word) {
         const char *similar = find_similar(word);
 
-        fprintf(stderr, "dhetcd: Unknown command '");
-        print_clean(stderr, word);
         if (similar)
-                fprintf(stderr, "'. Did you mean '%s'?\n", similar);
+                say_error("Unknown command '%s'", word, advise_text("Did you mean '%s'?", similar));
         else
-                say_error("'; %s\n", advise("see", "dhetcd --help"));
+                say_error("Unknown command '%s'", word, advise("To list the commands, run", "dhetcd --help"));
         return EXIT_USAGE;
 }
 

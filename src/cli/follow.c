@@ -311,7 +311,7 @@ static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *u
         f->cancel_slot = sd_bus_slot_unref(f->cancel_slot);
         if (sd_bus_message_is_method_error(reply, NULL) && !f->stop_error_reported) {
                 f->stop_error_reported = true;
-                say_error("dhetcd: Job %s could not be canceled yet: %s. %s\n", f->job,
+                say_error("Job %s could not be canceled yet: %s", f->job,
                           SHORT(sd_bus_message_get_error(reply)->message ?: "no answer"),
                           advise("To cancel it yourself", "dhetcd cancel %s", f->job));
         }
@@ -398,8 +398,8 @@ static void cancel(Follow *f) {
                         r = sd_bus_call_async(f->bus, &f->cancel_slot, call, on_canceled, f, 0);
         }
         if (r < 0)
-                say_error("dhetcd: Job %s could not be canceled (%s); run \"%s\"\n", f->job, strerror(-r),
-                          advise(NULL, "dhetcd cancel %s", f->job));
+                say_error("Job %s could not be canceled (%s)", f->job, strerror(-r),
+                          advise("Run", "dhetcd cancel %s", f->job));
         else
                 fprintf(stderr, "Canceling job %s, and waiting for it to end.\n", f->job);
 }
@@ -419,15 +419,14 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
         f->interrupts++;
         f->drawn = 0; /* the live view stays on the screen, above the next message */
         if (f->mode != FOLLOW_OWN || (asks_first && f->interrupts > 2)) {
-                say_error("\nJob %s continues in the background; see \"%s\".\n", f->job,
-                          advise(NULL, "dhetcd show %s", f->job));
+                say_note("\nJob %s continues in the background", f->job,
+                         advise("To check on it, run", "dhetcd show %s", f->job));
                 f->signal = (int) si->ssi_signo;
                 return sd_event_exit(f->event, 0);
         }
         if (asks_first && f->interrupts == 1)
-                say_error("\nJob %s continues even if this terminal is closed. Press ^C again to cancel it, as \"%s\" "
-                          "does.\n",
-                          f->job, advise(NULL, "dhetcd cancel %s", f->job));
+                say_note("\nJob %s continues even if this terminal is closed", f->job,
+                         advise("Press ^C again to cancel it, or run", "dhetcd cancel %s", f->job));
         else
                 cancel(f);
         return 0;
@@ -512,8 +511,8 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         if (r < 0)
                 return client_fail(r);
         if (args.host && shows_lines())
-                say_error("dhetcd: Only the job's state is shown. %s\n",
-                          advise("For its progress, run", "ssh -t %s dhetcd watch %s", args.host, job));
+                say_note("dhetcd: Only the job's state is shown",
+                         advise("For its progress, run", "ssh -t %s dhetcd watch %s", args.host, job));
         if (!args.host && shows_lines() && journal_follow_new(job, since, on_journal_line, &f, &f.journal) < 0)
                 fprintf(stderr, "dhetcd: The journal cannot be read; only the job's state is shown.\n");
         f.live = f.journal && wants_live() ? live_new(job) : NULL;
@@ -543,8 +542,8 @@ int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
                 return EXIT_DONE;
         }
         if (!args.quiet && args.json == JSON_OFF && !args.unit)
-                say_error("Job %s continues if this command is interrupted; \"%s\" shows it again.\n", job,
-                          advise(NULL, "dhetcd watch %s", job));
+                say_note("Job %s continues if this command is interrupted", job,
+                         advise("To follow it again", "dhetcd watch %s", job));
         return follow_job(job, since, FOLLOW_OWN);
 }
 

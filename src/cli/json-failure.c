@@ -5,9 +5,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli.h"
-#include "protocol/explanation.h"
 #include "protocol/probe.h"
 #include "table.h"
 
@@ -16,7 +16,7 @@
 
 static FILE *real_stderr;
 static char messages[MESSAGES_SIZE_MAX + 1];
-static Error *advised; /* has the commands of those messages */
+static Error *problem; /* the causes and hints of those messages */
 
 static ssize_t copy_message(void *cookie, const char *data, size_t size) {
         size_t room = MESSAGES_SIZE_MAX - strlen(messages);
@@ -42,57 +42,50 @@ void json_failure_begin(void) {
 }
 
 void json_failure_advise(const Error *error) {
-        if (error && error->next.n_items > 0)
-                (void) fail(&advised, -EINVAL, "%s%s", advised, error);
+        if (real_stderr)
+                (void) fail(&problem, -EINVAL, "%s", problem, advice_of(error));
 }
 
 void print_explanation(const char *label, const Error *error) {
         FieldLayout layout = field_layout(stderr, strlen("dhetcd"));
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Explanation e;
 
-        if (error_explain(error, &pool, &e) < 0)
-                return field_print(&layout, label, error->text, NULL);
+        FOREACH_ITEM (reason, error, reasons)
+                field_print(&layout, label, reason->text, NULL);
+        FOREACH_ITEM (hint, error, hints) {
+                _cleanup_free_ char *text = hint_to_string(hint);
 
-        STRV_FOREACH (cause, e.causes)
-                field_print(&layout, label, *cause, NULL);
-        FOREACH_ITEM (next, &e.next, items)
-                field_print(&layout, "Next", next->text, next->command);
+                if (text && *text)
+                        field_print(&layout, "Next", text, hint->command);
+        }
 }
 
-/* Returns false if the message stays as it is: in a pipe, for JSON, and if it fits or has its own layout. */
-static bool explain_long_line(const Error *message) {
-        size_t width = field_layout(stderr, 0).width, n = strcspn(message->text, "\n"), prefix = strlen(MESSAGE_PREFIX);
-        _cleanup_free_ char *text = NULL;
+void say_taken_error(Error *taken) {
+        _cleanup_free_ Error *owned = taken;
+        const Error *error = CAUSE(owned, -ENOMEM);
+        size_t width = field_layout(stderr, 0).width;
 
-        if (real_stderr || width == 0 || n <= width || !streq(message->text + n, "\n") ||
-            strncmp(message->text, MESSAGE_PREFIX, prefix) != 0)
-                return false;
+        error_make_printable(owned);
+        if (real_stderr)
+                (void) fail_also(&problem, problem ? -EINVAL : 0, -EINVAL, error);
 
-        text = strndup(message->text + prefix, n - prefix);
-        if (!text)
-                return false;
-
-        /* The commands of an error on the bus have arrived separately. */
-        print_explanation("dhetcd",
-                          &(Error){ .text = text, .next = (advised ?: message)->next, .joined = message->joined });
-        return true;
+        if (!owned || real_stderr || width == 0 || strlen(MESSAGE_PREFIX) + strlen(error->text) <= width)
+                fprintf(stderr, MESSAGE_PREFIX "%s\n", error->text);
+        else
+                print_explanation("dhetcd", error);
 }
 
-void say_taken_error(Error *error) {
-        json_failure_advise(error);
-        if (!error || !explain_long_line(error))
-                fputs(error ? error->text : "dhetcd: Out of memory\n", stderr);
-        if (!real_stderr)
-                free(TAKE_PTR(advised));
-        free(error);
+void say_taken_note(Error *taken) {
+        _cleanup_free_ Error *note = taken;
+
+        json_failure_advise(note);
+        fflush(stdout);
+        fprintf(stderr, "%s\n", error_text(note, -ENOMEM));
 }
 
 int print_failure(const char *prefix, const Error *why, int error) {
-        _cleanup_free_ char *text = text_limit(error_text(why, error), MESSAGES_SIZE_MAX, /* printable= */ true);
-        _cleanup_free_ Error *clean = error_reword(CAUSE(why, error), text);
+        _cleanup_free_ Error *limited = error_limit(CAUSE(why, error), MESSAGES_SIZE_MAX);
 
-        say_error(MESSAGE_PREFIX "%s%s\n", prefix, CAUSE(clean, -ENOMEM));
+        say_error("%s%s", prefix, CAUSE(limited, -ENOMEM));
         return EXIT_FAILED;
 }
 
@@ -115,7 +108,11 @@ void json_failure_end(int exit_code) {
         if (strncmp(text, MESSAGE_PREFIX, strlen(MESSAGE_PREFIX)) == 0)
                 text += strlen(MESSAGE_PREFIX);
 
-        json = probe_failure_of(&(Error){ .text = text, .next = advised ? advised->next : (NextCommands){} });
+        if (!problem || problem->n_reasons == 0)
+                (void) fail(&problem, -EINVAL, "%s", text, advice_of(problem));
+
+        json = record_write(probe_failure_type(),
+                            &(ProbeFailure){ text, problem ? problem->next : (NextCommands){}, problem });
         if (json)
                 (void) print_json(json);
 }

@@ -82,12 +82,12 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
         const char *job = rehearsal ? rehearsal->job : NULL;
 
         if (!rehearsal || !job_id_is_valid(job))
-                say_error("This addition was not rehearsed. %s\n",
-                          advise("To try it now, without any change", "dhetcd rehearse %s%s", options ?: "",
-                                 list ?: "NODE"));
+                say_note("This addition was not rehearsed",
+                         advise("To test it now without changing anything, run", "dhetcd rehearse %s%s", options ?: "",
+                                list ?: "NODE"));
         else if (is_of_other_host(rehearsal))
-                say_error("Last rehearsed: %s, by %s, which has the result; %s\n", when ?: "?", SHORT(rehearsal->host),
-                          advise_on(rehearsal->host, "see", "dhetcd show %s", job));
+                say_note("Last rehearsed: %s, on %s", when ?: "?", SHORT(rehearsal->host),
+                         advise_on(rehearsal->host, "For the result, run", "dhetcd show %s", job));
         else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
                 fprintf(stderr,
                         "Last rehearsed: %s, a partial rehearsal that has not started every new node (job %s).\n",
@@ -95,8 +95,7 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
         else if (streq(rehearsal->state, "succeeded"))
                 fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
         else
-                say_error("Last rehearsed: %s, without success; %s\n", when ?: "?",
-                          advise("see", "dhetcd show %s", job));
+                say_note("Last rehearsed: %s, failed", when ?: "?", advise("For details, run", "dhetcd show %s", job));
 }
 
 json_t *rehearsal_to_json(const JobEntry *rehearsal) {
@@ -112,7 +111,7 @@ void warn_of_volatile_journal(void) {
                 return;
 
         fflush(stdout);
-        say_error("dhetcd: warning: the journal of this host is not persistent, so a reboot erases the log of the "
-                  "addition. %s\n",
-                  advise("For the fix, see journal-volatile in", "dhetcd doctor"));
+        say_note("dhetcd: warning: the journal of this host is not persistent, so a reboot erases the log of the "
+                 "addition",
+                 advise("The doctor shows the fix under journal-volatile", "dhetcd doctor"));
 }

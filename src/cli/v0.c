@@ -12,7 +12,7 @@ const char *v0_verb(const char *word) {
 
 void v0_print_replacement(const char *verb, const char *option) {
         if (streq(verb, "install") && streq(option, "list"))
-                say_error("%s\n", advise("Runs of the installer are jobs; see", "dhetcd list"));
+                say_note("Runs of the installer are jobs", advise("To list the jobs, run", "dhetcd list"));
 }
 
 bool v0_adds_one_by_one(char **nodes) {

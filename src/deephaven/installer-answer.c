@@ -2,6 +2,7 @@
 
 #include "installer-answer.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/record.h"
 #include "basic/string-util.h"
@@ -71,10 +72,8 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
                 return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM));
         }
         if (answer.uid != i->uid)
-                return fail(reterr, -EINVAL,
-                            "the folder belongs to user %u, and root cannot confirm that. Move it to "
-                            "a folder that root can enter",
-                            answer.uid);
+                return fail(reterr, -EINVAL, "the folder belongs to user %u, and root cannot confirm that", answer.uid,
+                            advise_text("Move it to a folder that root can enter"));
 
         i->outdated = answer.outdated;
         i->has_script = answer.has_script;

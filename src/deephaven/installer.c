@@ -64,10 +64,10 @@ static void faults_done(Faults *f) {
         free(f->of_links);
 }
 
-static Phrase *advise_copy(const char *path, uid_t uid) {
+static Advice *advise_copy(const char *path, uid_t uid) {
         const char *word = SHELL_QUOTED(path);
 
-        return advise("to replace the link with a copy, run",
+        return advise("To replace the link with a copy, run",
                       "sudo -u '#%u' cp -L %s %s.copy && sudo -u '#%u' mv -T %s.copy %s", (unsigned) uid, word, word,
                       (unsigned) uid, word, word);
 }
@@ -97,7 +97,7 @@ static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
         }
 
         what = describe_fault(fault, 1, owner, f->uid);
-        why = error_new("%s is a link, and %s on its way %s; %s", w->path, SHORT(entry), what ?: "?",
+        why = error_new("%s is a link, and %s on its way %s", w->path, SHORT(entry), what ?: "?",
                         advise_copy(w->path, f->uid));
         (void) fail_also(&f->of_links, f->of_links ? -EPERM : 0, -EPERM, why);
         return f->of_links ? 0 : -ENOMEM;
@@ -172,7 +172,7 @@ static int report_faults(const Faults *f, Error **reterr) {
                 if (!cause || !command)
                         return -ENOMEM;
 
-                r = fail(reterr, -EPERM, "%s; %s", cause, advise("run", "%s", command));
+                r = fail(reterr, -EPERM, "%s", cause, advise("Run", "%s", command));
         }
         return f->of_links ? fail_also(reterr, r, -EPERM, f->of_links) : r;
 }
@@ -191,8 +191,8 @@ static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], si
         if (!followed)
                 return -ENOMEM;
         if (++w->links > LINKS_MAX || strlen(followed) >= PATH_MAX)
-                return fail(reterr, -ELOOP, "%s has too many levels of symbolic links; %s", w->path,
-                            advise("see", "namei -l %s", SHELL_QUOTED(w->path)));
+                return fail(reterr, -ELOOP, "%s has too many levels of symbolic links", w->path,
+                            advise("For details, run", "namei -l %s", SHELL_QUOTED(w->path)));
 
         strcpy(path, followed);
         w->in_sticky_dir = false;
@@ -215,8 +215,8 @@ static int walk_path(const char *path, mode_t type, Faults *faults, Error **rete
                 (void) snprintf(entry, sizeof(entry), "%.*s", (int) end, present);
                 if (lstat(entry, &st) < 0) {
                         r = -errno;
-                        return fail(reterr, r, "%s: %s; %s", path, strerror(-r),
-                                    advise("see", "namei -l %s", SHELL_QUOTED(path)));
+                        return fail(reterr, r, "%s: %s", path, strerror(-r),
+                                    advise("For details, run", "namei -l %s", SHELL_QUOTED(path)));
                 }
 
                 r = check_entry(&w, entry, &st);
@@ -234,8 +234,8 @@ static int walk_path(const char *path, mode_t type, Faults *faults, Error **rete
         }
 
         if ((st.st_mode & S_IFMT) != type)
-                return fail(reterr, -EINVAL, "%s is not a %s; %s", path, type == S_IFDIR ? "folder" : "regular file",
-                            advise("see", "namei -l %s", SHELL_QUOTED(path)));
+                return fail(reterr, -EINVAL, "%s is not a %s", path, type == S_IFDIR ? "folder" : "regular file",
+                            advise("For details, run", "namei -l %s", SHELL_QUOTED(path)));
         return 0;
 }
 
@@ -307,13 +307,14 @@ static int choose_jar(const Installer *i, char **ret, Error **reterr) {
         if (r < 0)
                 return r;
         if (!names)
-                return fail(reterr, -EINVAL, "%s contains no Installer-VERSION.jar. Copy the vendor's jar there; %s",
-                            i->dir, advise("see", "ls -lL %s", SHELL_QUOTED(i->dir)));
+                return fail(reterr, -EINVAL, "%s contains no Installer-VERSION.jar", i->dir,
+                            advise_text("Copy the jar of the Deephaven installer there"),
+                            advise("For details, run", "ls -lL %s", SHELL_QUOTED(i->dir)));
         if (strv_length(names) > 1 && !strv_contains(names, wanted))
                 return fail(reterr, -EINVAL,
-                            "%s contains both %s and %s, and DH_VERSION in its " CNF_FILE
-                            " names no jar there. Correct DH_VERSION, or keep only one of them; %s",
-                            i->dir, names[0], names[1], advise("see", "ls -lL %s", SHELL_QUOTED(i->dir)));
+                            "%s contains both %s and %s, and DH_VERSION in its " CNF_FILE " names no jar there", i->dir,
+                            names[0], names[1], advise_text("Correct DH_VERSION, or keep only one of them"),
+                            advise("For details, run", "ls -lL %s", SHELL_QUOTED(i->dir)));
 
         *ret = format("%s/%s", i->dir, strv_contains(names, wanted) ? wanted : names[0]);
         return *ret ? 0 : -ENOMEM;
@@ -329,8 +330,8 @@ static int check_cnf_is_owners(const Installer *i, Error **reterr) {
         if (i->uid == 0 || lstat(path, &st) < 0 || S_ISLNK(st.st_mode) || st.st_uid == i->uid)
                 return 0;
 
-        return fail(reterr, -EPERM, "%s belongs to root, but has to be changed by %s, who owns the folder; %s", path,
-                    i->user, advise("run", "chown -h %u %s", (unsigned) i->uid, SHELL_QUOTED(path)));
+        return fail(reterr, -EPERM, "%s belongs to root, but has to be changed by %s, who owns the folder", path,
+                    i->user, advise("Run", "chown -h %u %s", (unsigned) i->uid, SHELL_QUOTED(path)));
 }
 
 int installer_need_jar(Installer *i, Error **reterr) {
@@ -346,8 +347,8 @@ int installer_need_jar(Installer *i, Error **reterr) {
 
         result = installer_check_path(i->jar, S_IFREG, i->uid, i->gid, reterr);
         if (result >= 0 && access(i->jar, R_OK) < 0)
-                result = fail(reterr, -errno, "%s cannot be read: %s; %s", i->jar, strerror(errno),
-                              advise("see", "namei -l %s", SHELL_QUOTED(i->jar)));
+                result = fail(reterr, -errno, "%s cannot be read: %s", i->jar, strerror(errno),
+                              advise("For details, run", "namei -l %s", SHELL_QUOTED(i->jar)));
 
         r = check_cnf_is_owners(i, &why);
         return fail_also(reterr, result, r, why);
@@ -364,7 +365,7 @@ static int read_cnf(Installer *i, const char *path, Error **reterr) {
 
         r = untrusted_path_read(path, CNF_SIZE_MAX, &text, &size, reterr);
         if (r == -EPERM)
-                return fail(reterr, r, "%s is a link to a file of another user than the link's; %s", path,
+                return fail(reterr, r, "%s is a link to a file of another user than the link's", path,
                             advise_copy(path, i->uid));
         if (r < 0)
                 return r;
@@ -382,8 +383,8 @@ static int read_cnf(Installer *i, const char *path, Error **reterr) {
                 return -ENOMEM;
         if (wrong->sed)
                 return fail(reterr, -EINVAL, "%s: %s", path, described);
-        return fail(reterr, -EINVAL, "%s: %s; %s", path, described,
-                    advise("see", "dhetcd cnf check --file=%s", SHELL_QUOTED(path)));
+        return fail(reterr, -EINVAL, "%s: %s", path, described,
+                    advise("For details, run", "dhetcd cnf check --file=%s", SHELL_QUOTED(path)));
 }
 
 /* Names all that is wrong with the folder at once. The scripts source cluster.cnf. */
@@ -393,10 +394,9 @@ static int check_paths(Installer *i, const char *cnf, Error **reterr) {
         int r;
 
         if (path_exists(cnf) == 0)
-                return fail(reterr, -EINVAL,
-                            "%s does not exist. If that is the installer's folder, put the edited file there, as the "
-                            "vendor's page says; DH_LOCAL_DIR in the installed cluster.cnf names the folder",
-                            cnf);
+                return fail(reterr, -EINVAL, "%s does not exist", cnf,
+                            advise_text("If that is the installer directory, put the edited file there. DH_LOCAL_DIR "
+                                        "in the installed cluster.cnf shows the right directory"));
 
         r = walk_path(cnf, S_IFREG, &faults, reterr);
         if (r < 0)
@@ -425,11 +425,10 @@ static int find_owner(Installer *i, Error **reterr) {
         p = getpwuid(st.st_uid);
         if (!p)
                 return fail(
-                        reterr, -EINVAL,
-                        "%s belongs to user %u, who does not exist on this host. The installer runs as the owner of "
-                        "its folder; %s",
-                        i->dir, (unsigned) st.st_uid,
-                        advise("give that to the service user", "chown -hR USER %s", SHELL_QUOTED(i->dir)));
+                        reterr, -EINVAL, "%s belongs to user %u, who does not exist on this host", i->dir,
+                        (unsigned) st.st_uid,
+                        advise("The installer runs as the owner of its directory. To give it to the service user, run",
+                               "chown -hR USER %s", SHELL_QUOTED(i->dir)));
 
         i->uid = st.st_uid;
         i->gid = p->pw_gid;
@@ -460,8 +459,8 @@ int installer_find(const char *dir, Installer *ret, Error **reterr) {
 
         i.has_script = path_exists(i.script) > 0;
         if (i.has_script && access(i.script, X_OK) < 0)
-                return fail(reterr, geteuid() == i.uid ? -EINVAL : -EACCES, "%s is not executable; %s", i.script,
-                            advise("run", "sudo -u '#%u' chmod +x %s", (unsigned) i.uid, SHELL_QUOTED(i.script)));
+                return fail(reterr, geteuid() == i.uid ? -EINVAL : -EACCES, "%s is not executable", i.script,
+                            advise("Run", "sudo -u '#%u' chmod +x %s", (unsigned) i.uid, SHELL_QUOTED(i.script)));
 
         is_current = i.has_script && cluster_cnf_generated_check(i.cnf) > 0;
         i.outdated = !is_current && cluster_cnf_has_generated(i.cnf);

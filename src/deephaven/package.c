@@ -7,6 +7,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "clients/package-update.h"
@@ -220,9 +221,8 @@ static int read_password(int client_fd, const char *user, char buffer[static PAS
         if (n < 0)
                 return fail(reterr, -errno, "the password of '%s' cannot be read: %s", user, strerror(errno));
         if (n == 0 || n > (ssize_t) PASSWORD_SIZE_MAX)
-                return fail(reterr, n == 0 ? -ENODATA : -EFBIG,
-                            "the password of '%s' is empty or larger than %u bytes; correct that file", user,
-                            PASSWORD_SIZE_MAX);
+                return fail(reterr, n == 0 ? -ENODATA : -EFBIG, "the password of '%s' is empty or larger than %u bytes",
+                            user, PASSWORD_SIZE_MAX, advise_text("Correct that file"));
 
         *ret_size = (size_t) n;
         return 1;

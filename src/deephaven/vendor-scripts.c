@@ -2,6 +2,7 @@
 
 #include "vendor-scripts.h"
 
+#include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -21,9 +22,9 @@ int vendor_scripts_check(Error **reterr) {
                         r = root_owned_check(trees[i], &why);
         if (r >= 0)
                 return 0;
-        return fail(reterr, r,
-                    "%s, and the vendor's scripts run as root. Make it and everything below %s, %s and %s writable "
-                    "only by root (chown root:, chmod go-w), or accept the risk with WritableByOthers=yes in the "
-                    "section [scripts] of /etc/dhetcd/dhetcd.conf",
-                    CAUSE(why, r), DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR);
+        return fail(reterr, r, "%s, and the vendor's scripts run as root", CAUSE(why, r),
+                    advise_text("Make it and everything below %s, %s and %s writable only by root (chown root:, chmod "
+                                "go-w), or accept the risk with WritableByOthers=yes in the section [scripts] of "
+                                "/etc/dhetcd/dhetcd.conf",
+                                DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR));
 }

@@ -6,11 +6,12 @@
 
 #include "account-deephaven.h"
 #include "account-retry.h"
+#include "basic/advice.h"
+#include "basic/legacy-error.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
 #include "protocol/deephaven-facts.h"
 #include "kinds/kinds.h"
-#include "protocol/explanation.h"
 #include "protocol/next-command.h"
 
 static bool has_state(const JobView *view, JobState state) {
@@ -46,42 +47,53 @@ static int drop_restricted(Error *problem, Pool **pool) {
         return 0;
 }
 
-static int add_problem(JobView *view, bool with_restricted) {
-        Error *problem = pool_calloc(&view->pool, 1, sizeof(Error));
+static int read_problem(JobView *view, Error *ret) {
         const char *text = job_record_last_words(&view->record);
         int r;
 
-        if (!problem)
-                return -ENOMEM;
+        *ret = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
+        if (!ended_in_earlier_release(view))
+                return 0;
 
-        problem->text = text ?: "";
-        if (view->record.problem)
-                *problem = *view->record.problem;
-        if (ended_in_earlier_release(view)) {
-                r = next_commands_parse(&problem->next, &view->pool, text);
-                if (r < 0)
-                        return r;
+        r = next_commands_parse(&ret->next, &view->pool, text);
+        if (r < 0)
+                return r;
+
+        return legacy_error_split(ret, &view->pool);
+}
+
+/* Every failure offers at least one command. The text stays as it was stored. */
+static Error *add_journal_hint(const JobView *view, const Error *problem) {
+        Error *extended = error_new(
+                "%s", problem, advise("For the full log, run", "journalctl DHETCD_JOB=%s", view->record.order.job));
+
+        if (extended) {
+                extended->text = problem->text;
+                extended->joined = problem->joined;
         }
+        return extended;
+}
+
+static int add_problem(JobView *view, bool with_restricted) {
+        Error stored, *problem;
+        int r;
+
+        r = read_problem(view, &stored);
+        if (r < 0)
+                return r;
 
         if (!with_restricted) {
-                r = drop_restricted(problem, &view->pool);
+                r = drop_restricted(&stored, &view->pool);
                 if (r < 0)
                         return r;
         }
 
-        if (problem->next.n_items == 0 && went_wrong(view) && !view->host) {
-                const NextCommand log = {
-                        .command = pool_format(&view->pool, "journalctl DHETCD_JOB=%s", view->record.order.job),
-                        .text = "the full log",
-                };
-
-                if (!log.command)
-                        return -ENOMEM;
-
-                r = next_commands_add(&problem->next, &view->pool, log);
-                if (r < 0)
-                        return r;
-        }
+        if (stored.next.n_items == 0 && went_wrong(view) && !view->host)
+                problem = pool_take(&view->pool, add_journal_hint(view, &stored));
+        else
+                problem = pool_take(&view->pool, error_copy(&stored));
+        if (!problem)
+                return -ENOMEM;
 
         view->record.problem = problem;
         view->next = problem->next;
@@ -277,7 +289,7 @@ static int add_task(JobView *view, const char *label, const LeftTask *task) {
         return job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
-static char *skip_prefix(char *text, const char *prefix, const char *separator) {
+static const char *skip_prefix(const char *text, const char *prefix, const char *separator) {
         size_t n = strlen(prefix ?: "");
 
         if (n == 0 || strncmp(text, prefix, n) != 0 || strncmp(text + n, separator, strlen(separator)) != 0)
@@ -285,27 +297,46 @@ static char *skip_prefix(char *text, const char *prefix, const char *separator) 
         return text + n + strlen(separator);
 }
 
-static int add_explanation(JobView *view) {
+static int add_causes(JobView *view) {
+        _cleanup_strv_ char **causes = NULL;
+
+        view->cause = job_find_cause(&view->record, &view->pool);
+        if (!view->cause || view->record.problem->n_reasons == 0)
+                return 0;
+
+        FOREACH_ITEM (reason, view->record.problem, reasons) {
+                const char *text = reason->text;
+
+                if (!causes) /* The headline already contains the warning and the step. */
+                        text = skip_prefix(skip_prefix(text, view->warning, ". "), view->failed_step, ": ");
+                if (strv_append(&causes, text) < 0)
+                        return -ENOMEM;
+        }
+        STRV_FOREACH (cause, causes)
+                text_make_printable(*cause);
+
+        view->causes = pool_take_strv(&view->pool, TAKE_PTR(causes));
+        return view->causes ? 0 : -ENOMEM;
+}
+
+static int add_hint(JobView *view, const Hint *hint) {
         const UnfinishedInstallation *unfinished = view->unfinished_installation;
-        Explanation e;
-        char *rest;
+        _cleanup_free_ char *text = hint_to_string(hint);
+
+        if (!text)
+                return -ENOMEM;
+        if (!*text || (unfinished && hint->command && streq(hint->command, unfinished->finish)))
+                return 0;
+
+        return job_view_add_command(view, "Next", hint->command, "%s", text);
+}
+
+static int add_explanation(JobView *view) {
         int r;
 
-        r = error_explain(view->record.problem, &view->pool, &e);
-        if (r < 0)
-                return r;
-
-        /* The headline has the warning and the step. */
-        rest = skip_prefix(skip_prefix(e.causes[0], view->warning, ". "), view->failed_step, ": ");
-        memmove(e.causes[0], rest, strlen(rest) + 1);
-        STRV_FOREACH (cause, e.causes)
-                text_make_printable(*cause);
-        view->cause = job_find_cause(&view->record, &view->pool);
-        view->causes = view->cause ? e.causes : NULL;
-
-        FOREACH_ITEM (next, &e.next, items)
-                if (!unfinished || !streq(next->command, unfinished->finish))
-                        RET_GATHER(r, job_view_add_command(view, "Next", next->command, "%s", next->text));
+        r = add_causes(view);
+        FOREACH_ITEM (hint, view->record.problem, hints)
+                RET_GATHER(r, add_hint(view, hint));
         if (has_state(view, JOB_REFUSED) || has_state(view, JOB_ROLLED_BACK))
                 RET_GATHER(r, account_add_retry(view));
         return r;

@@ -5,14 +5,15 @@
 #include "basic/advice.h"
 
 static Error *stuck_text(const Job *j, const Error *why) {
-        return error_new(
-                "%s. dhetcd-recover.timer retries every 5 minutes. Once the cause is fixed, \"%s\" retries at once",
-                why, advise(NULL, "dhetcd recover %s", j->id));
+        return error_new("%s", why,
+                         advise("The job is retried every 5 minutes by dhetcd-recover.timer. To retry as soon as the "
+                                "cause is fixed, run",
+                                "dhetcd recover %s", j->id));
 }
 
 /* ---- requests ---- */
 
-int job_check_idle(const JobQueue *q, const char *advice, Error **reterr) {
+int job_check_idle(const JobQueue *q, Error **reterr) {
         const Job *ahead = job_queue_next(q);
         _cleanup_free_ char *what = NULL;
 
@@ -20,8 +21,8 @@ int job_check_idle(const JobQueue *q, const char *advice, Error **reterr) {
                 return 0;
 
         what = job_phrase(ahead->kind->doing, ahead->nodes);
-        return fail(reterr, -EBUSY, "Job %s (%s) is %s; wait for it to end (%s)%s", ahead->id, what ?: "another one",
-                    job_state_to_string(ahead->state), advise(NULL, "dhetcd watch %s", ahead->id), advice);
+        return fail(reterr, -EBUSY, "Job %s (%s) is %s", ahead->id, what ?: "another one",
+                    job_state_to_string(ahead->state), advise("Wait for it to finish", "dhetcd watch %s", ahead->id));
 }
 
 /* The job that has locked this host must be the named one, and stuck. A job of another host is taken over first, so
@@ -33,31 +34,34 @@ static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t
         const Job *j;
 
         if (lock->job && !job_queue_find(q, lock->job))
-                return fail(reterr, -EINVAL, "This host is locked by job %s of %s. %s", lock->job, lock->coordinator,
+                return fail(reterr, -EINVAL, "This host is locked by job %s of %s", lock->job, lock->coordinator,
                             advise("Take it over first", "dhetcd recover --takeover %s", lock->job));
         if (lock->job && !streq(lock->job, named))
-                return fail(reterr, -EINVAL,
-                            "This host is locked by job %s of %s. To end that job with the %s, run \"%s\"", lock->job,
-                            lock->coordinator, kind->name,
-                            advise(NULL, "dhetcd %s %s%s%s", kind->name, SHORT(backup ?: ""), backup ? " " : "",
-                                   lock->job));
+                return fail(reterr, -EINVAL, "This host is locked by job %s of %s", lock->job, lock->coordinator,
+                            advise(PURPOSE("To end that job with the %s, run", kind->name), "dhetcd %s %s%s%s",
+                                   kind->name, SHORT(backup ?: ""), backup ? " " : "", lock->job));
         if (!named)
                 return 0;
 
         j = job_queue_find(q, named);
         if (!j)
-                return fail(reterr, -EINVAL, "Job %s is unknown on this host; omit it from the command", named);
+                return fail(reterr, -EINVAL, "Job %s is unknown on this host", named,
+                            advise_text("Omit it from the command"));
         if (j->state != JOB_STUCK)
-                return fail(reterr, -EINVAL, "Job %s is %s, not stuck; omit it from the command", named,
-                            job_state_to_string(j->state));
+                return fail(reterr, -EINVAL, "Job %s is %s, not stuck", named, job_state_to_string(j->state),
+                            advise_text("Omit it from the command"));
         return 0;
 }
 
 int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock, Error **reterr) {
         if (!kind->queues || json_is_false(json_object_get(options, "wait"))) {
-                int r = job_check_idle(q, kind->queues ? " or omit --no-wait" : "", reterr);
+                _cleanup_free_ Error *why = NULL;
+                int r;
+
+                r = job_check_idle(q, &why);
                 if (r < 0)
-                        return r;
+                        return fail(reterr, r, "%s", CAUSE(why, r),
+                                    kind->queues ? advise_text("To queue the job instead, omit --no-wait") : NULL);
         }
         if (kind->leaves_out)
                 return check_job_to_end(q, kind, options, lock, reterr);
@@ -70,7 +74,7 @@ static int refuse_taken_over(const Job *j, Error **reterr) {
 
         if (!nodes)
                 return -ENOMEM;
-        return fail(reterr, -EINVAL, "Job %s was ended by a takeover, and cannot be rolled back. %s", j->id,
+        return fail(reterr, -EINVAL, "Job %s was ended by a takeover, and cannot be rolled back", j->id,
                     advise("To take its nodes out of the cluster", "dhetcd remove %s", nodes));
 }
 
@@ -79,11 +83,11 @@ int job_check_rollback(const Job *j, Error **reterr) {
                 return fail(reterr, -EINVAL, "Job %s (%s) cannot be rolled back: only an addition can", j->id,
                             j->kind->name);
         if (job_state_is_open(j->state))
-                return fail(reterr, -EINVAL, "Job %s is %s; run \"%s\", which rolls everything back", j->id,
-                            job_state_to_string(j->state), advise(NULL, "dhetcd cancel %s", j->id));
+                return fail(reterr, -EINVAL, "Job %s is %s", j->id, job_state_to_string(j->state),
+                            advise("To stop it and roll it back, run", "dhetcd cancel %s", j->id));
         if (j->state == JOB_STUCK)
-                return fail(reterr, -EINVAL, "Job %s is stuck; %s", j->id,
-                            advise("recover it first", "dhetcd recover %s", j->id));
+                return fail(reterr, -EINVAL, "Job %s is stuck", j->id,
+                            advise("Recover it first", "dhetcd recover %s", j->id));
         if (j->taken_over_from && j->state != JOB_ROLLED_BACK)
                 return refuse_taken_over(j, reterr);
         return 0;
@@ -92,9 +96,9 @@ int job_check_rollback(const Job *j, Error **reterr) {
 int job_check_rollback_log(const Job *j, TxnState log, bool committed, Error **reterr) {
         if (j->state == JOB_SUCCEEDED && log == TXN_SUCCEEDED && !committed)
                 return fail(reterr, -EINVAL,
-                            "Job %s has no promotion in this host's log: there is nothing to roll back here. If "
-                            "another host has taken it over, remove its nodes instead; %s",
-                            j->id, advise("see", "dhetcd history"));
+                            "Job %s has no promotion in this host's log: there is nothing to roll back here", j->id,
+                            advise_text("If another host has taken it over, remove its nodes instead"),
+                            advise("For details, run", "dhetcd history"));
         if (j->state == JOB_RESCUED || log == TXN_EMPTY || log == TXN_ROLLED_BACK ||
             (txn_state_is_final(log) && !committed))
                 return fail(reterr, -EINVAL, "Job %s is %s: there is nothing to roll back", j->id,
@@ -196,8 +200,8 @@ static JobState rollback_ending(const Job *j, const JobResult *result, Error **r
                 *ret_text = error_new("the rollback was refused: %s", result->reason ?: PLAIN("see its journal"));
                 return result->state == TXN_FAILED ? JOB_FAILED : JOB_SUCCEEDED;
         default:
-                *ret_text = error_new("%s; when the cause is fixed, run \"%s\"", result->reason ?: PLAIN("stuck"),
-                                      advise(NULL, "dhetcd recover %s", j->id));
+                *ret_text = error_new("%s", result->reason ?: PLAIN("stuck"),
+                                      advise("When the cause is fixed, run", "dhetcd recover %s", j->id));
                 return JOB_STUCK;
         }
 }
@@ -253,8 +257,8 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
                         *ret_text = error_new("canceled before it started; nothing was changed");
                         return JOB_CANCELED;
                 }
-                *ret_text = error_new("the worker exited before it started the job; nothing was changed (%s)",
-                                      reason ? as_phrase(error_copy(reason)) : advise("see", "journalctl -u dhetcdd"));
+                *ret_text = error_new("the worker exited before it started the job%s%s", reason ? ": " : "", reason,
+                                      reason ? NULL : advise("For details, run", "journalctl -u dhetcdd"));
                 return JOB_REFUSED;
         case TXN_STUCK:
                 *ret_text = stuck_text(j, reason ?: PLAIN("stuck"));

@@ -10,7 +10,7 @@
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 
 /* Returns -EBUSY if a job runs or waits; `advice` ends the sentence. */
-int job_check_idle(const JobQueue *q, const char *advice, Error **reterr) _must_check_;
+int job_check_idle(const JobQueue *q, Error **reterr) _must_check_;
 
 /* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is
  * refused. `lock` is this host's, and has no job if the host is not locked. */

@@ -162,7 +162,8 @@ int job_view_take_problem(JobView *view, Error *problem) {
 }
 
 int job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) {
-        _cleanup_free_ char *dir = format("%s/%s", parent, id), *text = NULL;
+        _cleanup_free_ char *dir = format("%s/%s", parent, id);
+        _cleanup_free_ Error *limited = error_limit(why, JOB_TEXT_MAX);
         JobOrder *order = &ret->record.order;
         struct stat st = {};
 
@@ -178,8 +179,8 @@ int job_view_unreadable(const char *id, const char *parent, const Error *why, Jo
         if (!order->job || !order->options)
                 return -ENOMEM;
 
-        text = format("%s. Its files are kept in %s", ret->unreadable, dir);
-        return job_view_take_problem(ret, error_reword(why, text));
+        error_make_printable(limited);
+        return job_view_take_problem(ret, error_new("%s. Its files are kept in %s", limited, dir));
 }
 
 char *job_changes(const Job *j, const char *jobs_dir) {

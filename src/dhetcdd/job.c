@@ -72,10 +72,8 @@ int job_set_text(Job *j, const char *text) {
 }
 
 int job_set_problem(Job *j, const Error *result) {
-        _cleanup_free_ char *text = text_limit(result->text, JOB_TEXT_MAX, /* printable= */ false);
-
         free(j->problem);
-        j->problem = error_reword(result, text);
+        j->problem = error_limit(result, JOB_TEXT_MAX);
         return j->problem ? 0 : -ENOMEM;
 }
 

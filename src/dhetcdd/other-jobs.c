@@ -24,12 +24,12 @@ static Error *text_of_job(const char *id, const char *address, const PortablePla
         const JobKind *kind = job_kind_from_string(plan->job.kind);
 
         if (kind && kind->rehearses)
-                return error_new("a rehearsal of %s, which always restores this host; %s", host ?: address,
-                                 advise_on(address, "see", "dhetcd show %s", id));
+                return error_new("a rehearsal of %s, which always restores this host", host ?: address,
+                                 advise_on(address, "For details, run", "dhetcd show %s", id));
         if (job_outcome_precedes_installer(plan->job.kind, state))
-                return error_new("a job of %s, which added the nodes; %s", host ?: address,
-                                 advise_on(address, "for the result of the installer, see", "dhetcd show %s", id));
-        return error_new("a job of %s; %s", host ?: address, advise_on(address, "see", "dhetcd show %s", id));
+                return error_new("a job of %s, which added the nodes", host ?: address,
+                                 advise_on(address, "For the result of the installer, run", "dhetcd show %s", id));
+        return error_new("a job of %s", host ?: address, advise_on(address, "For details, run", "dhetcd show %s", id));
 }
 
 static int job_of_other_host(const char *id, JobView *ret) {
@@ -88,7 +88,7 @@ static int unloaded_job(const char *id, JobView *ret) {
         if (r < 0)
                 return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
 
-        r = fail(&why, -ENODATA, "%s", advise("its record is not loaded yet; run", "systemctl restart dhetcdd"));
+        r = fail(&why, -ENODATA, "its record is not loaded yet", advise("Run", "systemctl restart dhetcdd"));
         return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
 }
 

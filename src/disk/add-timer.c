@@ -160,8 +160,8 @@ static int parse_schedule_file(const char *path, const char *node, Pool **pool, 
         if (r == -ENOMEM)
                 return r;
         if (r < 0 || !streq(ret->nodes[0], node) || !json_is_object(ret->options))
-                return fail(reterr, -EBADMSG, "%s is damaged; run \"%s\" and schedule it again", path,
-                            advise(NULL, "dhetcd unschedule %s", node));
+                return fail(reterr, -EBADMSG, "%s is damaged", path,
+                            advise("Remove the schedule before you schedule it again", "dhetcd unschedule %s", node));
         return 0;
 }
 

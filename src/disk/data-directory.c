@@ -77,8 +77,8 @@ static int resolve_data_paths(const char *path, const char *tag, Paths *ret, Err
                 return -ENOMEM;
         ret->inner = !streq(ret->data, real);
         if (ret->inner && lstat(ret->data, &st) >= 0 && S_ISLNK(st.st_mode))
-                return fail(reterr, -EPERM, "%s is a symbolic link; replace the link with the folder itself",
-                            ret->data);
+                return fail(reterr, -EPERM, "%s is a symbolic link", ret->data,
+                            advise_text("Replace the link with the folder itself"));
 
         ret->aside = data_directory_aside(ret->data, tag ?: "");
         return ret->aside ? 0 : -ENOMEM;
@@ -100,7 +100,8 @@ static int state_of(const char *path, DataDirectoryState *ret, Error **reterr) {
         if (r == -ENOENT)
                 *ret = DATA_DIRECTORY_ABSENT;
         else if (r == -ENOTDIR)
-                return fail(reterr, r, "%s, etcd's data directory, is not a directory; move it away by hand", path);
+                return fail(reterr, r, "%s, etcd's data directory, is not a directory", path,
+                            advise_text("Move it away by hand"));
         else if (r < 0)
                 return fail(reterr, r, "%s cannot be read: %s", path, strerror(-r));
         else
@@ -174,10 +175,8 @@ static int move(const char *from, const char *to, Error **reterr) {
         int r = fd < 0 ? fd : rename_durable(file_at(fd, from, from_at), file_at(fd, to, to_at));
 
         if (r == -EBUSY || r == -EXDEV)
-                return fail(reterr, r,
-                            "%s cannot be renamed because it is a mount point; move its contents to a directory beside "
-                            "it by hand",
-                            from);
+                return fail(reterr, r, "%s cannot be renamed because it is a mount point", from,
+                            advise_text("Move its contents to a directory beside it by hand"));
         return r < 0 ? fail(reterr, r, "%s cannot be renamed to %s: %s", from, to, strerror(-r)) : 0;
 }
 
@@ -233,8 +232,8 @@ static int undone_paths(const Paths *paths, char **ret_last, char **ret_free, Er
                 last = TAKE_PTR(candidate);
         }
 
-        return fail(reterr, -EEXIST, "%s-undone and %u similar directories exist; remove the old ones by hand",
-                    paths->aside, UNDONE_MAX - 1);
+        return fail(reterr, -EEXIST, "%s-undone and %u similar directories exist", paths->aside, UNDONE_MAX - 1,
+                    advise_text("Remove the old ones by hand"));
 }
 
 static int move_to_undone(const Paths *paths, Error **reterr) {
@@ -314,8 +313,8 @@ int data_directory_move_back(const char *path, const char *tag, DataDirectorySta
                 return make_absent(&paths, now, reterr);
         if (was == DATA_DIRECTORY_EMPTY)
                 return make_empty(&paths, now, reterr);
-        return fail(reterr, -ENOENT, "%s had data that is now gone, and %s does not exist; find the data with \"%s\"",
-                    paths.data, paths.aside, advise(NULL, "ls -d %s*", paths.data));
+        return fail(reterr, -ENOENT, "%s had data that is now gone, and %s does not exist", paths.data, paths.aside,
+                    advise("To find the data, run", "ls -d %s*", paths.data));
 }
 
 int data_directory_make_empty(const char *path, const char *tag, Error **reterr) {

@@ -59,8 +59,8 @@ static int staging_open(const char *path, Staging *ret, Error **reterr) {
         if (ret->fd < 0 || fstat(ret->fd, &st) < 0)
                 return fail(reterr, -errno, "%s/" STAGING " cannot be opened: %s", parent, strerror(errno));
         if (st.st_uid != geteuid() || (st.st_mode & 0777) != 0700)
-                return fail(reterr, -EPERM, "another process has replaced the directory %s/" STAGING "; %s", parent,
-                            advise("see", "ls -la %s", parent));
+                return fail(reterr, -EPERM, "another process has replaced the directory %s/" STAGING, parent,
+                            advise("For details, run", "ls -la %s", parent));
         return 0;
 }
 

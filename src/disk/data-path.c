@@ -39,11 +39,9 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, Error **
         if (r < 0)
                 return r;
         if (is_of_system(path) || (!is_below(path, DH_ETCD_DATA_ROOT) && !(elsewhere && is_below(path, elsewhere))))
-                return fail(reterr, -EPERM,
-                            "the data directory '%s' is not below " DH_ETCD_DATA_ROOT
-                            "; if that is intended, set DataDirectory= to its parent directory in the section [etcd] "
-                            "of /etc/dhetcd/dhetcd.conf",
-                            SHORT(path));
+                return fail(reterr, -EPERM, "the data directory '%s' is not below " DH_ETCD_DATA_ROOT, SHORT(path),
+                            advise_text("If that is intended, set DataDirectory= to its parent directory in the "
+                                        "section [etcd] of /etc/dhetcd/dhetcd.conf"));
         if (is_of_system(p.path))
                 return fail(reterr, -EINVAL, "the data directory '%s' resolves to '%s'", SHORT(path), SHORT(p.path));
         *ret = strdup(p.path);
@@ -69,9 +67,9 @@ int data_path_check_writable(const char *path, Error **reterr) {
 
         if (access(above, W_OK) >= 0)
                 return 0;
-        return fail(reterr, -errno,
-                    "%s cannot be written: %s; to allow it, run \"%s\", and add [Service] and ReadWritePaths=%s", above,
-                    strerror(errno), advise(NULL, "systemctl edit dhetcdd"), above);
+        return fail(reterr, -errno, "%s cannot be written: %s", above, strerror(errno),
+                    advise(PURPOSE("To allow it, add ReadWritePaths=%s to [Service] with this command", above),
+                           "systemctl edit dhetcdd"));
 }
 
 int data_place_find_own(DataPlace *ret, Error **reterr) {

@@ -35,13 +35,13 @@ int host_lock_read(HostLock *ret, Error **reterr) {
         if (r < 0 && r != -EBADMSG)
                 return r;
         if (lock.job && !lock.coordinator && lock.holder)
-                return fail(reterr, -EBADMSG,
-                            "this host is locked by job %s of %s, which only dhetcd 0.1.0 can end; %s", lock.job,
-                            lock.holder, advise_on(lock.holder, "see", "dhetcd show %s", lock.job));
+                return fail(reterr, -EBADMSG, "this host is locked by job %s of %s, which only dhetcd 0.1.0 can end",
+                            lock.job, lock.holder,
+                            advise_on(lock.holder, "For details, run", "dhetcd show %s", lock.job));
         if (!lock.job || !lock.coordinator)
-                return fail(reterr, -EBADMSG,
-                            "%s is damaged; if no job is running (see \"%s\" on all hosts), remove it", HOST_LOCK_PATH,
-                            advise(NULL, "dhetcd list"));
+                return fail(
+                        reterr, -EBADMSG, "%s is damaged", HOST_LOCK_PATH,
+                        advise("Remove the file if no host is running a job. To list the jobs, run", "dhetcd list"));
 
         *ret = lock;
         lock.pool = NULL;

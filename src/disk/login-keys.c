@@ -10,6 +10,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/untrusted-path.h"
@@ -166,9 +167,8 @@ int ssh_file_check_lines(const char *path, const char *text, Error **reterr) {
         for (const char *cr = strchr(text, '\r'); cr; cr = strchr(cr + 1, '\r'))
                 if (!strchr("\n", cr[strspn(cr, BLANKS)]))
                         return fail(reterr, -EBADMSG,
-                                    "%s has lines that end with CR alone, which OpenSSH does not understand; save it "
-                                    "with Unix line ends",
-                                    path);
+                                    "%s has lines that end with CR alone, which OpenSSH does not understand", path,
+                                    advise_text("Save it with Unix line ends"));
         return 0;
 }
 

@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "basic/advice.h"
 #include "basic/process.h"
 #include "basic/string-util.h"
 
@@ -113,10 +114,9 @@ int restore_program_find(const char *const *directories, char **ret, Error **ret
         where = strv_join((char *const *) directories, " or ");
         if (!where)
                 return -ENOMEM;
-        return fail(reterr, -ENOENT,
-                    "the backup cannot be restored on this host: %s. Install the etcdutl (for etcd 3.4: etcdctl) that "
-                    "belongs to its etcd in %s",
-                    objections ?: PLAIN("etcdutl and etcdctl were not found"), where);
+        return fail(reterr, -ENOENT, "the backup cannot be restored on this host: %s",
+                    objections ?: PLAIN("etcdutl and etcdctl were not found"),
+                    advise_text("Install the etcdutl (for etcd 3.4: etcdctl) that belongs to its etcd in %s", where));
 }
 
 bool restore_program_bumps(const char *program) {

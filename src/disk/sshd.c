@@ -307,7 +307,8 @@ static int ask_at_port(const char *account, const char *from, const char *own_ad
                 if (r > 0)
                         return 0;
         }
-        return fail(reterr, -EIO, "sshd does not tell its settings; %s", advise("see", "sshd -T -C %s", connection));
+        return fail(reterr, -EIO, "sshd does not tell its settings",
+                    advise("For details, run", "sshd -T -C %s", connection));
 }
 
 /* The settings may depend on the port, which only the first answer tells. */

@@ -61,7 +61,7 @@ char *request_command(const Request *request, const char *option) {
         return strv_join(words, " ");
 }
 
-Phrase *advise_option(const Request *request, const char *host, const char *option, const char *purpose) {
+Advice *advise_option(const Request *request, const char *host, const char *option, const char *purpose) {
         _cleanup_free_ char *command = request_command(request, option);
 
         return command ? advise_on(host, purpose, "%s", command) : NULL;

@@ -8,4 +8,4 @@
 char *request_command(const Request *request, const char *option);
 
 /* As advise_on(), with request_command(). */
-Phrase *advise_option(const Request *request, const char *host, const char *option, const char *purpose);
+Advice *advise_option(const Request *request, const char *host, const char *option, const char *purpose);

@@ -2,6 +2,7 @@
 
 #include "etcd-access.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/untrusted-path.h"
@@ -93,10 +94,9 @@ int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) {
                         return fail_prefix(reterr, r, "%s", w->config->etcd_ca_file);
         }
         if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
-                return fail(reterr, -ENOENT,
-                            "this host has no etcd root client: %s does not exist. Start the job on a host that has "
-                            "this folder, usually a node with an etcd member, or copy the folder from there",
-                            DH_ROOT_CLIENT_DIR);
+                return fail(reterr, -ENOENT, "this host has no etcd root client: %s does not exist", DH_ROOT_CLIENT_DIR,
+                            advise_text("Start the job on a host that has this folder, usually a node with an etcd "
+                                        "member, or copy the folder from there"));
 
         free(w->access.cluster_id);
         w->access.cluster_id = copy_or_null(facts->cluster_id);
@@ -187,11 +187,9 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
         if (r < 0)
                 return r;
 
-        return fail(
-                reterr, -ENOKEY,
-                "the member's own certificate could not be fetched from its host (%s). Make that host reachable, or "
-                "name the member's CA as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
-                &cause);
+        return fail(reterr, -ENOKEY, "the member's own certificate could not be fetched from its host (%s)", &cause,
+                    advise_text("Make that host reachable, or name the member's CA as CAFile= in "
+                                "/etc/dhetcd/dhetcd.conf, section [etcd]"));
 }
 
 /* ---- the root client ---- */
@@ -205,10 +203,9 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
                 return -ENOMEM;
         r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
         if (r < 0)
-                return fail(reterr, r,
-                            "this host has no usable etcd root client: %s. Start the job on a host that has "
-                            "%s, usually a node with an etcd member",
-                            CAUSE(why, r), DH_ROOT_CLIENT_DIR);
+                return fail(reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
+                            advise_text("Start the job on a host that has %s, usually a node with an etcd member",
+                                        DH_ROOT_CLIENT_DIR));
         text[strcspn(text, "\r\n")] = '\0';
         if (*text == '\0')
                 return fail(reterr, -EBADMSG, "%s is empty", path);

@@ -121,7 +121,7 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
                            revoked ?: "?");
         if (result.cause)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "The ssh key of %s may still give access to %s", old,
-                           result.cause->text);
+                           result.cause);
         if (result.missed)
                 tasks_add(left, "revoke",
                           format("Revoke the ssh key of %s, which %s may still accept", old, missed ?: "?"),

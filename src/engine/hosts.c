@@ -2,6 +2,7 @@
 
 #include "hosts.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/threads.h"
 #include "engine/recover/lost-host.h"
@@ -76,9 +77,8 @@ static int relay(Work *w, Host *h, const char *step, const char *script) {
                 return 0;
         r = host_script_output(h->client, w->job, step, script, CALL_TIMEOUT, &lines, &why);
         if (r < 0)
-                work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, h,
-                           "The output of a script is incomplete here: %s. See on %s: journalctl -u %s",
-                           error_text(why, r), h->address, unit);
+                work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, h, "The output of a script is incomplete here: %s",
+                           CAUSE(why, r), advise_on(h->address, "For the full output, run", "journalctl -u %s", unit));
         else
                 work_relay(w, h, unit, lines);
         return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;

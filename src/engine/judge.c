@@ -13,6 +13,7 @@ void view_set_job(View *v, const Work *w) {
         v->job.vendor_cluster_id = w->roster.cluster_id;
         v->job.leaving = old ? old->member_id : 0;
         v->job.move_data_aside = w->request->move_data_aside;
+        v->job.unit_runs_installer = w->config->install_directory && *w->config->install_directory;
         v->job.force = w->request->force;
         v->job.before_installer = w->before_installer;
         v->job.after_installer = w->after_installer;
@@ -33,8 +34,8 @@ static int collect_refusals(const Findings *findings, Moment moment, Error **ret
                 if (!finding_refuses(f, moment))
                         continue;
                 if (++n > MESSAGES_MAX)
-                        return fail(reterr, result, "%s; %s", reterr ? *reterr : NULL,
-                                    advise("For more findings, see", "dhetcd doctor"));
+                        return fail(reterr, result, "%s", reterr ? *reterr : NULL,
+                                    advise("For more findings, run", "dhetcd doctor"));
 
                 message = finding_to_message(f);
                 result = fail_also(reterr, result, f->error, message);
@@ -99,7 +100,7 @@ int judge(Work *w, const View *v, Moment moment, Error **reterr) {
 
                 message = finding_to_message(f);
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
-                           (message ?: f->evidence)->text);
+                           message ?: f->evidence);
         }
 
         if (sets_baseline(moment)) {

@@ -2,6 +2,7 @@
 
 #include "last-login.h"
 
+#include "basic/advice.h"
 #include "protocol/backup-catalog.h"
 #include "protocol/host-methods.h"
 #include "remote/host-call.h"
@@ -49,5 +50,6 @@ void last_login_warn(Work *w) {
         if (old && !stays_reachable(w, old))
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "After this job no member can log in to the other hosts, so none can add a node, or tell a "
-                           "host that returns what it has missed. Run \"dhetcd setup\" on a member that stays");
+                           "host that returns what it has missed",
+                           advise("On a member that stays, run", "dhetcd setup"));
 }

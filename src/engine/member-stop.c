@@ -21,9 +21,9 @@ void member_announce_dependents(Work *w) {
                 if (host_leaves(h))
                         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, h,
                                    "%s: These units depend on " DH_ETCD_UNIT
-                                   ", and stay stopped once the member is removed: %s. Remove that dependency before "
-                                   "you start them again",
-                                   h->address, units);
+                                   ", and stay stopped once the member is removed: %s",
+                                   h->address, units,
+                                   advise_text("Remove that dependency before you start them again"));
                 else if (forecast_stops_member(w, h)) {
                         h->dependents = strv_copy(h->facts.unit.dependents);
                         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
@@ -110,7 +110,7 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         if (!installed) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s: The version of etcd that a restart would start is unknown: %s", h->address,
-                           SHORT(answer->etcd.error ?: error_text(why, -ENODATA)));
+                           SHORT(answer->etcd.error ?: CAUSE(why, -ENODATA)));
                 return 0;
         }
 
@@ -126,17 +126,20 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         if (upgrade_may_find_learners(running, installed))
                 return fail(
                         reterr, -EUCLEAN,
-                        "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one. "
-                        "Install etcd %s again, or finish the upgrade yourself. If members were added before 3.5.20, "
-                        "first " WAY_TO_3_6 ", or etcd may exit with \"too many learner members\"; %s",
-                        h->address, SHORT(installed), running, running,
-                        advise_on(h->address, "see", "%s --version", SHELL_QUOTED(request.etcd)));
+                        "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one",
+                        h->address, SHORT(installed), running,
+                        advise_text("Install etcd %s again, or finish the upgrade yourself. If members were added "
+                                    "before 3.5.20, first " WAY_TO_3_6
+                                    ", or etcd may exit with \"too many learner members\"",
+                                    running),
+                        advise_on(h->address, "For details, run", "%s --version", SHELL_QUOTED(request.etcd)));
 
         return fail(reterr, -EUCLEAN,
-                    "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one. "
-                    "Install etcd %s again, or restart " DH_ETCD_UNIT " yourself to finish the upgrade; %s",
-                    h->address, SHORT(installed), running, running,
-                    advise_on(h->address, "see", "%s --version", SHELL_QUOTED(request.etcd)));
+                    "%s: etcd %s is installed, but the cluster runs %s, and this job may start the installed one",
+                    h->address, SHORT(installed), running,
+                    advise_text("Install etcd %s again, or restart " DH_ETCD_UNIT " yourself to finish the upgrade",
+                                running),
+                    advise_on(h->address, "For details, run", "%s --version", SHELL_QUOTED(request.etcd)));
 }
 
 /* A rehearsal restarts nobody, but answers for the addition, which may. */
@@ -148,10 +151,10 @@ int member_refuse_unit(Work *w, Examined *x, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (h->facts.unit.restart_obstacle && may_stop_member(w, h))
                         return fail(reterr, -EUCLEAN,
-                                    "%s: the job cannot restart etcd, because " DH_ETCD_UNIT
-                                    " has %s. Remove that setting and reload systemd; %s",
-                                    h->address, SHORT(h->facts.unit.restart_obstacle),
-                                    advise_on(h->address, "see", "systemctl cat " DH_ETCD_UNIT));
+                                    "%s: the job cannot restart etcd, because " DH_ETCD_UNIT " has %s", h->address,
+                                    SHORT(h->facts.unit.restart_obstacle),
+                                    advise_text("Remove that setting and reload systemd"),
+                                    advise_on(h->address, "For details, run", "systemctl cat " DH_ETCD_UNIT));
         return 0;
 }
 
@@ -204,9 +207,10 @@ static int check_restartable(const View *v, Host *h, Error **reterr) {
 
         return fail(reterr, -EUCLEAN,
                     "%s: the Deephaven installer may stop this member, because %s. The job could not start it again, "
-                    "because it found no binary of the running etcd %s. "
-                    "Name that binary in ExecStart=, or link it as /usr/local/bin/etcd; %s",
-                    h->address, stops, m->status.version, advise_on(h->address, "see", "systemctl cat " DH_ETCD_UNIT));
+                    "because it found no binary of the running etcd %s",
+                    h->address, stops, m->status.version,
+                    advise_text("Name that binary in ExecStart=, or link it as /usr/local/bin/etcd"),
+                    advise_on(h->address, "For details, run", "systemctl cat " DH_ETCD_UNIT));
 }
 
 int member_refuse_installer(Work *w, Examined *x, Error **reterr) {
@@ -241,6 +245,6 @@ int member_retire(Work *w, Host *h, Error **reterr) {
                                         &(PrepareDataDirectoryRequest){ .move_aside = true }, CALL_TIMEOUT, &why);
         if (r < 0)
                 work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "%s: etcd's data was not moved aside: %s",
-                           h->address, error_text(why, r));
+                           h->address, CAUSE(why, r));
         return 0;
 }

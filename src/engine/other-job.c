@@ -31,10 +31,10 @@ int other_job_can_end(const char *host, const char *job, const char *coordinator
                 return 0;
         open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
         if (open && path_exists(open) == 0)
-                return fail(reterr, -EBUSY, "%s is still locked by job %s of this host, which has ended. %s", host, job,
+                return fail(reterr, -EBUSY, "%s is still locked by job %s of this host, which has ended", host, job,
                             advise("Unlock it", "dhetcd doctor --fix"));
-        return fail(reterr, -EBUSY, "%s is locked by job %s of this host, which is stuck; %s", host, job,
-                    advise("recover it first", "dhetcd recover %s", job));
+        return fail(reterr, -EBUSY, "%s is locked by job %s of this host, which is stuck", host, job,
+                    advise("Recover it first", "dhetcd recover %s", job));
 }
 
 static bool is_unreachable(const Work *w, const char *address) {
@@ -68,11 +68,11 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
 
         /* Whoever removes a dead host does not expect it to finish its job. */
         if (coordinator && streq(coordinator, w->request->old) && is_unreachable(w, coordinator))
-                return fail(reterr, -EBUSY, "%s is locked by job %s of %s, which does not answer. %s", host, job,
+                return fail(reterr, -EBUSY, "%s is locked by job %s of %s, which does not answer", host, job,
                             coordinator, advise("Take it over first", "dhetcd recover --takeover %s", job));
 
-        *ret_by = error_new("%s is locked by job %s of %s; %s. %s", host, job, coordinator ?: "?",
-                            advise_on(coordinator, "see", "dhetcd show %s", job),
+        *ret_by = error_new("%s is locked by job %s of %s", host, job, coordinator ?: "?",
+                            advise_on(coordinator, "For details, run", "dhetcd show %s", job),
                             advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
         return *ret_by ? 1 : -ENOMEM;
 }

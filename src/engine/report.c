@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <systemd/sd-daemon.h>
 
+#include "basic/problem.h"
 #include "basic/time-of-day.h"
 #include "work.h"
 
@@ -18,6 +19,7 @@ void reporter_done(Reporter *reporter) {
         json_decref(reporter->warnings);
         json_decref(reporter->remarks);
         json_decref(reporter->logged);
+        strv_free(reporter->commands);
         free(reporter->waits_for);
 }
 
@@ -78,25 +80,34 @@ static bool is_repeated_remark(Work *w, EventKind kind, const Host *h, const cha
         return repeated || !is_due(w, key);
 }
 
-void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *fmt, ...) {
-        EventContext context = work_context(w, h);
-        _cleanup_free_ char *text = NULL;
-        va_list ap;
+/* A probe writes nothing to the journal, and returns its warnings instead. */
+static void collect_warning(Reporter *reporter, int priority, const Error *message) {
+        pthread_mutex_lock(&lock);
+        (void) json_array_append_new(reporter->warnings, json_string(message->text));
+        if (priority >= LOG_INFO)
+                (void) json_array_append_new(reporter->remarks, json_string(message->text));
+        (void) (next_commands_list(&message->next, &reporter->commands) < 0);
+        pthread_mutex_unlock(&lock);
+}
 
-        va_start(ap, fmt);
-        text = format_args(fmt, ap);
-        va_end(ap);
-        if (is_repeated_remark(w, kind, h, text))
+void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error *taken) {
+        _cleanup_free_ Error *owned = taken;
+        _cleanup_strv_ char **commands = NULL;
+        const Error *message = CAUSE(owned, -ENOMEM);
+        EventContext context = work_context(w, h);
+
+        if (is_repeated_remark(w, kind, h, message->text))
                 return;
-        if (!w->reporter.warnings)
-                log_event(kind, priority, &context, "%s", text ?: fmt);
-        else if (event_is_warning(kind)) { /* a probe writes nothing to the journal */
-                pthread_mutex_lock(&lock);
-                (void) json_array_append_new(w->reporter.warnings, json_string(text ?: fmt));
-                if (priority >= LOG_INFO)
-                        (void) json_array_append_new(w->reporter.remarks, json_string(text ?: fmt));
-                pthread_mutex_unlock(&lock);
+
+        if (w->reporter.warnings) {
+                if (event_is_warning(kind))
+                        collect_warning(&w->reporter, priority, message);
+                return;
         }
+
+        (void) (next_commands_list(&message->next, &commands) < 0);
+        context.commands = commands;
+        log_event(kind, priority, &context, "%s", message->text);
 }
 
 void work_status(const Work *w, const char *text) {

@@ -3,6 +3,7 @@
 
 /* Where a job reports: the journal, and the status line of its unit. */
 
+#include "basic/error.h"
 #include "basic/event.h"
 #include "roster.h"
 
@@ -16,12 +17,15 @@ typedef struct Reporter {
         uint64_t waits_since;
         json_t *warnings; /* of a probe, which writes nothing to the journal; else NULL; owned */
         json_t *remarks;  /* those of the warnings that ask nothing of the reader; owned */
+        char **commands;  /* the commands that the warnings advise; owned */
 } Reporter;
 
 void reporter_done(Reporter *reporter);
 
 EventContext work_context(const Work *w, const Host *h); /* of the present step; borrowed */
-void work_event(Work *w, EventKind kind, int priority, const Host *h, const char *format, ...) _printf_(5, 6);
+/* Logs an event of the job. The format and its arguments are those of error_new(), so they may include advice. */
+#define work_event(w, kind, priority, h, ...) work_take_event(w, kind, priority, h, error_new(__VA_ARGS__))
+void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error *message);
 /* Logs a line for the current step. With `repeats`, the same text is logged at most once a minute. */
 void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text);
 /* Logs progress of the present step, once a minute where the text is the same. */

@@ -29,7 +29,7 @@ static int look_up_host(const char *name, char ***ret, Error **reterr) {
 
         r = getaddrinfo(name, NULL, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &found);
         if (r != 0)
-                return fail(reterr, -ENOENT, "The host name '%s' cannot be resolved: %s. %s", name, gai_strerror(r),
+                return fail(reterr, -ENOENT, "The host name '%s' cannot be resolved: %s", name, gai_strerror(r),
                             advise("To check it, run", "getent ahosts %s", name));
 
         for (const struct addrinfo *i = found; i; i = i->ai_next) {
@@ -44,10 +44,8 @@ static int look_up_host(const char *name, char ***ret, Error **reterr) {
                         return r;
         }
         if (!*ret)
-                return fail(reterr, -EADDRNOTAVAIL,
-                            "'%s' resolves only to a loopback or link-local address. Name another host, by the address "
-                            "at which the members reach it",
-                            name);
+                return fail(reterr, -EADDRNOTAVAIL, "'%s' resolves only to a loopback or link-local address", name,
+                            advise_text("Name another host, by the address at which the members reach it"));
         return 0;
 }
 
@@ -133,8 +131,8 @@ static int take_only(const char *name, char *const *addresses, char ret[static A
         if (!list)
                 return -ENOMEM;
         if (strv_length(addresses) > 1)
-                return fail(reterr, -ENOTUNIQ, "'%s' is ambiguous: it resolves to %s. Name the node by its address",
-                            name, list);
+                return fail(reterr, -ENOTUNIQ, "'%s' is ambiguous: it resolves to %s", name, list,
+                            advise_text("Name the node by its address"));
 
         strcpy(ret, addresses[0]);
         return 0;
@@ -158,12 +156,9 @@ int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS
         if (of_members || of_host)
                 return take_only(name, of_members ?: of_host, ret, reterr);
         if (r < 0)
-                return fail(
-                        reterr, r,
-                        "'%s' is not the name of a host, and the member list cannot be read: %s. Name the member by "
-                        "its address",
-                        name, CAUSE(why, r));
+                return fail(reterr, r, "'%s' is not the name of a host, and the member list cannot be read: %s", name,
+                            CAUSE(why, r), advise_text("Name the member by its address"));
 
-        return fail(reterr, -ENOENT, "'%s' is not the name or ID of a member, nor a host name; %s", name,
-                    advise("see", "dhetcd cluster"));
+        return fail(reterr, -ENOENT, "'%s' is not the name or ID of a member, nor a host name", name,
+                    advise("To list the members, run", "dhetcd cluster"));
 }

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <time.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "forecast.h"
 
@@ -34,14 +35,15 @@ int window_check(Work *w, const char *step, Error **reterr) {
         if (needed == 0)
                 return 0;
         if (w->request->deadline <= now)
-                return fail(reterr, -ETIME,
-                            "the maintenance window has ended; try again with a later --until, or without it");
+                return fail(reterr, -ETIME, "the maintenance window has ended",
+                            advise_text("Try again with a later --until, or without it"));
         left = (w->request->deadline - now) / USEC_PER_SEC;
         if (needed > left)
                 return fail(reterr, -ETIME,
                             "the maintenance window is too short: from \"%s\" to the %spromotion takes about %" PRIu64
-                            " s, and %" PRIu64 " s are left. Try again with a later --until, or without it",
-                            step, w->request->nodes[1] ? "last " : "", needed, left);
+                            " s, and %" PRIu64 " s are left",
+                            step, w->request->nodes[1] ? "last " : "", needed, left,
+                            advise_text("Try again with a later --until, or without it"));
         return 0;
 }
 
@@ -61,7 +63,6 @@ int window_arm(const Work *w) {
 Error *window_canceled(const Work *w) {
         if (w->request->deadline == 0 || now_real() < w->request->deadline)
                 return NULL;
-        return error_new(
-                "the maintenance window ended before the node was promoted; try again with a later --until, or "
-                "without it");
+        return error_new("the maintenance window ended before the node was promoted",
+                         advise_text("Try again with a later --until, or without it"));
 }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
@@ -154,11 +155,9 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
                                       reterr);
         /* An etcd before 3.4 does not know learners, and takes the request as one for a voter. */
         if (!answer->member->is_learner)
-                return fail(reterr, -EPROTO,
-                            "MemberAdd at %s: etcd added %s as a voter instead of a learner; remove it with 'etcdctl "
-                            "member "
-                            "remove %" PRIx64 "'",
-                            endpoint, peer_url, answer->member->id);
+                return fail(reterr, -EPROTO, "MemberAdd at %s: etcd added %s as a voter instead of a learner", endpoint,
+                            peer_url,
+                            advise("To remove it, run", "etcdctl.sh member remove %" PRIx64, answer->member->id));
         *ret_id = answer->member->id;
         return 0;
 }

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <string.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -73,8 +74,7 @@ int edit_config_prove(const json_t *values, Error **reterr) {
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
         if (r > 0)
-                return fail(reterr, -EUCLEAN,
-                            "%s lacks the values that the job has written. Stop the process that rewrites it",
-                            DH_ETCD_CONFIG);
+                return fail(reterr, -EUCLEAN, "%s lacks the values that the job has written", DH_ETCD_CONFIG,
+                            advise_text("Stop the process that rewrites it"));
         return 0;
 }

@@ -4,6 +4,7 @@
 
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -14,7 +15,8 @@ int etcd_account_of_unit(const UnitState *unit, ServiceAccount *ret, Error **ret
         if (!unit_user(unit)) {
                 r = service_account_find("etcd", NULL, NULL, ret, NULL);
                 if (r < 0)
-                        return fail(reterr, r, "the user etcd does not exist on this host; install etcd");
+                        return fail(reterr, r, "the user etcd does not exist on this host",
+                                    advise_text("Install etcd"));
                 return 0;
         }
 

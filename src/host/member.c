@@ -33,24 +33,26 @@ static const char *last_line_of_etcd(char *const *lines) {
 }
 
 static int fail_with_lines(const char *verb, uint64_t begun, int error, const Error *why, Error **reterr) {
-        _cleanup_free_ Error *advice = error_new("%s", advise("See", "journalctl -u dh-etcd"));
         _cleanup_free_ Error *complaints = NULL;
         _cleanup_strv_ char **lines = NULL;
 
         complaints = join_failure_text(begun);
         if (complaints)
-                return fail(reterr, -EIO, "%s failed: %s. %s. %s", verb, CAUSE(why, error), complaints, advice);
+                return fail(reterr, -EIO, "%s failed: %s. %s", verb, CAUSE(why, error), complaints,
+                            advise("For details, run", "journalctl -u dh-etcd"));
         if (journal_read_unit(DH_ETCD_UNIT, begun, LINES_MAX, &lines) < 0 || !lines)
-                return fail(reterr, -EIO, "%s failed: %s. %s", verb, CAUSE(why, error), advice);
+                return fail(reterr, -EIO, "%s failed: %s", verb, CAUSE(why, error),
+                            advise("For details, run", "journalctl -u dh-etcd"));
 
-        return fail(reterr, -EIO, "%s failed: %s. Its journal has %s. %s", verb, CAUSE(why, error),
-                    quote_lines(/* host= */ NULL, DH_ETCD_UNIT, lines, last_line_of_etcd(lines)), advice);
+        return fail(reterr, -EIO, "%s failed: %s. Its journal has %s", verb, CAUSE(why, error),
+                    quote_lines(/* host= */ NULL, DH_ETCD_UNIT, lines, last_line_of_etcd(lines)),
+                    advise("For details, run", "journalctl -u dh-etcd"));
 }
 
 static int check_installed(const UnitState *unit, Error **reterr) {
         if (streq(unit->load_state, "not-found"))
-                return fail(reterr, -ENOENT, "%s is not installed on this host; run %s there", DH_ETCD_UNIT,
-                            DH_ENABLE_SYSTEMD);
+                return fail(reterr, -ENOENT, "%s is not installed on this host", DH_ETCD_UNIT,
+                            advise_text("Run %s there", DH_ENABLE_SYSTEMD));
         return 0;
 }
 

@@ -28,8 +28,8 @@ static int put_back(const char *job, const char *step, char ***kept, Error **ret
         if (r < 0)
                 return r;
         if (r > 0)
-                return fail(reterr, -EBUSY, "job %s has locked this host; %s", SHORT(lock.job),
-                            advise("see", "dhetcd list"));
+                return fail(reterr, -EBUSY, "job %s has locked this host", SHORT(lock.job),
+                            advise("To list the jobs, run", "dhetcd list"));
 
         return snapshot_undo(snapshot, kept, reterr);
 }

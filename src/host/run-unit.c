@@ -31,8 +31,8 @@ static int read_result(const MethodFiles *files, const char *unit, const Error *
         int r = json_file_read(files->result, &result, reterr);
 
         if (r == -ENOENT)
-                return fail(reterr, -EIO, "dhetcd-host exited without a result: %s; %s", how,
-                            advise("on that host, see", "journalctl -u %s", unit));
+                return fail(reterr, -EIO, "dhetcd-host exited without a result: %s", how,
+                            advise("For details, run", "journalctl -u %s", unit));
         if (r < 0)
                 return r;
         return method_answer(result, ret, reterr);

@@ -194,19 +194,6 @@ static int take_anew(const Stage *s, Error **reterr) {
         return r < 0 ? r : snapshot_take(s->snapshot, s->roots, note, digest, reterr);
 }
 
-/* A message names the files as the host has them. */
-static void forget_copies(const Stage *s, int error, Error **reterr) {
-        _cleanup_free_ char *text = strdup((*reterr)->text);
-        _cleanup_free_ Error *reworded = NULL;
-        size_t n = strlen(s->copies);
-
-        for (char *at = text; at && (at = strstr(at, s->copies));)
-                memmove(at, at + n, strlen(at + n) + 1);
-
-        reworded = error_reword(*reterr, text);
-        (void) fail_with(reterr, error, reworded);
-}
-
 static int remove_copies(const Stage *s, Error **reterr) {
         int r = remove_tree(s->copies);
 
@@ -224,7 +211,7 @@ static int work_on_copies(void *userdata, Error **reterr) {
         int r = t->work(t->call, t->stage, reterr);
 
         if (r < 0 && reterr && *reterr)
-                forget_copies(t->stage, r, reterr);
+                error_delete_string(*reterr, t->stage->copies); /* so that it names the real files */
         if (r >= 0)
                 CALL_FAILPOINT(t->call, "made");
         return r;

@@ -13,32 +13,31 @@ static Error *explain_alarm(const char *type, const char *on, int64_t revision) 
         if (streq(type, "CORRUPT") && (!on || streq(on, "0")))
                 return error_new(
                         "alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses reads "
-                        "and writes. %s; %s",
+                        "and writes",
                         advise("Compare them", DH_ETCDCTL " endpoint hashkv --cluster"),
-                        advise("remove the member that differs, then clear the alarm", DH_ETCDCTL " alarm disarm"));
+                        advise("Remove the member that differs, then clear the alarm", DH_ETCDCTL " alarm disarm"));
 
         on = on ?: "a member";
         if (streq(type, "NOSPACE"))
-                return error_new(
-                        "alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses all "
-                        "writes. %s. %s",
-                        on,
-                        advise("To discard the keys' history, free the space and clear the alarm",
-                               "dhetcd defrag --compact"),
-                        advise("If a job has locked the hosts, run instead",
-                               DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL
-                                          " alarm disarm",
-                               revision));
+                return error_new("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses "
+                                 "all writes",
+                                 on,
+                                 advise("To discard the keys' history, free the space and clear the alarm",
+                                        "dhetcd defrag --compact"),
+                                 advise("If a job has locked the hosts, run instead",
+                                        DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL
+                                                   " alarm disarm",
+                                        revision));
         if (streq(type, "CORRUPT"))
-                return error_new(
-                        "alarm CORRUPT on %s: its data differs from that of the other members, and etcd refuses "
-                        "reads and writes. %s. %s",
-                        on,
-                        advise("Remove that member, clear the alarm, and add it again with empty data",
-                               "dhetcd remove %s && " DH_ETCDCTL " alarm disarm && dhetcd add --move-data-aside %s", on,
-                               on),
-                        advise("If it is the only member, or is gone, see", "dhetcd doctor"));
-        return error_new("alarm %s on %s. %s", type, on,
+                return error_new("alarm CORRUPT on %s: its data differs from that of the other members, and etcd "
+                                 "refuses reads and writes",
+                                 on,
+                                 advise("Remove that member, clear the alarm, and add it again with empty data",
+                                        "dhetcd remove %s && " DH_ETCDCTL
+                                        " alarm disarm && dhetcd add --move-data-aside %s",
+                                        on, on),
+                                 advise("If it is the only member, or is gone, run", "dhetcd doctor"));
+        return error_new("alarm %s on %s", type, on,
                          advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));
 }
 

@@ -284,8 +284,8 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
         if (c->source == LIST_OF_QUORUM)
                 free(TAKE_PTR(c->error));
         else if (need_quorum)
-                return fail(reterr, c->error_code, "the cluster does not answer: %s; %s",
-                            CAUSE(c->error, c->error_code), advise("see", "dhetcd doctor"));
+                return fail(reterr, c->error_code, "the cluster does not answer: %s", CAUSE(c->error, c->error_code),
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
 
         return c->list ? add_listed_members(c) : assume_members(own, v);
 }

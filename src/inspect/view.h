@@ -171,12 +171,13 @@ typedef struct View {
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside, force;
-                bool begins;           /* the view is that of the job's examination */
-                bool before_installer; /* the vendor's installer is still to run */
-                bool after_installer;  /* it has run, and has to have brought what the new nodes lacked */
-                bool may_upgrade;      /* it is not known to bring the members' version of Deephaven */
-                const char *replaces;  /* the stuck job that ends with it; NULL: none */
-                bool from_backup;      /* the members get the data of a backup, which has so many bytes: */
+                bool begins;              /* the view is that of the job's examination */
+                bool before_installer;    /* the vendor's installer is still to run */
+                bool after_installer;     /* it has run, and has to have brought what the new nodes lacked */
+                bool may_upgrade;         /* it is not known to bring the members' version of Deephaven */
+                bool unit_runs_installer; /* Directory= is set */
+                const char *replaces;     /* the stuck job that ends with it; NULL: none */
+                bool from_backup;         /* the members get the data of a backup, which has so many bytes: */
                 uint64_t backup_bytes;
         } job;
 } View;

@@ -135,9 +135,9 @@ static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, 
         return report_failure(bus, unit, status, reterr);
 }
 
-/* For dhetcd-notify: prints each line of the input as a field of a job's mail. */
-static int print_fields(const char *label) {
-        FieldLayout layout = { stdout, JOB_LABEL_WIDTH, MAIL_WIDTH };
+/* For dhetcd-notify: prints each line of the input as a field of a job's mail, without breaking the commands. */
+static int print_fields(const char *label, char *const *commands) {
+        FieldLayout layout = { stdout, JOB_LABEL_WIDTH, MAIL_WIDTH, commands };
         _cleanup_free_ char *line = NULL;
         size_t size = 0;
 
@@ -155,8 +155,8 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
 
         if (argc == 4 && streq(argv[1], "publish"))
                 return textfile_install_staged(argv[2], argv[3]);
-        if (argc == 3 && streq(argv[1], "fields"))
-                return print_fields(argv[2]);
+        if (argc >= 3 && streq(argv[1], "fields"))
+                return print_fields(argv[2], argv + 3);
 
         r = config_load_lenient(NULL, &config);
         if (r < 0)
@@ -173,7 +173,8 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
         if (argc == 3 && streq(argv[1], "failed"))
                 return monitor_failure(bus, config, argv[2], reterr);
         return fail(reterr, -EINVAL,
-                    "Usage: dhetcd-monitor doctor | schedules | failed UNIT | publish DIRECTORY FILE | fields LABEL");
+                    "Usage: dhetcd-monitor doctor | schedules | failed UNIT | publish DIRECTORY FILE | fields LABEL "
+                    "[COMMAND...]");
 }
 
 int main(int argc, char *argv[]) {

@@ -59,7 +59,7 @@ static void write_finding(FILE *out, const FindingRecord *f, bool is_new) {
         if (!is_new)
                 return;
 
-        field_print(&layout, "seen", f->evidence ?: "?", NULL);
+        field_print_evidence(&layout, f);
         if (f->command)
                 field_print_fix(&layout, f);
 }

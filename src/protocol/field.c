@@ -6,28 +6,29 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
-#include "next-command.h"
 
 #define COMMAND_INDENT 2U
 
-/* A command counts as one word. */
-static size_t word_length(const char *text, const NextCommands *commands) {
-        size_t opening = strspn(text, "\"("), n = 0;
+static size_t match_length(const char *text, const char *command) {
+        return command && strncmp(text, command, strlen(command)) == 0 ? strlen(command) : 0;
+}
 
-        FOREACH_ITEM (next, commands, items)
-                if (opening + strlen(next->command) > n &&
-                    strncmp(text + opening, next->command, strlen(next->command)) == 0)
-                        n = opening + strlen(next->command);
-        return n + strcspn(text + n, " ");
+/* A command counts as one word. */
+static size_t word_length(const FieldLayout *l, const char *text, const char *command) {
+        size_t opening = strspn(text, "\"("), n = match_length(text + opening, command);
+
+        STRV_FOREACH (other, l->commands)
+                if (match_length(text + opening, *other) > n)
+                        n = strlen(*other);
+        return opening + n + strcspn(text + opening + n, " ");
 }
 
 /* Writes the text from the column `indent` on. Each further line begins with `mark`. */
-static void write_words(const FieldLayout *l, size_t indent, const char *mark, const char *text,
-                        const NextCommands *commands) {
+static void write_words(const FieldLayout *l, size_t indent, const char *mark, const char *text, const char *command) {
         size_t column = indent;
 
         while (*text) {
-                size_t blanks = strspn(text, " "), n = blanks + word_length(text + blanks, commands);
+                size_t blanks = strspn(text, " "), n = blanks + word_length(l, text + blanks, command);
                 size_t needed = text_width(text) - text_width(text + n);
 
                 if (column > indent + strlen(mark) && column + needed > l->width) {
@@ -53,20 +54,13 @@ static char *find_final(char *text, const char *command) {
 }
 
 static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const char *command) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
         char *final = find_final(text, command);
-        NextCommands commands = {};
         const char *comment;
-
-        /* Warnings and stored texts have commands without data. A wrong guess only makes a line long. */
-        (void) (next_commands_parse(&commands, &pool, text) < 0);
-        if (command)
-                (void) (next_commands_add(&commands, &pool, (NextCommand){ .command = command }) < 0);
 
         if (final && final > text)
                 final[-1] = '\0';
         if (final != text)
-                write_words(l, indent, *text == '|' ? "|   " : "", text, &commands);
+                write_words(l, indent, *text == '|' ? "|   " : "", text, command);
         if (!final)
                 return;
 
@@ -82,7 +76,7 @@ static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const
         }
 
         fprintf(l->f, "%s\n%*s", command, (int) indent, "");
-        write_words(l, indent, "# ", comment + 1, &commands);
+        write_words(l, indent, "# ", comment + 1, command);
 }
 
 void field_print(void *layout, const char *label, const char *text, const char *command) {
@@ -103,7 +97,21 @@ void field_print(void *layout, const char *label, const char *text, const char *
         fputc('\n', l->f);
 }
 
-void field_print_fix(FieldLayout *layout, const FindingRecord *f) {
+static void print_finding_field(const FieldLayout *layout, const FindingRecord *f, const char *label, const char *text,
+                                const char *command) {
+        _cleanup_strv_ char **commands = NULL;
+        FieldLayout with_commands = *layout;
+
+        (void) (next_commands_list(&f->next, &commands) < 0);
+        with_commands.commands = commands;
+        field_print(&with_commands, label, text, command);
+}
+
+void field_print_evidence(const FieldLayout *layout, const FindingRecord *f) {
+        print_finding_field(layout, f, "seen", f->evidence ?: "?", /* command= */ NULL);
+}
+
+void field_print_fix(const FieldLayout *layout, const FindingRecord *f) {
         const char *command = f->command;
 
         assert(command);
@@ -118,7 +126,8 @@ void field_print_fix(FieldLayout *layout, const FindingRecord *f) {
 
         if (f->where && layout->width > 0) {
                 fprintf(layout->f, "  fix on %s:\n", SHORT(f->where));
-                field_print(layout, "", f->command, command);
+                print_finding_field(layout, f, "", f->command, command);
         } else
-                field_print(layout, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command, command);
+                print_finding_field(layout, f, f->where ? PURPOSE("  fix on %s", SHORT(f->where)) : "fix", f->command,
+                                    command);
 }

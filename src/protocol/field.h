@@ -14,12 +14,16 @@
 
 typedef struct FieldLayout {
         FILE *f;
-        size_t label_width; /* labels are aligned to the right */
-        size_t width;       /* 0: nothing is wrapped */
+        size_t label_width;    /* labels are aligned to the right */
+        size_t width;          /* 0: nothing is wrapped */
+        char *const *commands; /* those that may occur in any field; may be NULL */
 } FieldLayout;
 
 /* `layout` is a FieldLayout. An empty label continues the field before. `command` is NULL, or occurs in the text. */
 void field_print(void *layout, const char *label, const char *text, const char *command);
 
+/* Prints what the doctor has observed. */
+void field_print_evidence(const FieldLayout *layout, const FindingRecord *f);
+
 /* Prints the finding's command, with the host on which to type it. */
-void field_print_fix(FieldLayout *layout, const FindingRecord *f);
+void field_print_fix(const FieldLayout *layout, const FindingRecord *f);

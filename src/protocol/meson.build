@@ -5,7 +5,6 @@ protocol_sources = files(
   'cluster-status.c',
   'deephaven-facts.c',
   'disk-speed.c',
-  'explanation.c',
   'field.c',
   'finding.c',
   'forecast.c',

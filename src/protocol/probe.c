@@ -2,6 +2,37 @@
 
 #include "probe.h"
 
+#include "basic/legacy-error.h"
+
+/* Releases up to 1.6.0 sent the text of a problem without its parts. */
+static int make_legacy_problem(const Error *sent, Pool **pool, const Error **ret) {
+        Error *problem = pool_calloc(pool, 1, sizeof(Error));
+
+        if (!problem)
+                return -ENOMEM;
+
+        *problem = *sent;
+        *ret = problem;
+        return legacy_error_split(problem, pool);
+}
+
+static int upgrade_failure(void *record, Pool **pool) {
+        ProbeFailure *failure = record;
+
+        if (failure->problem)
+                return 0;
+        return make_legacy_problem(&(Error){ .text = failure->error, .next = failure->next }, pool, &failure->problem);
+}
+
+static int upgrade_plan(void *record, Pool **pool) {
+        PlanAnswer *plan = record;
+
+        if (plan->problem || !plan->refused)
+                return 0;
+        return make_legacy_problem(&(Error){ .text = plan->cause ?: "?", .next = plan->next, .joined = plan->joined },
+                                   pool, &plan->problem);
+}
+
 /* clang-format off */
 DEFINE_RECORD(ProbeRequest, probe_request,
         FIELD(doctor, .empty = EMPTY_OMIT),
@@ -13,8 +44,9 @@ DEFINE_RECORD(ProbeRequest, probe_request,
         FIELD(nodes, .empty = EMPTY_OMIT),
         FIELD(options));
 
-DEFINE_RECORD(Error, probe_failure,
-        FIELD(text, .key = "error", .required = true),
+DEFINE_UPGRADED_RECORD(ProbeFailure, probe_failure, upgrade_failure,
+        FIELD(error, .required = true),
+        FIELD_RECORD(problem, problem),
         FIELD_RECORD(next, next_commands, .flat = true));
 
 DEFINE_RECORD(ResolveAnswer, resolve_answer,
@@ -53,15 +85,17 @@ DEFINE_RECORD(DoctorAnswer, doctor_answer,
         FIELD_RECORD(backup, newest_backup, .empty = EMPTY_NULL),
         FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL));
 
-DEFINE_RECORD(PlanAnswer, plan_answer,
+DEFINE_UPGRADED_RECORD(PlanAnswer, plan_answer, upgrade_plan,
         FIELD_RECORD(cluster, cluster_status, .empty = EMPTY_NULL),
         FIELD_RECORD(forecast, forecast, .flat = true),
         FIELD(refused),
+        FIELD_RECORD(problem, problem),
         FIELD_RECORD(next, next_commands, .flat = true),
         FIELD(cause, .empty = EMPTY_NULL),
         FIELD(joined, .empty = EMPTY_OMIT),
         FIELD(nodes, .required = true),
         FIELD(hazards),
+        FIELD(hazard_commands, .empty = EMPTY_OMIT),
         FIELD(remarks),
         FIELD(without_etcd, .empty = EMPTY_OMIT),
         FIELD(installs));
@@ -69,13 +103,13 @@ DEFINE_RECORD(PlanAnswer, plan_answer,
 
 Error *probe_failure_error(const json_t *answer) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        Error failure;
+        ProbeFailure failure;
 
         if (record_read(probe_failure_type(), answer, &pool, &failure, NULL) < 0)
                 return NULL;
-        return error_copy(&failure);
+        return error_copy(failure.problem);
 }
 
 json_t *probe_failure_of(const Error *error) {
-        return record_write(probe_failure_type(), error);
+        return record_write(probe_failure_type(), &(ProbeFailure){ error->text, error->next, error });
 }

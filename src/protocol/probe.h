@@ -24,9 +24,15 @@ typedef struct ProbeRequest {
 } ProbeRequest;
 DECLARE_RECORD(ProbeRequest, probe_request);
 
-/* A failure, with "error" and "next", takes the place of any of the answers below. The first function returns NULL if
- * the answer is no failure. Caller frees. */
-DECLARE_RECORD_PART(Error, probe_failure);
+/* A failure takes the place of any of the answers below. */
+typedef struct ProbeFailure {
+        const char *error;
+        NextCommands next;
+        const Error *problem; /* NULL from releases up to 1.6.0 */
+} ProbeFailure;
+DECLARE_RECORD_PART(ProbeFailure, probe_failure);
+
+/* The first function returns NULL if the answer is not a failure. Caller frees. */
 Error *probe_failure_error(const json_t *answer);
 json_t *probe_failure_of(const Error *error);
 
@@ -89,13 +95,15 @@ typedef struct PlanAnswer {
         const ClusterStatus *cluster; /* may be NULL */
         const Forecast *forecast;     /* valid unless the job would be refused */
         bool refused;
+        const Error *problem; /* why the job would be refused; the next three fields repeat parts of it */
         const char *cause;
-        char *const *joined; /* as in Error */
+        char *const *joined;
         NextCommands next;
         char *const *nodes;
         char *const *hazards;
-        char *const *remarks;      /* those of the hazards that ask nothing of the reader, and are not printed */
-        char *const *without_etcd; /* the nodes that lack etcd or its account, if nothing else refuses the job */
-        const char *installs;      /* the version of Deephaven that the job's installer brings, or NULL */
+        char *const *hazard_commands; /* the commands that occur in the hazards */
+        char *const *remarks;         /* those of the hazards that ask nothing of the reader, and are not printed */
+        char *const *without_etcd;    /* the nodes that lack etcd or its account, if nothing else refuses the job */
+        const char *installs;         /* the version of Deephaven that the job's installer brings, or NULL */
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

@@ -16,6 +16,7 @@
 #include "basic/string-util.h"
 #include "host-connection.h"
 #include "ssh-command.h"
+#include "ssh-failure.h"
 #include "systemd/host-state.h"
 #include "systemd/unit-failure.h"
 
@@ -175,8 +176,8 @@ static bool is_denial(const sd_bus_error *e) {
                sd_bus_error_has_name(e, SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED);
 }
 
-static Phrase *see_daemon(const HostClient *h) {
-        return advise_on(h->address, "see", "journalctl -u dhetcdd");
+static Advice *see_daemon(const HostClient *h) {
+        return advise_on(h->address, "For details, run", "journalctl -u dhetcdd");
 }
 
 /* The host's systemd still answers, and knows the status; its journal is not on the bus. */
@@ -186,12 +187,12 @@ static int daemon_did_not_start(const HostClient *h, int error, Error **reterr) 
 
         if (unit_read_state(h->connection->bus, "dhetcdd.service", &state, NULL) < 0 ||
             !*unit_failure_status(&state, status))
-                return fail(reterr, error, "%s: dhetcdd failed to start; %s", h->address, see_daemon(h));
+                return fail(reterr, error, "%s: dhetcdd failed to start", h->address, see_daemon(h));
 
-        return fail(reterr, error, "%s: dhetcdd failed to start (%s); %s", h->address, status, see_daemon(h));
+        return fail(reterr, error, "%s: dhetcdd failed to start (%s)", h->address, status, see_daemon(h));
 }
 
-#define OTHER_VERSION "it has another version of dhetcd; install the same version on all hosts"
+#define OTHER_VERSION "it has another version of dhetcd", "Install the same version on all hosts"
 
 /* Another host's error text is untrusted, so it is shortened, and control characters are removed. */
 static int error_answer(const HostClient *h, const Call *call, const sd_bus_error *e, Error **reterr) {
@@ -200,7 +201,8 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
         static const struct {
                 const char *name;
                 int error;
-                const char *next; /* replaces the bus's own message */
+                const char *cause; /* replaces the bus's own message */
+                const char *hint;
         } table[] = {
                 { DHETCD_ERROR_BUSY, -EBUSY, NULL },
                 { DHETCD_ERROR_TAKEN_OVER, -ESTALE, NULL },
@@ -209,9 +211,9 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 { SD_BUS_ERROR_ACCESS_DENIED, -EACCES, NULL },
                 { SD_BUS_ERROR_INTERACTIVE_AUTHORIZATION_REQUIRED, -EACCES, NULL },
                 { SD_BUS_ERROR_AUTH_FAILED, -EACCES, NULL },
-                { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "dhetcdd was not found; install dhetcd on that host" },
-                { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG,
-                  "dhetcdd.service was not found; reinstall dhetcd on that host" },
+                { SD_BUS_ERROR_SERVICE_UNKNOWN, -ENOPKG, "dhetcdd was not found", "Install dhetcd on that host" },
+                { "org.freedesktop.systemd1.NoSuchUnit", -ENOPKG, "dhetcdd.service was not found",
+                  "Reinstall dhetcd on that host" },
                 { SD_BUS_ERROR_UNKNOWN_METHOD, -ENOPKG, OTHER_VERSION },
                 { SD_BUS_ERROR_UNKNOWN_INTERFACE, -ENOPKG, OTHER_VERSION },
                 { SD_BUS_ERROR_UNKNOWN_OBJECT, -ENOPKG, OTHER_VERSION },
@@ -220,9 +222,9 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
         const char *sent = e->message && text ? text : e->name;
 
         if (sd_bus_error_has_name(e, SD_BUS_ERROR_TIMEOUT))
-                return fail(reterr, -ETIMEDOUT, "%s: dhetcdd did not start in time; %s", h->address, see_daemon(h));
+                return fail(reterr, -ETIMEDOUT, "%s: dhetcdd did not start in time", h->address, see_daemon(h));
         if (sd_bus_error_has_name(e, SD_BUS_ERROR_NO_REPLY))
-                return fail(reterr, -EREMOTEIO, "%s: dhetcdd ended without an answer; %s", h->address, see_daemon(h));
+                return fail(reterr, -EREMOTEIO, "%s: dhetcdd ended without an answer", h->address, see_daemon(h));
         /* dbus-broker answers when the unit fails; dbus-daemon waits for it until it times out. */
         if (sd_bus_error_has_name(e, SD_BUS_ERROR_NAME_HAS_NO_OWNER))
                 return daemon_did_not_start(h, -ENOPKG, reterr);
@@ -230,89 +232,69 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                 return daemon_did_not_start(h, -EREMOTEIO, reterr);
         if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
                 return fail(
-                        reterr, -EACCES,
-                        "%s: %s may not call %s on that host (%s). A user other than root has to be in the "
-                        "group " SSH_GROUP
-                        ", even one who may use sudo, and polkit 0.105 needs 60-dhetcd.pkla as installing.md says; %s",
-                        h->address, user, call->method, text ?: e->name,
-                        advise_on(h->address, "run", "usermod -aG " SSH_GROUP " %s && systemctl reload dbus", user));
+                        reterr, -EACCES, "%s: %s may not call %s on that host (%s)", h->address, user, call->method,
+                        text ?: e->name,
+                        advise_text("A user other than root has to be in the group " SSH_GROUP
+                                    ", even one who may use sudo, and polkit 0.105 needs 60-dhetcd.pkla as "
+                                    "installing.md says"),
+                        advise_on(h->address, "Run", "usermod -aG " SSH_GROUP " %s && systemctl reload dbus", user));
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
                 if (streq(table[i].name, e->name))
-                        return fail(reterr, table[i].error, "%s: %s", h->address, table[i].next ?: sent);
+                        return fail(reterr, table[i].error, "%s: %s", h->address, table[i].cause ?: sent,
+                                    table[i].hint ? advise_text("%s", table[i].hint) : NULL);
         return fail(reterr, -EREMOTEIO, "%s: %s failed: %s (%s)", h->address, call->method, text ?: "out of memory",
                     e->name);
 }
 
 /* A host may advise any command for itself. For another host it may only name a verb of dhetcd. */
-static bool may_advise(const HostClient *h, const NextCommand *next, const char *message) {
-        if (h->local)
+static bool may_advise(const HostClient *h, const Hint *hint, const char *message) {
+        if (h->local || !hint->command)
                 return true;
-        if (!strstr(message, next->command))
+        if (!strstr(message, hint->command))
                 return false;
-        if (!next->host || streq(next->host, h->address))
+        if (!hint->host || streq(hint->host, h->address))
                 return true;
-        return strncmp(next->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(next->command, ";&|<>$`\\()\n");
+        return strncmp(hint->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(hint->command, ";&|<>$`\\()\n");
 }
 
-/* Gives an error the data that the host has sent with it. Commands without a host are for that host. */
-static int receive_problem(const HostClient *h, sd_bus_message *answer, int error, Error **reterr) {
+/* Assigns everything that has no host to the host that has sent it, and drops the commands that it may not advise. */
+static void attribute_problem(const HostClient *h, const char *message, Error *problem) {
         const char *host = h->local ? NULL : h->address;
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        Error problem;
         size_t n = 0;
 
-        if (!reterr || !*reterr || problem_of_reply(answer, &pool, &problem) < 0)
-                return error;
-
-        FOREACH_ITEM (next, &problem.next, items) {
-                next->host = next->host ?: host;
-                if (may_advise(h, next, (*reterr)->text))
-                        problem.next.items[n++] = *next;
+        FOREACH_ITEM (hint, problem, hints) {
+                if (hint->command && !hint->host)
+                        hint->host = host;
+                if (may_advise(h, hint, message))
+                        problem->hints[n++] = *hint;
         }
-        problem.next.n_items = n;
-        FOREACH_ITEM (q, &problem, evidence)
+        problem->n_hints = n;
+        FOREACH_ITEM (q, problem, evidence)
                 q->host = q->host ?: host;
-        problem.host = problem.host ?: host;
-        problem.text = "";
-
-        return fail(reterr, error, "%s%s", *reterr, &problem);
+        problem->host = problem->host ?: host;
 }
 
-typedef enum HintCommand {
-        HINT_TRUST,
-        HINT_FIRST_TRUST,
-        HINT_AUTHORIZE,
-        HINT_SSH,
-        HINT_NONE,
-} HintCommand;
+/* Replaces an error by the causes, evidence and hints that the host has sent with it, if it has sent any. */
+static int receive_problem(const HostClient *h, sd_bus_message *answer, int error, Error **reterr) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        Error problem;
 
-typedef struct Hint {
-        const char *words, *hint;
-        bool lasting; /* the host refuses, so a retry is useless */
-        HintCommand command;
-} Hint;
+        if (!reterr || problem_of_reply(answer, h->local ? NULL : h->address, &pool, &problem) < 0 ||
+            problem.n_reasons == 0)
+                return error;
 
-/* Returns the hint for a known error message of ssh. */
-static const Hint *hint_for(const char *words) {
-        static const Hint table[] = {
-                { "IDENTIFICATION HAS CHANGED", "its ssh host key has changed; compare the keys", true, HINT_TRUST },
-                { "Host key verification failed", "its ssh host key is unknown; check it and trust it", true,
-                  HINT_FIRST_TRUST },
-                { "Permission denied",
-                  "sshd on that host refuses the login, and its journal says why. A rule such as PermitRootLogin= or "
-                  "AllowUsers= may exclude the user, so try as root",
-                  true, HINT_AUTHORIZE },
-                { "connect to host",
-                  "check that the host is up, and that no firewall or bastion is between the nodes (\"dhetcd setup\" "
-                  "finds another address or port of its sshd), then try",
-                  false, HINT_SSH },
-                { "systemd-stdio-bridge", "install systemd-stdio-bridge on that host", true, HINT_NONE },
-        };
+        attribute_problem(h, sd_bus_message_get_error(answer)->message ?: "", &problem);
+        if (problem.n_reasons > REASONS_MAX)
+                problem.n_reasons = REASONS_MAX;
+        FOREACH_ITEM (reason, &problem, reasons) {
+                _cleanup_free_ char *text = text_limit(reason->text, REMOTE_TEXT_MAX, /* printable= */ true);
 
-        for (size_t i = 0; i < ELEMENTSOF(table); i++)
-                if (strstr(words, table[i].words))
-                        return table + i;
-        return NULL;
+                reason->host = reason->host ?: problem.host;
+                reason->text = text ? pool_format(&pool, "%s: %s", h->address, text) : NULL;
+                if (!reason->text)
+                        return error;
+        }
+        return fail_with(reterr, error, &problem);
 }
 
 /* Drops ssh's prefix "connect to host ADDRESS port 22: ", since the message names the host anyway. */
@@ -322,56 +304,32 @@ static const char *without_address(const HostClient *h, const char *words) {
         return address && colon && address < colon ? colon + 2 : words;
 }
 
-/* Returns the advice for a hint. Caller frees; NULL on OOM. */
-static Error *advise_on_hint(const HostClient *h, const Hint *hint, const char *ssh) {
-        bool is_new = hint->command == HINT_FIRST_TRUST;
-
-        if ((is_new || hint->command == HINT_AUTHORIZE) && !ssh_command_has_key(h->command))
-                return error_new("%s", advise("this host has no ssh key; run", "dhetcd setup %s", h->address));
-        if (is_new && ssh_command_is_of_setup(h->command))
-                return error_new("%s", advise("its ssh host key is unknown; run", "dhetcd setup %s", h->address));
-        if (is_new || hint->command == HINT_TRUST)
-                return error_new("%s", advise(hint->hint, "dhetcd trust %s", h->address));
-        if (hint->command == HINT_AUTHORIZE)
-                return error_new(
-                        "%s. %s", advise(hint->hint, "%s", ssh),
-                        advise("If that host does not accept this host's key, run", "dhetcd setup %s", h->address));
-        if (hint->command == HINT_SSH)
-                return error_new("%s", advise(hint->hint, "%s", ssh));
-        return error_new("%s", hint->hint);
-}
-
 static int explain_not_reached(HostClient *h, Error **reterr) {
         const char *words = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
         _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command);
-        _cleanup_free_ Error *advice = NULL;
         const char *ssh = command ?: "ssh";
-        const Hint *hint;
-        int error;
+        SshFailure failure;
 
         if (h->local)
-                return fail(reterr, -EHOSTUNREACH, "%s: the system bus of this host does not answer; %s", h->address,
-                            advise("see", "systemctl status dbus"));
+                return fail(reterr, -EHOSTUNREACH, "%s: the system bus of this host does not answer", h->address,
+                            advise("For details, run", "systemctl status dbus"));
         if (greeting)
                 return fail(reterr, -EACCES,
-                            "%s: the login prints %s and ends, instead of running systemd-stdio-bridge. Set User= in "
-                            "dhetcd.conf to an account that has a shell on that host, and is root or in the "
-                            "group " SSH_GROUP "; %s",
-                            h->address, quote(h->address, "the login", greeting), advise("try", "%s true", ssh));
+                            "%s: the login prints %s and ends, instead of running systemd-stdio-bridge", h->address,
+                            quote(h->address, "the login", greeting),
+                            advise_text("Set User= in dhetcd.conf to an account that has a shell on that host, and is "
+                                        "root or in the group " SSH_GROUP),
+                            advise("To test it, run", "%s true", ssh));
         if (!words)
-                return fail(reterr, -EHOSTUNREACH, "%s: ssh exited without a message; %s", h->address,
-                            advise("try", "%s systemd-stdio-bridge", ssh));
+                return fail(reterr, -EHOSTUNREACH, "%s: ssh exited without a message", h->address,
+                            advise("To test it, run", "%s systemd-stdio-bridge", ssh));
 
-        hint = hint_for(h->connection->words);
+        failure = ssh_failure_from_output(h->connection->words);
         if (strncmp(words, "ssh: ", 5) == 0)
                 words += 5;
         words = without_address(h, words);
-        error = hint && hint->lasting ? -EACCES : -EHOSTUNREACH;
-        if (hint && !h->without_hints)
-                advice = advise_on_hint(h, hint, ssh);
-        if (!advice)
-                return fail(reterr, error, "%s: ssh: %s", h->address, words);
-        return fail(reterr, error, "%s: ssh: %s; %s", h->address, words, advice);
+        return fail(reterr, ssh_failure_is_refusal(failure) ? -EACCES : -EHOSTUNREACH, "%s: ssh: %s", h->address, words,
+                    h->without_hints ? NULL : ssh_failure_advice(failure, h->address, h->command));
 }
 
 static int not_reached(HostClient *h, Error **reterr) {
@@ -400,9 +358,8 @@ static int not_answered(HostClient *h, const Call *call, int error, Error **rete
 }
 
 int host_client_bad_answer(const HostClient *h, const char *method, Error **reterr) {
-        return fail(reterr, -EREMOTEIO,
-                    "%s: the answer to %s is invalid; install the same version of dhetcd on all hosts", h->address,
-                    method);
+        return fail(reterr, -EREMOTEIO, "%s: the answer to %s is invalid", h->address, method,
+                    advise_text("Install the same version of dhetcd on all hosts"));
 }
 
 /* ---- the call ---- */
@@ -435,11 +392,9 @@ typedef struct Tries {
 } Tries;
 
 static bool may_return(HostClient *h) {
-        const Hint *hint;
-
         (void) host_connection_last_words(h->connection);
-        hint = hint_for(h->connection->words);
-        return !(hint && hint->lasting) && !h->connection->greeting && !host_goes_down();
+        return !ssh_failure_is_refusal(ssh_failure_from_output(h->connection->words)) && !h->connection->greeting &&
+               !host_goes_down();
 }
 
 static bool try_again(HostClient *h, int r, const sd_bus_message *answer, Tries *t) {

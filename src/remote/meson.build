@@ -9,6 +9,7 @@ remote_sources = files(
   'known-hosts.c',
   'manager-call.c',
   'ssh-command.c',
+  'ssh-failure.c',
 )
 remote_needs = [systemd, protocol]
 remote = declare_dependency(

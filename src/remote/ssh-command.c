@@ -4,6 +4,7 @@
 
 #include <glob.h>
 
+#include "basic/advice.h"
 #include "basic/config-lists.h"
 #include "basic/config.h"
 #include "basic/error.h"
@@ -104,12 +105,12 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, Err
         if (address_check(address) < 0)
                 return fail(reterr, -EINVAL, "'%s' is not a valid host address", address);
         if (!user_is_valid(options->user))
-                return fail(reterr, -EINVAL, "'%s' is not a valid user name for ssh; correct User= in dhetcd.conf",
-                            options->user);
+                return fail(reterr, -EINVAL, "'%s' is not a valid user name for ssh", options->user,
+                            advise_text("Correct User= in dhetcd.conf"));
         if (!path_is_plain(known_hosts) || (identity && !path_is_plain(identity)))
-                return fail(reterr, -EINVAL,
-                            "'%s' is not a path that ssh would take literally; correct it in dhetcd.conf",
-                            path_is_plain(known_hosts) ? identity : known_hosts);
+                return fail(reterr, -EINVAL, "'%s' is not a path that ssh would take literally",
+                            path_is_plain(known_hosts) ? identity : known_hosts,
+                            advise_text("Correct it in dhetcd.conf"));
 
         r = strv_append(&argv, program && *program ? program : "ssh");
         if (r >= 0)

@@ -4,6 +4,7 @@
 
 #include <libgen.h>
 
+#include "basic/advice.h"
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -62,7 +63,8 @@ int read_or_empty(const char *path, char **ret, Error **reterr) {
         if (r < 0)
                 return fail_to_read(reterr, r, path, TEXT_SIZE_MAX);
         if (strlen(*ret) != size)
-                return fail(reterr, -EILSEQ, "%s has NUL bytes; if it is UTF-16, save it as UTF-8", path);
+                return fail(reterr, -EILSEQ, "%s has NUL bytes", path,
+                            advise_text("If it is UTF-16, save it as UTF-8"));
         return 0;
 }
 

@@ -146,9 +146,8 @@ static int store_installer_dir(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
         if (!streq(future->install_directory, dir))
-                return fail(reterr, -EINVAL,
-                            "Directory= in [install] would be '%s' in spite of " INSTALLER_DROPIN_PATH "; %s",
-                            future->install_directory ?: "", advise("see", "dhetcd config"));
+                return fail(reterr, -EINVAL, "Directory= in [install] would be '%s' in spite of " INSTALLER_DROPIN_PATH,
+                            future->install_directory ?: "", advise("For details, run", "dhetcd config"));
 
         r = action_change(a, "let whoever may start dhetcd-add@ run the installer in %s", dir);
         if (r <= 0)

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "action.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "disk/login-keys.h"
 #include "removal.h"
@@ -38,8 +39,8 @@ static int read_request(SetupRequest *ret, Error **reterr) {
                 if (address_check(peer->address) < 0)
                         return fail(reterr, -EINVAL, "'%s' is not a valid host address", SHORT(peer->address));
         if (!streq(ret->action, SETUP_SURVEY) && address_is_local(ret->address) <= 0)
-                return fail(reterr, -EADDRNOTAVAIL,
-                            "the login leads to a host that does not have this address; check ~/.ssh/config");
+                return fail(reterr, -EADDRNOTAVAIL, "the login leads to a host that does not have this address",
+                            advise_text("Check ~/.ssh/config"));
         return 0;
 }
 
@@ -48,10 +49,8 @@ static int find_override(void *userdata, const char *section, const char *name, 
                 return 0;
         if (source && strstr(source, "/" SETUP_DROPIN ":"))
                 return 0;
-        return fail(userdata, -EEXIST,
-                    "%s overrides %s=, which setup needs to set; remove that line, or rename the file so that it sorts "
-                    "before " SETUP_DROPIN,
-                    source ?: "a drop-in", name);
+        return fail(userdata, -EEXIST, "%s overrides %s=, which setup needs to set", source ?: "a drop-in", name,
+                    advise_text("Remove that line, or rename the file so that it sorts before " SETUP_DROPIN));
 }
 
 static int load_settings(Action *a, Error **reterr) {
@@ -87,9 +86,10 @@ static int run_action(Action *a, Error **reterr) {
                 return action_survey(a, reterr);
 
         if (lock < 0)
-                return fail(reterr, -ENOENT, CONFIG_DIR " cannot be opened; reinstall dhetcd there");
+                return fail(reterr, -ENOENT, CONFIG_DIR " cannot be opened", advise_text("Reinstall dhetcd there"));
         if (flock(lock, LOCK_EX | LOCK_NB) < 0)
-                return fail(reterr, -EBUSY, "another \"dhetcd setup\" or \"dhetcd trust\" is running; try again");
+                return fail(reterr, -EBUSY, "another \"dhetcd setup\" or \"dhetcd trust\" is running",
+                            advise_text("Try again"));
 
         /* No setting may stand in the way of a revocation. */
         if (!streq(a->request.action, SETUP_REVOKE) && !streq(a->request.action, SETUP_REVOKE_ALL)) {

@@ -6,6 +6,7 @@
 #include <netdb.h>
 
 #include "action.h"
+#include "basic/advice.h"
 #include "basic/config-lists.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -196,8 +197,8 @@ static int find_host_keys(Action *a, Error **reterr) {
                         return r;
         }
         if (!keys)
-                return fail(reterr, -ENOKEY,
-                            "sshd has no public host key in /etc/ssh; install and start OpenSSH's server");
+                return fail(reterr, -ENOKEY, "sshd has no public host key in /etc/ssh",
+                            advise_text("Install and start OpenSSH's server"));
 
         a->answer.host_keys = pool_take_strv(&a->answer.pool, TAKE_PTR(keys));
         return a->answer.host_keys ? 0 : -ENOMEM;

@@ -68,9 +68,9 @@ static int check_no_schedule(Error **reterr) {
         /* A schedule for one date is over once that date has got its job. */
         FOREACH_ITEM (entry, &schedules, items)
                 if (!entry->last || schedule_retries(&entry->schedule) || !streq(entry->last->on, entry->schedule.on))
-                        return fail(
-                                reterr, -EBUSY, "an addition is scheduled, and needs the keys. %s",
-                                advise("To give it up, run there", "dhetcd unschedule %s", entry->schedule.nodes[0]));
+                        return fail(reterr, -EBUSY, "an addition is scheduled, and needs the keys",
+                                    advise("To remove the schedule, run on that host", "dhetcd unschedule %s",
+                                           entry->schedule.nodes[0]));
         return 0;
 }
 
@@ -79,18 +79,18 @@ int removal_check_idle(Error **reterr) {
         int r;
 
         if (has_open_job())
-                return fail(reterr, -EBUSY, "a job is unfinished, and needs the keys; %s",
-                            advise("see", "dhetcd list"));
+                return fail(reterr, -EBUSY, "a job is unfinished, and needs the keys",
+                            advise("To list the jobs, run", "dhetcd list"));
 
         r = find_awaited(&awaited);
         if (r < 0)
                 return fail(reterr, r, "its history cannot be read: %s", strerror(-r));
         if (strv_contains(awaited, SELF))
-                return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up; %s",
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         if (awaited)
-                return fail(reterr, -EBUSY, "a job has left out %s, which is to be updated when it returns. %s",
-                            *awaited, advise("If that host is permanently lost, run", "dhetcd abandon %s", *awaited));
+                return fail(reterr, -EBUSY, "a job has left out %s, which is to be updated when it returns", *awaited,
+                            advise("If that host is permanently lost, run", "dhetcd abandon %s", *awaited));
 
         return check_no_schedule(reterr);
 }

@@ -3,6 +3,7 @@
 /* What "dhetcd setup" needs to know of the host on which it runs. It runs without root, and cannot read this itself. */
 
 #include "action.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "disk/login-keys.h"
@@ -81,7 +82,7 @@ static int find_recipients(SetupAnswer *answer, Error **reterr) {
 
         as_text = json_string(notify);
         if (!as_text)
-                return fail(reterr, -EILSEQ, NOTIFY_CONF " is not UTF-8; save it as UTF-8");
+                return fail(reterr, -EILSEQ, NOTIFY_CONF " is not UTF-8", advise_text("Save it as UTF-8"));
 
         answer->survey->notify = notify;
         return 0;

@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/sendfile.h>
 
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/xattr.h"
@@ -387,7 +388,7 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
         if (r >= 0 || (w->reterr && *w->reterr))
                 return r;
         if (r == -EAGAIN)
-                return fail(w->reterr, r, "%s keeps changing; stop the process that writes to it", path);
+                return fail(w->reterr, r, "%s keeps changing", path, advise_text("Stop the process that writes to it"));
         if (r == -EBADFD)
                 return fail(w->reterr, r, "%s is neither a file, a directory nor a symbolic link", path);
         return fail(w->reterr, r, "%s cannot be copied: %s", path, strerror(-r));

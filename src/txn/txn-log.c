@@ -8,6 +8,7 @@
 #include <sys/file.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/digest.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -185,9 +186,11 @@ static int is_torn(const char *line, size_t size, const char *previous, json_int
 static int fail_damaged_log(const char *path, json_int_t seq, Error **reterr) {
         return fail(reterr, -EBADMSG,
                     "%s: record %" JSON_INTEGER_FORMAT
-                    " is damaged in a way that a crash cannot explain, so this log is not used. Keep the file, read it "
-                    "with \"less %s\", and recover by hand from the host's snapshots in /var/lib/dhetcd/host",
-                    path, seq, path);
+                    " is damaged in a way that a crash cannot explain, so this log is not used",
+                    path, seq,
+                    advise_text("Keep the file, read it with \"less %s\", and recover by hand from the host's "
+                                "snapshots in /var/lib/dhetcd/host",
+                                path));
 }
 
 /* Reads the whole text. *ret_good is the number of bytes that hold good records; fewer than `size` means a torn end. */
@@ -342,20 +345,19 @@ static int store_errors(TxnRecord *record, Pool **pool) {
                 return -ENOMEM;
 
         for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
-                Error stored;
+                const Error *stored = errors[i];
 
-                if (!errors[i])
+                if (!stored)
                         continue;
 
-                stored = *errors[i];
-                if (errors[i] != record->of_note)
-                        stored.text = pool_take(pool, text_limit(stored.text, TXN_TEXT_MAX, /* printable= */ false));
-                if (!stored.text)
+                if (stored != record->of_note)
+                        stored = pool_take(pool, error_limit(stored, TXN_TEXT_MAX));
+                if (!stored)
                         return -ENOMEM;
 
-                *texts[i] = stored.text;
-                if (!error_is_plain(&stored))
-                        record->problems[record->n_problems++] = stored;
+                *texts[i] = stored->text;
+                if (!error_is_plain(stored))
+                        record->problems[record->n_problems++] = *stored;
         }
         if (record->n_problems == 0)
                 record->problems = NULL;

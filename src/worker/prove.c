@@ -91,9 +91,9 @@ static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
 
         if ((uint64_t) fs.f_bavail * fs.f_frsize < needed + ROOM_MARGIN)
                 return fail(reterr, -ENOSPC,
-                            "%s has %" PRIu64 " MiB free, and the throwaway etcd needs %" PRIu64
-                            " MiB. Free some space, or set Directory= in the section [backup] of dhetcd.conf",
-                            parent, (uint64_t) fs.f_bavail * fs.f_frsize / MIB, (needed + ROOM_MARGIN) / MIB);
+                            "%s has %" PRIu64 " MiB free, and the throwaway etcd needs %" PRIu64 " MiB", parent,
+                            (uint64_t) fs.f_bavail * fs.f_frsize / MIB, (needed + ROOM_MARGIN) / MIB,
+                            advise_text("Free some space, or set Directory= in the section [backup] of dhetcd.conf"));
         return 0;
 }
 
@@ -172,11 +172,12 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
         if (statvfs(".", &fs) >= 0 && (uint64_t) fs.f_bavail * fs.f_frsize < 64 * MIB)
                 return fail(reterr, -ENOSPC, "the disk of the throwaway etcd is full");
         if (etcd_failure_is_damage(failure))
-                return fail(reterr, -EREMOTEIO, "%s cannot read its data; %s", program, advise("see", PROOF_JOURNAL));
+                return fail(reterr, -EREMOTEIO, "%s cannot read its data", program,
+                            advise("For details, run", PROOF_JOURNAL));
 
-        return fail(reterr, -ECHILD, "%s fails on this host: %s; %s", program,
+        return fail(reterr, -ECHILD, "%s fails on this host: %s", program,
                     failure ? quote(NULL, program, failure) : plain_phrase("it gives no reason"),
-                    advise("see", PROOF_JOURNAL));
+                    advise("For details, run", PROOF_JOURNAL));
 }
 
 /* A request has failed with `error`. That shows damage only if etcd has crashed, and says so. */

@@ -5,7 +5,6 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
-#include "protocol/explanation.h"
 #include "protocol/field.h"
 
 Args args; /* of dhetcd.c */

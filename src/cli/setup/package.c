@@ -150,8 +150,9 @@ int package_name_lacking(const PackageHost *host, char *const *needs, Error **re
                 return -ENOMEM;
 
         if (epel)
-                *ret = error_new("The host lacks %s. %s", list,
-                                 advise_on(host->address, "If it has no EPEL, run", "dnf install -y " EPEL_8_RELEASE));
+                *ret = error_new(
+                        "The host lacks %s", list,
+                        advise_on(host->address, "If EPEL is not enabled, run", "dnf install -y " EPEL_8_RELEASE));
         else
                 *ret = error_new("The host lacks %s.", list);
         return *ret ? 0 : -ENOMEM;

@@ -589,9 +589,8 @@ static int explain_elsewhere(const char *destination, Session *s, Error **reterr
         char *name = strstr(s->output, "\n" ELSEWHERE) + strlen("\n" ELSEWHERE);
 
         name[strcspn(name, "\r\n")] = '\0';
-        return fail(reterr, -EADDRNOTAVAIL,
-                    "\"ssh %s\" leads to the host %s, which does not show this address; check ~/.ssh/config",
-                    destination, SHORT(name));
+        return fail(reterr, -EADDRNOTAVAIL, "\"ssh %s\" leads to the host %s, which does not show this address",
+                    destination, SHORT(name), advise_text("Check ~/.ssh/config"));
 }
 
 static int explain_login(const Login *login, const char *destination, Session *s, int error, Error **reterr) {
@@ -603,7 +602,7 @@ static int explain_login(const Login *login, const char *destination, Session *s
         if (error == -EKEYREVOKED)
                 return fail(reterr, error,
                             "ssh warns that a host key has changed or is revoked, so the host gets no password and no "
-                            "key. Somebody may be intercepting the connection. %s",
+                            "key. Somebody may be intercepting the connection",
                             advise(purpose, "ssh %s true", destination));
         if (error == -ENOKEY && !asks_for_password(line))
                 return fail(reterr, error, "sudo asks %s; %s", quote(NULL, "sudo", SHORT(line)),
@@ -618,10 +617,10 @@ static int explain_login(const Login *login, const char *destination, Session *s
         if (error != -ECONNRESET)
                 return fail(reterr, error, "the login failed: %s", strerror(-error));
         if (destination && (ssh_has_failed(s) || s->size == 0))
-                return fail(reterr, error, "the ssh login failed: %s. %s%s", quote_ssh(s),
+                return fail(reterr, error, "the ssh login failed: %s", quote_ssh(s),
                             geteuid() != 0 && strstr(s->messages, "Permission denied")
-                                    ? "Under sudo, setup tries root's keys too. "
-                                    : "",
+                                    ? advise_text("Under sudo, setup tries root's keys too")
+                                    : NULL,
                             advise(purpose, "ssh %s true", destination));
         return fail(reterr, error, "the login cannot become root, for which it needs sudo: %s",
                     output_quote("sudo", s->output));

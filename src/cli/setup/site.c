@@ -45,7 +45,7 @@ static int send_request(Session *session, const SetupRequest *request, SetupAnsw
         int r;
 
         if (!text)
-                return fail(reterr, -EILSEQ, "the settings cannot be sent; check that they are UTF-8");
+                return fail(reterr, -EILSEQ, "the settings cannot be sent", advise_text("Check that they are UTF-8"));
 
         r = session_run(session, "request", text, strlen(text), REQUEST_SECONDS, &output, reterr);
         if (r < 0)
@@ -248,8 +248,8 @@ static int add_named(Site *site, const char *word, const char *address) {
 
 static int add_revoked(Site *site, const char *address) {
         if (site_find(site, address) && site_find(site, address)->member) {
-                say_error("dhetcd: %s is a member, and needs its key; %s\n", address,
-                          advise("to take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
+                say_error("%s is a member, and needs its key", address,
+                          advise("To take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
                 return EXIT_FAILED;
         }
         if (strv_append_once(&site->revoked, address) < 0)

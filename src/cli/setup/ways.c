@@ -189,10 +189,9 @@ static int check_direct(const Site *site, const SiteHost *h, Error **reterr) {
                             "jump host, but the nodes have to reach each other's sshd without a bastion",
                             name, port, strerror(-r));
         if (r < 0)
-                return fail(reterr, r,
-                            "this host cannot connect to its sshd at %s, port %u: %s. That port has to be open to "
-                            "every other node. %s",
-                            name, port, strerror(-r), firewall_advise(h->address, h->firewall, port));
+                return fail(reterr, r, "this host cannot connect to its sshd at %s, port %u: %s", name, port,
+                            strerror(-r), advise_text("That port has to be open to every other node"),
+                            firewall_advise(h->address, h->firewall, port));
         return 0;
 }
 

@@ -129,17 +129,16 @@ static int export_job(const char *job, Error **reterr) {
 
         r = backup_store_find(BACKUP_STORE(config), job, &pool, &stored);
         if (r < 0)
-                return fail(reterr, r, "job %s has no backup on this host. Export it on a host that has a copy; %s",
-                            job, advise("see", "dhetcd backup --list"));
+                return fail(reterr, r, "job %s has no backup on this host", job,
+                            advise_text("Export it on a host that has a copy"),
+                            advise("To list the backups, run", "dhetcd backup --list"));
 
         r = backup_open(stored.path, &b, reterr);
         if (r < 0)
                 return r;
         if (!b->has_manifest)
-                return fail(
-                        reterr, -ENODATA,
-                        "the backup of job %s has only etcd's data. Copy %s, or omit the job to export a new backup",
-                        job, stored.path);
+                return fail(reterr, -ENODATA, "the backup of job %s has only etcd's data", job,
+                            advise_text("Copy %s, or omit the job to export a new backup", stored.path));
 
         waiting = waiting_begin("Writing the archive");
         r = check_and_write(b, reterr);

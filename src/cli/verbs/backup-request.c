@@ -83,7 +83,7 @@ static int request_stream(const char *name) {
         r = spool_stream(name, &why);
         waiting_end(waiting);
         if (r < 0) {
-                say_error("dhetcd: The backup cannot be read: %s\n", CAUSE(why, r));
+                say_error("The backup cannot be read: %s", CAUSE(why, r));
                 return EXIT_FAILED;
         }
 

@@ -138,7 +138,7 @@ int verb_watch(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (!running) {
-                say_error("No job is running. See \"%s\" for finished jobs.\n", advise(NULL, "dhetcd list"));
+                say_note("No job is running", advise("To list finished jobs, run", "dhetcd list"));
                 return args.json != JSON_OFF ? print_json(json_null()) : EXIT_DONE;
         }
         return follow_job(running->job, 0, FOLLOW_WATCH);

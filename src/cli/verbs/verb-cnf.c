@@ -60,7 +60,7 @@ static int open_file(const char *path, CnfFile *ret) {
         r = read_file(ret->path, CNF_SIZE_MAX, /* follow= */ false, &ret->data, &ret->size);
         if (r < 0) {
                 r = fail_to_read(&why, r, ret->path, CNF_SIZE_MAX);
-                say_error("dhetcd: %s\n", CAUSE(why, r));
+                say_error("%s", CAUSE(why, r));
                 return EXIT_FAILED;
         }
         r = cluster_cnf_parse(ret->data, ret->size, &ret->cnf, &why);
@@ -112,7 +112,7 @@ static int append_role(const char *text, size_t size, char ***roles) {
         int r = word ? cluster_cnf_role(word, &role, &why) : -ENOMEM;
 
         if (r == -EINVAL) {
-                say_error("dhetcd: %s\n", CAUSE(why, r));
+                say_error("%s", CAUSE(why, r));
                 return EXIT_USAGE;
         }
         if (r >= 0)
@@ -269,11 +269,12 @@ static int show_json(const CnfFile *f, const CnfNodes *resolved) {
 }
 
 static void print_fix(FILE *f, const char *sed, const char *path) {
-        _cleanup_free_ Error *fix = error_new("; %s", advise("run", "sed -i '%s' '%s'", sed, path));
+        _cleanup_free_ Error *fix = error_new("", advise("Run", "sed -i '%s' '%s'", sed, path));
 
         if (f == stderr)
                 json_failure_advise(fix);
-        fputs(fix ? fix->text : "", f);
+        if (fix)
+                fprintf(f, ". %s", fix->text);
 }
 
 static void print_cnf_findings(const CnfFile *file, FILE *f, int fd) {

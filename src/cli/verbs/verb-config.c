@@ -41,7 +41,7 @@ int verb_config(int argc, char **argv) {
 
         r = config_load(NULL, &config, &warnings, &error);
         if (r < 0) {
-                say_error("dhetcd: %s. No job is accepted until this is fixed.\n", CAUSE(error, r));
+                say_error("%s. No job is accepted until this is fixed", CAUSE(error, r));
                 return EXIT_FAILED;
         }
         pager_open();

@@ -122,6 +122,7 @@ static int print_planned_steps(const PlanAnswer *v) {
 static void print_hazards(const PlanAnswer *v) {
         FieldLayout layout = field_layout(stdout, 0);
 
+        layout.commands = v->hazard_commands;
         STRV_FOREACH (text, v->hazards)
                 if (!strv_contains(v->remarks, *text))
                         field_print(&layout, "Note", *text, NULL);
@@ -179,7 +180,7 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
         if (refused && args.json == JSON_OFF) {
                 fflush(stdout);
                 fputs("dhetcd: Preflight failed; nothing was changed.\n", stderr);
-                print_explanation("Cause", &(Error){ .text = v->cause ?: "?", .next = v->next, .joined = v->joined });
+                print_explanation("Cause", v->problem);
         }
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
 }

@@ -67,8 +67,8 @@ int verb_report(int argc, char **argv) {
         int k, r;
 
         if (args.json == JSON_OFF && isatty(STDOUT_FILENO)) {
-                say_error("dhetcd: %s\n",
-                          advise("The report is a page for a browser", "dhetcd report %s > FILE.html", argv[1]));
+                say_error("The report is a page for a browser",
+                          advise("To save it, run", "dhetcd report %s > FILE.html", argv[1]));
                 return EXIT_USAGE;
         }
         k = client_open(&bus);

@@ -139,13 +139,14 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
         if (!args.quiet)
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
-                say_error("%s: scheduled%s. %s. %s\n", all ?: "?", args.retry ? ", until it succeeds" : ", once",
-                          window > 0
-                                  ? "If this host is down at that time, the addition begins when it boots within the "
-                                    "window"
-                                  : "If this host is down at that time, the addition is reported as missed",
-                          advise(nodes[1] ? "To remove the schedule of all its nodes" : "To remove the schedule",
-                                 "%sdhetcd unschedule %s", getenv("SUDO_UID") ? "sudo " : "", nodes[0]));
+                say_note("Scheduled the addition of %s (%s).\n%s", all ?: "?",
+                         args.retry ? "repeated until it succeeds" : "runs once",
+                         window > 0
+                                 ? "If this host is down at that time, the job still starts if the host boots within "
+                                   "the window"
+                                 : "If this host is down at that time, the job does not run, and is reported as missed",
+                         advise(nodes[1] ? "To remove the whole schedule" : "To remove the schedule",
+                                "%sdhetcd unschedule %s", getenv("SUDO_UID") ? "sudo " : "", nodes[0]));
         return EXIT_DONE;
 }
 
@@ -262,8 +263,8 @@ static void print_fault(const ScheduleEntry *entry) {
                 return;
 
         fflush(stdout);
-        say_error("dhetcd: warning: %s %s. %s\n", SHORT(timer), fault->text,
-                  advise("Run", "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer))));
+        say_note("dhetcd: warning: %s %s", SHORT(timer), fault->text,
+                 advise("Run", "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer))));
 }
 
 static void print_remarks(const ScheduleEntry *entry) {
@@ -404,8 +405,8 @@ int fail_unit(Error *taken) {
         if (!text)
                 return client_fail(-ENOMEM);
 
-        say_error("dhetcd: %s\n", text);
-        (void) sd_notifyf(0, "STATUS=%s", text->text);
+        say_error("%s", text);
+        (void) sd_notifyf(0, "STATUS=%s", error_first_cause(text, -EINVAL));
         return EXIT_FAILED;
 }
 
@@ -476,12 +477,12 @@ static int remove_if_started(sd_bus *bus, const char *node) {
 /* The timer may elapse for a date that already has a job: the clock was set back, or the job was started late. */
 static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char *node) {
         if (!schedule_is_spent(entry) && (!entry->last || entry->last->usec + SCHEDULE_LATE_MAX < now_real()))
-                return fail_unit(error_new("%s is scheduled for '%s', which is not now. %s", node, entry->schedule.on,
+                return fail_unit(error_new("%s is scheduled for '%s', which is not now", node, entry->schedule.on,
                                            advise("To add the node now", "dhetcd add %s", node)));
 
         if (entry->last->missed && entry->last->usec + SCHEDULE_LATE_MAX < now_real())
                 return fail_unit(
-                        error_new("No job was started, because %s still has a missed schedule. %s", node,
+                        error_new("No job was started, because %s still has a missed schedule", node,
                                   advise("Remove it before you set another time", "dhetcd unschedule %s", node)));
 
         printf("The date %s already has job %s; nothing was started.\n", SCHEDULE_DATE(entry->last->date_usec),
@@ -501,7 +502,7 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         entry = schedule_list_find(schedules, node);
         if (!entry)
                 return fail_unit(
-                        error_new("%s is not scheduled; %s", node, advise("to add it now", "dhetcd add %s", node)));
+                        error_new("%s is not scheduled", node, advise("To add it now", "dhetcd add %s", node)));
         if (entry->timer)
                 return end_without_date(bus, entry, node);
         if (entry->unreadable)
@@ -509,9 +510,8 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
 
         r = schedule_due(entry, since, /* asked= */ true, &due);
         if (r < 0)
-                return fail_unit(
-                        error_new("systemd-analyze cannot tell whether '%s' is now, so nothing was started. %s",
-                                  entry->schedule.on, advise("To add the node now", "dhetcd add %s", node)));
+                return fail_unit(error_new("systemd-analyze cannot tell whether '%s' is now, so nothing was started",
+                                           entry->schedule.on, advise("To add the node now", "dhetcd add %s", node)));
         if (r == 0)
                 return end_without_date(bus, entry, node);
 

@@ -84,15 +84,14 @@ static int check_package_for(const Site *site, const SiteHost *h, Error **reterr
         const char *wanted = site->package.version ?: DHETCD_VERSION, *type = h->is_debian ? "deb" : "rpm";
 
         if (h->version && strverscmp(h->version, wanted) > 0)
-                return fail(reterr, -ENOPKG,
-                            "it has dhetcd %s, and every host needs the same version; name that package with "
-                            "--package=FILE",
-                            h->version);
+                return fail(reterr, -ENOPKG, "it has dhetcd %s, and every host needs the same version", h->version,
+                            advise_text("Name that package with --package=FILE"));
         if (!h->needs_package)
                 return 0;
         if (!site->package.type)
-                return fail(reterr, -ENOPKG, "%s; name the .%s file with --package=FILE",
-                            h->version ? "its dhetcd is older than this host's" : "dhetcd is not installed", type);
+                return fail(reterr, -ENOPKG, "%s",
+                            h->version ? "its dhetcd is older than this host's" : "dhetcd is not installed",
+                            advise_text("Name the .%s file with --package=FILE", type));
         if (h->is_debian != streq(site->package.type, "deb"))
                 return fail(reterr, -ENOPKG, "it needs a .%s package, but --package= names a .%s file", type,
                             site->package.type);
@@ -324,9 +323,9 @@ static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal 
                 return;
 
         if (refusal->unreachable)
-                say_error("%s: Its port %u has to be open to every other node, without a bastion between them. %s\n",
-                          to->address, way_port(site, to),
-                          firewall_advise(to->address, to->firewall, way_port(site, to)));
+                say_note("%s: Its port %u has to be open to every other node, without a bastion between them",
+                         to->address, way_port(site, to),
+                         firewall_advise(to->address, to->firewall, way_port(site, to)));
         else if (site_ask(site, to, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) >= 0)
                 STRV_FOREACH (line, log.notes)
                         print_line(to, PURPOSE("sshd's log says: \"%s\"", *line));
@@ -388,9 +387,9 @@ static int check_complete(Site *site) {
                 else if (!h->session && (h->member || args.remove))
                         k = site_report(h, PLAIN("it was left out, because the login failed"), 0);
                 else if (!h->session)
-                        say_error("%s: An earlier setup has prepared this node. %s\n", h->address,
-                                  advise("If it will not be added, revoke its key", "dhetcd setup --remove %s",
-                                         h->address));
+                        say_note("%s: An earlier setup has prepared this node", h->address,
+                                 advise("If it will not be added, revoke its key", "dhetcd setup --remove %s",
+                                        h->address));
         }
         if (k != EXIT_DONE)
                 fputs("The other hosts are done. Once the cause is fixed, run the same command again.\n", stderr);

@@ -76,7 +76,7 @@ static int start_job_if_due(sd_bus *bus, const char *timer, const TimerState *st
         }
 
         return fail_unit(
-                error_new("No job was started: %s fired on %s, but %s. %s", timer, SCHEDULE_DATE(state->elapsed_usec),
+                error_new("No job was started: %s fired on %s, but %s", timer, SCHEDULE_DATE(state->elapsed_usec),
                           verdict == TRIGGER_DELAYED ? "its service started too late"
                                                      : "systemd no longer reports whether that was its scheduled time",
                           advise("To see when it fires next", "dhetcd schedule")));

@@ -88,11 +88,11 @@ static int find_out(Trust *t) {
                 return EXIT_FAILED;
         }
         if (r == -ETIMEDOUT || t->offered.n == 0) {
-                say_error(
-                        "dhetcd: %s: no ssh server answered on port %u, or it is temporarily refusing connections. If "
-                        "it listens at another address or port, set HostName= or HostPort= of dhetcd.conf(5), or let "
-                        "\"dhetcd setup\" find them; %s\n",
-                        t->address, t->port, advise_on(t->address, "see", "systemctl status sshd"));
+                say_error("%s: no ssh server answered on port %u, or it is temporarily refusing connections",
+                          t->address, t->port,
+                          advise_text("If it listens at another address or port, set HostName= or HostPort= of "
+                                      "dhetcd.conf(5), or let \"dhetcd setup\" find them"),
+                          advise_on(t->address, "For details, run", "systemctl status sshd"));
                 return EXIT_FAILED;
         }
         return EXIT_DONE;
@@ -156,11 +156,10 @@ static int refuse_changed(const Trust *t, const KnownKey *known) {
         print_keys(stderr, &t->offered, "  ");
 
         if (pinned && known->hosts[0] != '|') /* not hashed */
-                say_error("Nothing was changed. %s\n", advise(IF_NEW_KEY, "dhetcd trust --remove %s", t->address));
+                say_note("Nothing was changed", advise(IF_NEW_KEY, "dhetcd trust --remove %s", t->address));
         else
-                say_error("Nothing was changed. %s\n",
-                          advise(IF_NEW_KEY, "ssh-keygen -R '%s' -f %s", t->name,
-                                 pinned ? t->config->ssh_known_hosts_file : GLOBAL_KNOWN_HOSTS));
+                say_note("Nothing was changed", advise(IF_NEW_KEY, "ssh-keygen -R '%s' -f %s", t->name,
+                                                       pinned ? t->config->ssh_known_hosts_file : GLOBAL_KNOWN_HOSTS));
         return EXIT_FAILED;
 }
 
@@ -195,7 +194,7 @@ static int confirm_keys(Trust *t) {
                 return EXIT_DONE;
         if (!isatty(STDIN_FILENO)) {
                 say_error(
-                        "dhetcd: There is no terminal to ask for confirmation; nothing was changed. %s\n",
+                        "There is no terminal to ask for confirmation; nothing was changed",
                         advise("Give the expected fingerprint", "dhetcd trust %s --fingerprint=SHA256:…", t->address));
                 return EXIT_FAILED;
         }
@@ -245,7 +244,7 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
                             : write_file_durable(path, edited, strlen(edited), 0644, (uid_t) -1, (gid_t) -1);
         if (r >= 0)
                 return EXIT_DONE;
-        say_error("dhetcd: %s could not be changed: %s\n", path,
+        say_error("%s could not be changed: %s", path,
                   r == -EWOULDBLOCK ? PLAIN("another \"dhetcd trust\" is running; try again") : CAUSE(why, r));
         return EXIT_FAILED;
 }
@@ -335,7 +334,7 @@ static int check_forgotten(Trust *t) {
                         return client_fail(r);
 
                 if (t->known.n > 0 && !has_authority_key(&t->known)) {
-                        say_error("dhetcd: The key of %s was not stored by dhetcd. %s\n", t->name,
+                        say_error("The key of %s was not stored by dhetcd", t->name,
                                   advise("To remove it, run", "ssh-keygen -R '%s' -f %s", t->name, files[i]));
                         return EXIT_FAILED;
                 }
@@ -369,7 +368,7 @@ static int list_file(const char *path, json_t *array) {
 
         r = read_known_hosts(path, &text, &why);
         if (r < 0) {
-                say_error("dhetcd: %s\n", CAUSE(why, r));
+                say_error("%s", CAUSE(why, r));
                 return EXIT_FAILED;
         }
         r = known_keys_read(text, &keys);
@@ -449,7 +448,7 @@ int verb_trust(int argc, char **argv) {
         _cleanup_free_ Error *why = NULL;
 
         if (config_load(NULL, &config, NULL, &why) < 0) {
-                say_error("dhetcd: The configuration is invalid: %s\n", CAUSE(why, -EINVAL));
+                say_error("The configuration is invalid: %s", CAUSE(why, -EINVAL));
                 return EXIT_FAILED;
         }
 

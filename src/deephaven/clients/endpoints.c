@@ -4,6 +4,7 @@
 
 #include <assert.h>
 
+#include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
@@ -162,11 +163,8 @@ int root_client_endpoints(char ***ret, Error **reterr) {
 
         r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
         if (r < 0)
-                return fail(
-                        reterr, r,
-                        "this host has no usable etcd root client: %s. Start the job on a host that has it, usually a "
-                        "node with an etcd member",
-                        CAUSE(why, r));
+                return fail(reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
+                            advise_text("Start the job on a host that has it, usually a node with an etcd member"));
         r = endpoints_split(text, &endpoints);
         if (r < 0)
                 return r;

@@ -2,6 +2,7 @@
 
 #include "package-update.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "endpoints.h"
 
@@ -177,11 +178,13 @@ int package_check_authority(const PackageArchive *p, const PackageTls *tls, cons
 
                         if (chain->n == 0 || chain_has_authority(chain, authority->data))
                                 continue;
-                        return fail(reterr, -EKEYREJECTED,
-                                    "its clients have the authority '%s', and the certificate of %s is not valid for "
-                                    "that name, so the clients of a new node could not use that member. Make "
-                                    "config_generator.sh use the name that the members' certificates have",
-                                    SHORT(authority->data), node->address);
+                        return fail(
+                                reterr, -EKEYREJECTED,
+                                "its clients have the authority '%s', and the certificate of %s is not valid for that "
+                                "name, so the clients of a new node could not use that member",
+                                SHORT(authority->data), node->address,
+                                advise_text(
+                                        "Make config_generator.sh use the name that the members' certificates have"));
                 }
         }
         return 0;

@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <strings.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "cnf-nodes.h"
@@ -18,8 +19,8 @@ int cluster_cnf_role(const char *text, char **ret, Error **reterr) {
         bool value = streq(text + n, "") || streq(text + n, "=true");
 
         if (n == 0 || n > ROLES_MAX || (!value && !streq(text + n, "=false")))
-                return fail(reterr, -EINVAL, "'%s' is not a valid role; use ROLE or ROLE=false, for example QUERY",
-                            SHORT(text));
+                return fail(reterr, -EINVAL, "'%s' is not a valid role", SHORT(text),
+                            advise_text("Use ROLE or ROLE=false, for example QUERY"));
         if (strncmp(text, "ETCD", n) == 0 && n == 4 && !value)
                 return fail(reterr, -EINVAL, "ETCD=false is not allowed, because the added nodes are etcd nodes");
         *ret = format("%.*s=%s", (int) n, text, value ? "true" : "false");
@@ -210,15 +211,13 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
         }
 
         if (unknown)
-                return fail(reterr, -ENXIO,
-                            "%s has no host name on this host, and may be node %u, because %s. Give the node's name "
-                            "with the address, as NAME=%s",
-                            address, unknown->number, unknown->unresolved, address);
+                return fail(reterr, -ENXIO, "%s has no host name on this host, and may be node %u, because %s", address,
+                            unknown->number, unknown->unresolved,
+                            advise_text("Give the node's name with the address, as NAME=%s", address));
         if (cluster_cnf_domain(c))
-                return fail(reterr, -ENXIO,
-                            "%s has no host name on this host, and the installer needs one in %s. Give the node's name "
-                            "with the address, as NAME=%s",
-                            address, SHORT(cluster_cnf_domain(c)), address);
+                return fail(reterr, -ENXIO, "%s has no host name on this host, and the installer needs one in %s",
+                            address, SHORT(cluster_cnf_domain(c)),
+                            advise_text("Give the node's name with the address, as NAME=%s", address));
         *ret = strdup(address);
         return *ret ? 0 : -ENOMEM;
 }
@@ -271,9 +270,8 @@ static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const 
         _cleanup_free_ char *key = NULL;
 
         if (!given_key && !(*c)->host_key)
-                return fail(reterr, -EINVAL,
-                            "its nodes have no DH_NODE_n_NAME, which the installer requires. Add these lines, or name "
-                            "the key that has a node's host with --host-key=");
+                return fail(reterr, -EINVAL, "its nodes have no DH_NODE_n_NAME, which the installer requires",
+                            advise_text("Add these lines, or name the key that has a node's host with --host-key="));
         if (given_key && (*c)->host_key && !streq(given_key, (*c)->host_key))
                 return fail(reterr, -EINVAL, "its nodes name their hosts in DH_NODE_n_%s, not in DH_NODE_n_%s",
                             (*c)->host_key, given_key);
@@ -431,8 +429,8 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
 
         unknown = first_unresolved(nodes);
         if (!node && unknown)
-                return fail(reterr, -EINVAL, "no node is known as %s. If node %u is meant, use its name: %s",
-                            SHORT(host), unknown->number, unknown->unresolved);
+                return fail(reterr, -EINVAL, "no node is known as %s", SHORT(host),
+                            advise_text("If node %u is meant, use its name: %s", unknown->number, unknown->unresolved));
         if (!node || (!node->etcd && !removal->all_roles))
                 return 0;
 

@@ -87,8 +87,7 @@ Error *cnf_finding_describe(const CnfFinding *finding, const char *path) {
         if (finding->line > 0)
                 (void) snprintf(line, sizeof(line), "line %zu: ", finding->line);
         if (finding->sed)
-                return error_new("%s%s; %s", line, finding->text,
-                                 advise("run", "sed -i '%s' '%s'", finding->sed, path));
+                return error_new("%s%s", line, finding->text, advise("Run", "sed -i '%s' '%s'", finding->sed, path));
         return error_new("%s%s", line, finding->text);
 }
 

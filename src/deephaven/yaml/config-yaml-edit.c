@@ -5,6 +5,7 @@
 
 #include "config-yaml.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -363,8 +364,8 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         if (e && edit->json && wanted && (!e->scalar || json_is_array(wanted) || json_is_object(wanted)))
                 return replace_whole(t, d, e, wanted);
         if (e && !e->scalar && !edit->json)
-                return fail(reterr, -EBADMSG, "the value of '%s' is a list or a mapping; write it as \"%s: VALUE\"",
-                            edit->key, edit->key);
+                return fail(reterr, -EBADMSG, "the value of '%s' is a list or a mapping", edit->key,
+                            advise_text("Write it as \"%s: VALUE\"", edit->key));
         if (!wanted)
                 return remove_everywhere(t, edit->key);
         if (!e)
@@ -388,10 +389,8 @@ static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *e
         if (r == -ENOMEM)
                 return r;
         if (r < 0 || !json_equal(expected, after->value))
-                return fail(
-                        reterr, -EINVAL,
-                        "'%s' cannot be edited without changing something else; write its value on the key's own line",
-                        edit->key);
+                return fail(reterr, -EINVAL, "'%s' cannot be edited without changing something else", edit->key,
+                            advise_text("Write its value on the key's own line"));
         return 1;
 }
 
@@ -420,7 +419,8 @@ static int apply(Text *t, const ConfigEdit *edit, Error **reterr) {
         if (wanted ? json_equal(present, wanted) : !present)
                 return 0;
         if (d->utf16)
-                return fail(reterr, -EINVAL, "the file is UTF-16, which dhetcd cannot edit; save it as UTF-8");
+                return fail(reterr, -EINVAL, "the file is UTF-16, which dhetcd cannot edit",
+                            advise_text("Save it as UTF-8"));
 
         r = change_key(t, d, edit, wanted, reterr);
         return r < 0 ? r : verify(t, d, edit, wanted, reterr);

@@ -47,8 +47,8 @@ static int read_undamaged(HostOperation *op, Own *own) {
                 return r;
 
         if (own->status.damage)
-                return fail(&op->why, -EBADMSG, "%s; %s", own->status.damage,
-                            advise("on that host, run", "%s", history_repair(own->status.damage)));
+                return fail(&op->why, -EBADMSG, "%s", own->status.damage,
+                            advise("Run", "%s", history_repair(own->status.damage)));
         return 0;
 }
 
@@ -93,8 +93,8 @@ int history_check_caller(HostOperation *op) {
                 return 0;
 
         op->error_name = DHETCD_ERROR_TAKEN_OVER;
-        return fail(&op->why, -ESTALE, "the cluster has gone on without job %s: its last change is job %s (%s); %s",
-                    op->job, h.last.job, SHORT(h.last.kind), advise("see", "dhetcd history"));
+        return fail(&op->why, -ESTALE, "the cluster has gone on without job %s: its last change is job %s (%s)",
+                    op->job, h.last.job, SHORT(h.last.kind), advise("For details, run", "dhetcd history"));
 }
 
 int host_do_read_history(HostOperation *op) {

@@ -75,8 +75,8 @@ static int busy(HostOperation *op, const HostLock *lock) {
         if (localtime_r(&seconds, &tm))
                 strftime(when, sizeof(when), "%F %T %Z", &tm);
         op->error_name = DHETCD_ERROR_BUSY;
-        return fail(&op->why, -EBUSY, "locked by job %s of %s since %s; %s", lock->job, lock->coordinator, when,
-                    advise_on(lock->coordinator, "see", "dhetcd show %s", lock->job));
+        return fail(&op->why, -EBUSY, "locked by job %s of %s since %s", lock->job, lock->coordinator, when,
+                    advise_on(lock->coordinator, "For details, run", "dhetcd show %s", lock->job));
 }
 
 static int taken_over(HostOperation *op, const char *coordinator, const char *outcome) {
@@ -84,8 +84,8 @@ static int taken_over(HostOperation *op, const char *coordinator, const char *ou
         if (outcome)
                 return fail(&op->why, -ESTALE, "job %s was taken over by %s, and has ended on that host: %s", op->job,
                             coordinator, outcome);
-        return fail(&op->why, -ESTALE, "job %s is now run by %s; %s", op->job, coordinator,
-                    advise_on(coordinator, "see", "dhetcd show %s", op->job));
+        return fail(&op->why, -ESTALE, "job %s is now run by %s", op->job, coordinator,
+                    advise_on(coordinator, "For details, run", "dhetcd show %s", op->job));
 }
 
 /* Nobody goes on with a job that another host has ended: neither this one nor those of `lost`. */

@@ -22,8 +22,8 @@ static int read_process_answer(HostOperation *op) {
         if (op->process.canceled)
                 return fail(&op->why, -ECANCELED, "the job is being rolled back");
         if (r == -ENODATA)
-                return fail(&op->why, -EIO, "dhetcd-host ended without an answer; %s",
-                            advise("on that host, see", "journalctl -u dhetcdd"));
+                return fail(&op->why, -EIO, "dhetcd-host ended without an answer",
+                            advise("For details, run", "journalctl -u dhetcdd"));
         return r < 0 ? r : method_answer(result, &op->answer, &op->why);
 }
 

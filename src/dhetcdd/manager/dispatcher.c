@@ -140,8 +140,8 @@ static bool end_behind_stuck(JobStore *s, Job *j) {
         if (!stuck)
                 return false;
 
-        text = error_new("job %s is stuck, and its hosts are locked; %s", stuck->id,
-                         advise("recover it first", "dhetcd recover %s", stuck->id));
+        text = error_new("job %s is stuck, and its hosts are locked", stuck->id,
+                         advise("Recover it first", "dhetcd recover %s", stuck->id));
         job_end(s, j, JOB_REFUSED, text ?: PLAIN("another job is stuck"));
         return true;
 }

@@ -162,7 +162,7 @@ static int check_siblings(Gather *g, const Job *j, const FrontUnits *units, Erro
                         continue;
 
                 remember_unit(g, unit->name, j, /* node= */ NULL);
-                why = error_new("%s was started at the same time and %s, so no node was added. %s", unit->name, fault,
+                why = error_new("%s was started at the same time and %s, so no node was added", unit->name, fault,
                                 advise("Find the cause, then start all units again", "systemctl status %s",
                                        SHELL_QUOTED(unit->name)));
                 result = fail_also(reterr, result, -ECANCELED, why);

@@ -54,7 +54,7 @@ static int refuse_while_canceling(const JobStore *s, const JobRequest *q, Error 
 
         if (!q->gather || !j)
                 return 0;
-        return fail(reterr, -EBUSY, "Job %s for this node is still being canceled. %s", j->id,
+        return fail(reterr, -EBUSY, "Job %s for this node is still being canceled", j->id,
                     advise("Wait for it before you start the unit again", "dhetcd watch %s", j->id));
 }
 

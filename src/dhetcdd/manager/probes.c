@@ -56,8 +56,8 @@ static void finish_probe(Probe *probe, const char *answer, const Error *why) {
         Probes *all = probe->all;
 
         if (why) {
-                (void) manager_fail(&error, -EIO, "%s; see \"%s\"", why,
-                                    advise(NULL, "journalctl -u dhetcd-probe-%s", probe->id));
+                (void) manager_fail(&error, -EIO, "%s", why,
+                                    advise("For details, run", "journalctl -u dhetcd-probe-%s", probe->id));
                 (void) sd_bus_reply_method_error(probe->message, &error);
         } else
                 (void) sd_bus_reply_method_return(probe->message, "s", answer);

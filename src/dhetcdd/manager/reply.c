@@ -24,7 +24,7 @@ static const char *error_name(int r) {
 }
 
 void manager_keep_error(const Error *why) {
-        if (why->next.n_items == 0)
+        if (why->n_hints == 0 && why->n_reasons <= 1)
                 return;
 
         free(sent[SENT_MAX - 1]);

@@ -29,23 +29,20 @@ static int check_node(const char *node, char **nodes, bool may_be_own, Error **r
         int r = address_check(node);
 
         if (r == -EADDRNOTAVAIL)
-                return fail(reterr, -EINVAL,
-                            "'%s' cannot be the address of another host; give the address of the host that is to "
-                            "become a node",
-                            SHORT(node));
+                return fail(reterr, -EINVAL, "'%s' cannot be the address of another host", SHORT(node),
+                            advise_text("Give the address of the host that is to become a node"));
         if (r < 0)
-                return fail(reterr, -EINVAL, "'%s' is not an IP address%s; use for example 10.128.1.150", SHORT(node),
-                            node_name_is_valid(node) ? "" : " or a host name");
+                return fail(reterr, -EINVAL, "'%s' is not an IP address%s", SHORT(node),
+                            node_name_is_valid(node) ? "" : " or a host name",
+                            advise_text("Use for example 10.128.1.150"));
         if (strv_contains(nodes, node))
                 return fail(reterr, -EINVAL, "%s is named twice", node);
         r = address_is_local(node);
         if (r < 0)
                 return fail(reterr, r, "This host's own addresses cannot be read: %s", strerror(-r));
         if (r > 0 && !may_be_own)
-                return fail(reterr, -EINVAL,
-                            "%s is this host's own address; name only other hosts, and run the command on a member of "
-                            "the cluster",
-                            node);
+                return fail(reterr, -EINVAL, "%s is this host's own address", node,
+                            advise_text("Name only other hosts, and run the command on a member of the cluster"));
         return 0;
 }
 
@@ -79,7 +76,7 @@ static int complete_nodes(JobRequest *q, Error **reterr) {
         if (q->nodes)
                 return 0;
         if (max > 0)
-                return fail(reterr, -EINVAL, "No node was given; give 1 to %u addresses", max);
+                return fail(reterr, -EINVAL, "No node was given", advise_text("Give 1 to %u addresses", max));
         if (address_check(host_own_address(own)) < 0)
                 return fail(reterr, -EINVAL, "This host has no address that other hosts could reach");
         return strv_append(&q->nodes, own);
@@ -188,8 +185,8 @@ static int check_options(const JobKind *kind, const json_t *options, Error **ret
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))
                 return fail(reterr, -EINVAL, "'%s' is not the absolute path of a folder", SHORT(dir));
         if (job && !job_id_is_valid(job))
-                return fail(reterr, -EINVAL, "'%s' is not a valid job ID; see \"%s\"", SHORT(job),
-                            advise(NULL, "dhetcd list"));
+                return fail(reterr, -EINVAL, "'%s' is not a valid job ID", SHORT(job),
+                            advise("To list the jobs, run", "dhetcd list"));
         if (snapshot && !job_id_is_valid(snapshot) && *snapshot != '/')
                 return fail(reterr, -EINVAL, "'%s' is neither a job nor the absolute path of a backup",
                             SHORT(snapshot));
@@ -320,7 +317,7 @@ int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, 
         if (r < 0)
                 return r;
         if (uid != 0)
-                return fail(reterr, -EINVAL,
-                            "Only root may name a backup by its file; name its job, or run the command as root");
+                return fail(reterr, -EINVAL, "Only root may name a backup by its file",
+                            advise_text("Name its job, or run the command as root"));
         return 0;
 }

@@ -165,8 +165,8 @@ static void explain_unit_end(JobRun *t) {
                 return;
 
         failure = unit_failure_text(t->unit, &t->end);
-        (void) fail(&t->error, -EIO, "%s; see \"%s\"", failure ?: strerror(ENOMEM),
-                    advise(NULL, "journalctl -u %s", t->unit));
+        (void) fail(&t->error, -EIO, "%s", failure ?: strerror(ENOMEM),
+                    advise("For details, run", "journalctl -u %s", t->unit));
 }
 
 /* There is no unit (any more): the log says what to do. */
@@ -192,7 +192,8 @@ static void decide_from_log(JobRun *t) {
         if (state < TXN_SUCCEEDED)
                 explain_unit_end(t);
         if (state == TXN_EMPTY && !t->error)
-                (void) fail(&t->error, -EIO, "see \"%s\"", advise(NULL, "journalctl -u %s", t->unit));
+                (void) fail(&t->error, -EIO, "%s gave no reason", t->unit,
+                            advise("For details, run", "journalctl -u %s", t->unit));
         finish_run(t, state, reason ?: t->error);
 }
 

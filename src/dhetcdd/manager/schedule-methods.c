@@ -163,8 +163,8 @@ static int find_schedule(sd_bus_message *message, ScheduleList *all, const Sched
 
         *ret = schedule_list_find(all, node);
         if (!*ret)
-                return manager_fail(error, -EINVAL, "%s is not scheduled; see \"%s\"", SHORT(node),
-                                    advise(NULL, "dhetcd schedule"));
+                return manager_fail(error, -EINVAL, "%s is not scheduled", SHORT(node),
+                                    advise("To list the schedules, run", "dhetcd schedule"));
         return (*ret)->timer || job_nodes_are_valid((*ret)->schedule.nodes) ? 0 : -EBADMSG;
 }
 

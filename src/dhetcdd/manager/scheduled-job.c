@@ -54,7 +54,7 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
 static int check_may_wait(const JobStore *s, const Schedule *schedule, Error **reterr) {
         if (!json_is_false(json_object_get(schedule->options, "wait")))
                 return 0;
-        return job_check_idle(&s->queue, "", reterr);
+        return job_check_idle(&s->queue, reterr);
 }
 
 static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, Job **ret,
@@ -101,7 +101,7 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
         return strdup("that date has passed, and a schedule without --until is not started late");
 }
 
-static Phrase *advise_addition(const Schedule *schedule, const char *nodes) {
+static Advice *advise_addition(const Schedule *schedule, const char *nodes) {
         const char *dir = json_get_string(schedule->options, "installer-dir");
         const char *purpose = schedule_retries(schedule) ? "The schedule stays for its next date. To add the nodes now"
                                                          : "Schedule it again, or add the nodes now";
@@ -126,7 +126,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (!nodes || !cause)
                 return -ENOMEM;
 
-        text = error_new("the schedule for %s was missed: %s. %s", SCHEDULE_DATE(date), cause,
+        text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause,
                          advise_addition(schedule, nodes));
         if (!text)
                 return -ENOMEM;

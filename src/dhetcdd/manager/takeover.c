@@ -15,14 +15,14 @@ int takeover_read_plan(const char *job, PortablePlan *ret, Error **reterr) {
 
         r = portable_plan_load(path, ret, reterr);
         if (r == -ENOENT)
-                return fail(reterr, r,
-                            "This host has no record of job '%s'. Run the command on a host of that job: a member of "
-                            "the cluster, or the new node",
-                            SHORT(job));
+                return fail(
+                        reterr, r, "This host has no record of job '%s'", SHORT(job),
+                        advise_text("Run the command on a host of that job: a member of the cluster, or the new node"));
         if (r < 0)
                 return r;
         if (!streq(ret->job.job, job) || !job_nodes_are_valid(ret->job.nodes) || !ret->authorities)
-                return fail(reterr, -EBADMSG, "%s is damaged; try the command on another host of the job", path);
+                return fail(reterr, -EBADMSG, "%s is damaged", path,
+                            advise_text("Try the command on another host of the job"));
         return 0;
 }
 
@@ -38,12 +38,12 @@ static int make_job(const PortablePlan *plan, const Requester *by, Job **ret, Er
         if (r < 0)
                 return r;
         if (r == 0 || !streq(lock.job, id))
-                return fail(reterr, -EINVAL, "This host is not locked by job %s, which has already ended here. %s", id,
-                            advise_on(plan->coordinator, "See", "dhetcd show %s", id));
+                return fail(reterr, -EINVAL, "This host is not locked by job %s, which has already ended here", id,
+                            advise_on(plan->coordinator, "For details, run", "dhetcd show %s", id));
 
         if (!plan->plan.hosts)
-                return fail(reterr, -EBADMSG,
-                            "the plan of job %s is damaged; try the command on another host of the job", id);
+                return fail(reterr, -EBADMSG, "the plan of job %s is damaged", id,
+                            advise_text("Try the command on another host of the job"));
 
         text = format("taking it over from %s", lock.coordinator);
         record.text = text;
@@ -123,8 +123,8 @@ static int check_no_record(const JobStore *s, const char *id, Error **reterr) {
         if (!path)
                 return -ENOMEM;
         if (job_id_is_valid(id) && path_exists(path) != 0)
-                return fail(reterr, -EINVAL, "This host has a record of job %s that it cannot use; %s", id,
-                            advise("see", "dhetcd show %s", id));
+                return fail(reterr, -EINVAL, "This host has a record of job %s that it cannot use", id,
+                            advise("For details, run", "dhetcd show %s", id));
         return 0;
 }
 
@@ -162,8 +162,8 @@ static int begin_takeover(JobStore *s, const char *id, const Requester *by, Erro
 /* 1: to be begun. 0: it was begun already. */
 static int resume_known_job(JobStore *s, Job *j, Error **reterr) {
         if (!j->taken_over_from)
-                return fail(reterr, -EINVAL, "Job %s was started on this host; %s", j->id,
-                            advise("run", "dhetcd recover %s", j->id));
+                return fail(reterr, -EINVAL, "Job %s was started on this host", j->id,
+                            advise("Run", "dhetcd recover %s", j->id));
         if (j->state == JOB_REFUSED)
                 return 1;
         if (j->state == JOB_STUCK)
@@ -182,7 +182,7 @@ int takeover_request(JobStore *s, const char *id, const Requester *by, Error **r
                 return r;
         /* It may wait for the very locks that are to be taken over. */
         if (running)
-                return fail(reterr, -EBUSY, "Job %s is running on this host; %s", running->id,
-                            advise("cancel it first", "dhetcd cancel %s", running->id));
+                return fail(reterr, -EBUSY, "Job %s is running on this host", running->id,
+                            advise("Cancel it first", "dhetcd cancel %s", running->id));
         return begin_takeover(s, id, by, reterr);
 }

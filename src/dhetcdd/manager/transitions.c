@@ -117,8 +117,8 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
 
 int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) {
         if (job_queue_open(&s->queue) >= JOB_QUEUE_OPEN_MAX)
-                return fail(reterr, -EXFULL, "%u jobs are already queued; see \"%s\"", JOB_QUEUE_OPEN_MAX,
-                            advise(NULL, "dhetcd list"));
+                return fail(reterr, -EXFULL, "%u jobs are already queued", JOB_QUEUE_OPEN_MAX,
+                            advise("To list the jobs, run", "dhetcd list"));
 
         return add_new_job(s, j, by, "queued", reterr);
 }

@@ -15,8 +15,9 @@
 #include "reply.h"
 
 static int no_such_job(const char *id, sd_bus_error *error) {
-        return manager_fail(error, -ENOENT, "Job '%s' was not found; %s. A job's record is on the host that ran it",
-                            SHORT(id), advise("see", "dhetcd list"));
+        return manager_fail(
+                error, -ENOENT, "Job '%s' was not found", SHORT(id),
+                advise("Only the host that ran a job has its record. To list the jobs, run", "dhetcd list"));
 }
 
 int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_error *error) {
@@ -40,8 +41,8 @@ int manager_find_job(Manager *m, sd_bus_message *message, Job **ret, sd_bus_erro
         if (other.release && streq(other.record.state, "stuck"))
                 return manager_fail(error, -EINVAL, "Job %s: %s", id, text);
         if (other.release)
-                return manager_fail(error, -EINVAL, "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown. %s",
-                                    id, advise("To remove a node from the cluster", "dhetcd remove ADDRESS"));
+                return manager_fail(error, -EINVAL, "Job %s has ended, and jobs of dhetcd 0.1.0 can only be shown", id,
+                                    advise("To remove a node from the cluster", "dhetcd remove ADDRESS"));
         if (other.unreadable)
                 return manager_fail(error, -EINVAL, "Job %s cannot be read: %s", id, text);
         return manager_fail(error, -ENOENT, "This is %s", text);
@@ -198,7 +199,7 @@ int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_e
         r = history_load(HISTORY_PATH, &history, &why);
         if (r < 0)
                 return manager_fail(
-                        error, -EIO, "%s. %s", CAUSE(why, r),
+                        error, -EIO, "%s", CAUSE(why, r),
                         advise("To fetch it from the other hosts, run", "%s", history_repair(error_text(why, r))));
 
         r = history_list_changes(&history, &((Manager *) userdata)->store.queue, &list);

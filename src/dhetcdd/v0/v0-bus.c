@@ -117,8 +117,8 @@ static int method_get_install(sd_bus_message *message, void *userdata, sd_bus_er
                 return r;
         install = read_install(id);
         if (!install)
-                return manager_fail(error, -ENOENT, "The installer run '%s' was not found; see \"%s\"", SHORT(id),
-                                    advise(NULL, "dhetcd list"));
+                return manager_fail(error, -ENOENT, "The installer run '%s' was not found", SHORT(id),
+                                    advise("To list the jobs, run", "dhetcd list"));
         return manager_reply_json(message, install);
 }
 

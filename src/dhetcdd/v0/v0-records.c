@@ -56,16 +56,17 @@ static int explain_open_job(JobView *view, const char *jobs_dir) {
 
         if (state == JOB_QUEUED) {
                 job->state = job_state_to_string(JOB_CANCELED);
-                return job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started. %s",
+                return job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started",
                                                              advise("Request it again, and remove its record",
                                                                     "rm -r %s/%s", jobs_dir, job->order.job)));
         }
         if (state == JOB_RUNNING || state == JOB_STUCK) {
                 job->state = job_state_to_string(JOB_STUCK);
                 return job_view_take_problem(
-                        view, error_new("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it. "
-                                        "Install 0.1.0 on all its hosts, run \"%s\", then upgrade again",
-                                        job->text, advise(NULL, "dhetcd settle %s", job->order.job)));
+                        view,
+                        error_new("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it", job->text,
+                                  advise("Install 0.1.0 on all its hosts, and run", "dhetcd settle %s", job->order.job),
+                                  advise_text("Then upgrade again")));
         }
         return job->text ? 0 : -ENOMEM;
 }
@@ -205,8 +206,8 @@ int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) {
         if (r < 0)
                 return r;
         if (!view.backup)
-                return fail(reterr, -EINVAL, "No backup of job %s is known; %s", id,
-                            advise("see", "dhetcd backup --list"));
+                return fail(reterr, -EINVAL, "No backup of job %s is known", id,
+                            advise("To list the backups, run", "dhetcd backup --list"));
 
         return json_object_set_new(options, "from-snapshot", json_string(view.backup->path)) < 0 ? -ENOMEM : 0;
 }
@@ -216,8 +217,8 @@ int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) {
 int v0_take_policy(json_t *options, size_t n_nodes, Error **reterr) {
         if (streq(json_get_string(options, "policy"), "keep") && n_nodes > 1)
                 return fail(reterr, -EINVAL,
-                            "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node. "
-                            "Name one node at a time, or omit the policy");
+                            "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node",
+                            advise_text("Name one node at a time, or omit the policy"));
         (void) json_object_del(options, "policy");
         return 0;
 }

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
@@ -124,11 +125,9 @@ static int open_reader(int fd, const char *name, Archive **ret, Error **reterr) 
         if (lseek(fd, 0, SEEK_SET) < 0)
                 return fail(reterr, -errno, "%s cannot be read: %s", name, strerror(errno));
         if (archive_read_support_format_tar(a) != ARCHIVE_OK || archive_read_open_fd(a, fd, BLOCK) != ARCHIVE_OK)
-                return fail(
-                        reterr, -EBADMSG,
-                        "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export=FILE\". If it was "
-                        "encrypted, decrypt it first",
-                        name);
+                return fail(reterr, -EBADMSG,
+                            "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export=FILE\"", name,
+                            advise_text("If it was encrypted, decrypt it first"));
 
         *ret = TAKE_PTR(a);
         return 0;

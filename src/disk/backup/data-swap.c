@@ -81,8 +81,8 @@ static int swap_open(const char *path, const char *tag, bool create, Swap *ret, 
 
         /* The directory above belongs to the user etcd. */
         if (st.st_uid != geteuid() || (st.st_mode & 0077) != 0)
-                return fail(reterr, -EPERM, "another process has replaced the directory %s; %s", ret->path,
-                            advise("see", "ls -ld %s", ret->path));
+                return fail(reterr, -EPERM, "another process has replaced the directory %s", ret->path,
+                            advise("For details, run", "ls -ld %s", ret->path));
         return 0;
 }
 

@@ -6,6 +6,7 @@
 #include <sys/file.h>
 #include <sys/statvfs.h>
 
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
@@ -47,10 +48,9 @@ int scratch_file_check_room(const ScratchFile *f, uint64_t bytes, Error **reterr
 
         available = (uint64_t) fs.f_bavail * fs.f_frsize;
         if (available < MARGIN || available - MARGIN < bytes)
-                return fail(reterr, -ENOSPC,
-                            "%.*s has too little space for a temporary copy of the backup. Free some space, or set "
-                            "Directory= in the section [backup] of dhetcd.conf",
-                            (int) (strrchr(f->path, '/') - f->path), f->path);
+                return fail(reterr, -ENOSPC, "%.*s has too little space for a temporary copy of the backup",
+                            (int) (strrchr(f->path, '/') - f->path), f->path,
+                            advise_text("Free some space, or set Directory= in the section [backup] of dhetcd.conf"));
         return 0;
 }
 

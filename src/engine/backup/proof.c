@@ -61,7 +61,7 @@ static void mark_backup(Work *w, const char *name, const Backup *b, int result) 
         r = backup_store_describe(stored.path, &stored.about, &why);
         if (r < 0)
                 work_event(w, EVENT_RECORD_FAILED, LOG_WARNING, NULL,
-                           "The result of the verification was not recorded: %s", error_text(why, r));
+                           "The result of the verification was not recorded: %s", CAUSE(why, r));
 }
 
 static int open_own_copy(const StoredBackup *stored, bool check, Backup **ret, Error **reterr) {
@@ -104,16 +104,16 @@ static int open_other_copy(Work *w, const char *job, const Error *damage, Backup
                 else if (stored) {
                         if (damage)
                                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "The copy on %s is used: %s",
-                                           h->address, damage->text);
+                                           h->address, damage);
                         return 0;
                 }
         }
 
         if (causes)
-                return fail(reterr, -ENOENT, "job %s has no backup that can be used: %s; %s", job, causes,
-                            advise("see", "dhetcd backup --list"));
-        return fail(reterr, -ENOENT, "job %s has no backup on this host or on a member's; %s", job,
-                    advise("see", "dhetcd backup --list"));
+                return fail(reterr, -ENOENT, "job %s has no backup that can be used: %s", job, causes,
+                            advise("To list the backups, run", "dhetcd backup --list"));
+        return fail(reterr, -ENOENT, "job %s has no backup on this host or on a member's", job,
+                    advise("To list the backups, run", "dhetcd backup --list"));
 }
 
 int proof_open_backup(Work *w, const char *name, Backup **ret, Error **reterr) {
@@ -386,9 +386,12 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
         if (result.revision == 0)
                 return fail(reterr, -EACCES,
                             "the data of %s does not accept the root client's password, and the backup contains none "
-                            "that it accepts. Use an archive from \"%s\", which contains the passwords of its time, or "
-                            "first write those passwords into the files %s/*/password",
-                            b->path, advise(NULL, "dhetcd backup --export=FILE"), DH_CLIENT_DIR);
+                            "that it accepts",
+                            b->path,
+                            advise("Use an archive made by this command, which contains the passwords of its time",
+                                   "dhetcd backup --export=FILE"),
+                            advise_text("Otherwise, first write those passwords into the files %s/*/password",
+                                        DH_CLIENT_DIR));
 
         b->revision = result.revision;
         (void) snprintf(b->sha256, sizeof(b->sha256), "%s", result.sha256 ?: "");

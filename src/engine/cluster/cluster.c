@@ -25,8 +25,8 @@ static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, Err
         if (w->roster.etcd_cluster_id == 0 || cluster_id == w->roster.etcd_cluster_id)
                 return 0;
 
-        return fail(reterr, -EUCLEAN, "%s answers for cluster %" PRIx64 " instead of %" PRIx64 "; %s", h->address,
-                    cluster_id, w->roster.etcd_cluster_id, advise("see", "dhetcd doctor"));
+        return fail(reterr, -EUCLEAN, "%s answers for cluster %" PRIx64 " instead of %" PRIx64, h->address, cluster_id,
+                    w->roster.etcd_cluster_id, advise("To diagnose the cluster, run", "dhetcd doctor"));
 }
 
 static int status_of(Work *w, const Host *h, EtcdStatus *ret, Error **reterr) {
@@ -235,8 +235,8 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, Error **
                 expected++;
         }
         if (m->n != expected)
-                return fail(reterr, -EUCLEAN, "the member list has %zu members instead of %zu; see \"%s\"", m->n,
-                            expected, advise(NULL, "etcdctl.sh member list"));
+                return fail(reterr, -EUCLEAN, "the member list has %zu members instead of %zu", m->n, expected,
+                            advise("For details, run", "etcdctl.sh member list"));
         return 0;
 }
 

@@ -47,9 +47,11 @@ int data_check(Work *w, Error **reterr) {
                 if (r == 0)
                         return fail(reterr, -EUCLEAN,
                                     "%s does not have the data that the cluster had at revision %" PRId64
-                                    " before this job. Stop all writes by clients. The data is in the backup that "
-                                    "\"%s\" names, and in the members' former data directories",
-                                    h->address, known->revision, advise(NULL, "dhetcd show %s", w->job));
+                                    " before this job",
+                                    h->address, known->revision, advise_text("Stop all writes by clients"),
+                                    advise("The data is in the members' former data directories and in the job's "
+                                           "backup. To find them, run",
+                                           "dhetcd show %s", w->job));
         }
         return 0;
 }

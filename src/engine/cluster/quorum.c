@@ -19,16 +19,16 @@ int quorum_watch(Work *w, View *v) {
 
 /* ---- advice ---- */
 
-static Phrase *advise_start(const char *address) {
-        return advise_on(address, "after booting it, run", "systemctl start " DH_ETCD_UNIT);
+static Advice *advise_start(const char *address) {
+        return advise_on(address, "Boot the host if it is off, then run", "systemctl start " DH_ETCD_UNIT);
 }
 
 /* Returns NULL if there is no member, or on OOM. */
-static Error *advise_starts(char *const *addresses) {
-        Error *all = NULL;
+static Advice *advise_starts(char *const *addresses) {
+        Advice *all = NULL;
 
         STRV_FOREACH (address, addresses)
-                (void) fail(&all, -EHOSTDOWN, "%s%s%s", all, all ? "; " : "", advise_start(*address));
+                all = advice_join(all, advise_start(*address));
         return all;
 }
 
@@ -37,7 +37,6 @@ static Error *advice_on_lost_quorum(Work *w, const View *v) {
         const Host *this = work_this_host(w);
         _cleanup_strv_ char **silent = NULL;
         _cleanup_free_ char *lost = NULL;
-        _cleanup_free_ Error *starts = NULL;
         const char *on = NULL;
 
         FOREACH_VIEW_MEMBER (m, v) {
@@ -47,9 +46,8 @@ static Error *advice_on_lost_quorum(Work *w, const View *v) {
                         return NULL;
         }
         lost = strv_join(silent, ", ");
-        starts = advise_starts(silent);
-        return error_new("The quorum is lost: %zu of %zu members answer. Bring %s back (%s). %s", view_voters_alive(v),
-                         view_voters(v), lost ?: "the others", starts ?: PLAIN("boot them"),
+        return error_new("The quorum is lost: %zu of %zu members answer", view_voters_alive(v), view_voters(v),
+                         advise_text("Bring %s back", lost ?: "the others"), advise_starts(silent),
                          advise_on(on,
                                    on ? "If a member is permanently lost, run"
                                       : "If a member is permanently lost, run on the member with the newest data",
@@ -65,19 +63,18 @@ static bool is_silent(const View *v, const Host *h) {
 /* etcd changes no members where too few of them would be connected then. */
 static Error *advice_on_silent(Work *w, const View *v) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
-                _cleanup_free_ Error *without = NULL;
+                Advice *without = NULL;
 
                 if (host_is_lost(h) && is_silent(v, h))
-                        return error_new("%s does not answer. %s", h->address,
+                        return error_new("%s does not answer", h->address,
                                          advise("Bring that member back, or remove it from the cluster",
                                                 "etcdctl.sh member remove %" PRIx64, h->member_id));
                 if (host_is_lost(h) || (h->reach != REACH_SILENT && !is_silent(v, h)))
                         continue;
                 if (!h->this_host)
-                        without = error_new(". %s", advise("If it is permanently lost",
-                                                           "dhetcd recover --without=%s %s", h->address, w->job));
-                return error_new("%s does not answer. Bring it back (%s)%s", h->address, advise_start(h->address),
-                                 without);
+                        without = advise("If it is permanently lost", "dhetcd recover --without=%s %s", h->address,
+                                         w->job);
+                return error_new("%s does not answer", h->address, advise_start(h->address), without);
         }
         return NULL;
 }

@@ -27,10 +27,11 @@ static int find_node(Work *w, const Host *h, bool insist, EtcdMember *ret, Error
                 return 1;
         return !insist ? 0
                        : fail(reterr, -EPERM,
-                              "%s is in the member list as %" PRIx64 ", but this job did not add it, and leaves it "
-                              "alone. Remove it with \"%s\", then run \"%s\"",
-                              h->address, found->id, advise(NULL, "etcdctl.sh member remove %" PRIx64, found->id),
-                              advise(NULL, "dhetcd recover %s", w->job));
+                              "%s is in the member list as %" PRIx64
+                              ", but this job did not add it, and leaves it alone",
+                              h->address, found->id,
+                              advise("To remove it, run", "etcdctl.sh member remove %" PRIx64, found->id),
+                              advise("Then run", "dhetcd recover %s", w->job));
 }
 
 static int ask_to_remove(Work *w, const Host *voter, void *userdata, Error **reterr) {
@@ -54,9 +55,9 @@ static int fail_as_leader(const Work *w, const Host *leader, Error **reterr) {
         }
 
         if (others_up <= voters / 2)
-                return fail(reterr, -EAGAIN, "%s stays the leader, and the quorum needs it; %s", leader->address,
-                            advise("see", "dhetcd doctor"));
-        return fail(reterr, -EAGAIN, "%s stays the leader. %s", leader->address,
+                return fail(reterr, -EAGAIN, "%s stays the leader, and the quorum needs it", leader->address,
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+        return fail(reterr, -EAGAIN, "%s stays the leader", leader->address,
                     advise_on(leader->address, "To have another one elected, run", "systemctl stop " DH_ETCD_UNIT));
 }
 

@@ -52,9 +52,9 @@ static int count_voters(Work *w, void *userdata, Error **reterr) {
                         silent = h;
         }
         if (silent && restart_stops_writes(v->listed, v->alive) && !restart_stops_writes(v->listed, expected))
-                return fail(reterr, -EHOSTDOWN,
-                            "%s is not restarted, because the quorum needs it while %s does not answer; %s",
-                            v->restarting->address, silent->address, advise("see", "dhetcd cluster"));
+                return fail(
+                        reterr, -EHOSTDOWN, "%s is not restarted, because the quorum needs it while %s does not answer",
+                        v->restarting->address, silent->address, advise("To list the members, run", "dhetcd cluster"));
         return 0;
 }
 

@@ -50,8 +50,8 @@ static int read_copy(Work *w, Host *h, void *userdata, Error **reterr) {
         if (r < 0 && r != -ENOPKG)
                 return r;
         if (copy->status.damage)
-                return fail(reterr, -EBADMSG, "%s: %s; %s", h->address, SHORT(copy->status.damage),
-                            advise_on(h->address, "run", "%s", history_repair(copy->status.damage)));
+                return fail(reterr, -EBADMSG, "%s: %s", h->address, SHORT(copy->status.damage),
+                            advise_on(h->address, "Run", "%s", history_repair(copy->status.damage)));
         return 0;
 }
 
@@ -117,8 +117,8 @@ static int read_copies(Work *w, Copies *copies, Error **reterr) {
                         kinship = count_named_members(best, w) == 1 ? KIN_AHEAD : KIN_BEHIND;
 
                 if (kinship == KIN_SPLIT && h->number > 0)
-                        return fail(reterr, -EUCLEAN, "%s belongs to the other side of a split cluster; %s", h->address,
-                                    advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EUCLEAN, "%s belongs to the other side of a split cluster", h->address,
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
                 if (kinship == KIN_AHEAD)
                         best = offer;
         }

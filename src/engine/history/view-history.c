@@ -237,7 +237,7 @@ int history_respect_unfinished(Work *w, bool warn, Error **reterr) {
                 return 0;
 
         if (!shrinks)
-                return fail(reterr, -EBUSY, "job %s has left %s unfinished, and a change of members would undo it. %s",
+                return fail(reterr, -EBUSY, "job %s has left %s unfinished, and a change of members would undo it",
                             u->job, SHORT(u->what), advise("Finish it first", "%s", SHORT(u->resume)));
         if (warn)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,

@@ -145,8 +145,7 @@ static void start_on_host(void *item) {
         else
                 r = host_start_processes(host->client, w->job, &host->start, &why);
         if (r < 0)
-                work_event(w, EVENT_CALL_FAILED, LOG_WARNING, work_find_host(w, host->address), "%s",
-                           error_text(why, r));
+                work_event(w, EVENT_CALL_FAILED, LOG_WARNING, work_find_host(w, host->address), "%s", CAUSE(why, r));
 }
 
 int process_hosts_start(ProcessHosts *hosts) {

@@ -174,7 +174,7 @@ static int refuse_revert(Work *w, const Recovery *how, bool has_locked, const Er
         int r;
 
         work_event(w, EVENT_TXN_REVERT_REFUSED, LOG_ERR, NULL,
-                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, why->text);
+                   "Job %s cannot be rolled back, and nothing was changed: %s", w->job, why);
         if (has_locked)
                 r = work_end_revert_check(w, &how->limits, why, reterr);
         else

@@ -90,16 +90,16 @@ static int advise_removal(const Work *w, const Error *why, const HistoryEntry *l
         if (!why)
                 return -ENOMEM;
         if (!nodes)
-                return fail(reterr, -EUCLEAN, "%s. None of the job's nodes is a member any more; %s", why,
-                            advise("see", "dhetcd history"));
+                return fail(reterr, -EUCLEAN, "%s. None of the job's nodes is a member any more", why,
+                            advise("For details, run", "dhetcd history"));
         if (strv_length(nodes) == (members ? members->n : strv_length(all)))
-                return fail(reterr, -EUCLEAN, "%s. The job's nodes are the only members now; %s", why,
-                            advise("see", "dhetcd history"));
+                return fail(reterr, -EUCLEAN, "%s. The job's nodes are the only members now", why,
+                            advise("For details, run", "dhetcd history"));
 
         commands = strv_join(nodes, " && dhetcd remove ");
         if (!commands)
                 return -ENOMEM;
-        return fail(reterr, -EUCLEAN, "%s. %s", why,
+        return fail(reterr, -EUCLEAN, "%s", why,
                     advise("To take the job's nodes out of the cluster as it is now", "dhetcd remove %s", commands));
 }
 
@@ -134,9 +134,9 @@ int later_job_refuse(const Work *w, Error **reterr) {
                 return 0;
 
         if (can_be_rolled_back(w, &l.changing, last))
-                return fail(reterr, -EUCLEAN,
-                            "job %s has added members since. Later jobs have to be rolled back first; %s",
-                            l.changing.job, advise_on(l.changing.host, "run", "dhetcd rollback %s", l.changing.job));
+                return fail(reterr, -EUCLEAN, "job %s has added members since", l.changing.job,
+                            advise_on(l.changing.host, "Later jobs have to be rolled back first, so run",
+                                      "dhetcd rollback %s", l.changing.job));
         why = error_new("job %s (%s) has changed the members since, and cannot be rolled back", l.changing.job,
                         SHORT(l.changing.kind));
         return advise_removal(w, why, last, NULL, reterr);

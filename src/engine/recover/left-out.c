@@ -2,6 +2,7 @@
 
 #include "left-out.h"
 
+#include "basic/advice.h"
 #include <inttypes.h>
 
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) {
@@ -60,7 +61,6 @@ void left_out_report(Work *w) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->role == ROLE_LEFT)
                         work_event(w, EVENT_RESCUE_NEXT, LOG_WARNING, NULL,
-                                   "%s must not rejoin with its old data. When it returns, %s. To make it a member "
-                                   "again: dhetcd add --move-data-aside %s",
-                                   h->address, order, h->address);
+                                   "%s must not rejoin with its old data. When it returns, %s", h->address, order,
+                                   advise("To make it a member again", "dhetcd add --move-data-aside %s", h->address));
 }

@@ -88,12 +88,12 @@ static int leave_out_on_request(Work *w, const char *address, Error **reterr) {
 
                 host_set_lost(h, is_absent(w, h));
                 if (!host_is_lost(h))
-                        return fail(reterr, -EINVAL, "%s answers, and is not left out; %s", address,
-                                    advise("run", "dhetcd recover %s", w->job));
+                        return fail(reterr, -EINVAL, "%s answers, and is not left out", address,
+                                    advise("Run", "dhetcd recover %s", w->job));
                 return lost_host_set_listed(w, h, true, reterr);
         }
-        return fail(reterr, -EINVAL, "%s is not a remote host of job %s; %s", address, w->job,
-                    advise("see", "dhetcd show %s", w->job));
+        return fail(reterr, -EINVAL, "%s is not a remote host of job %s", address, w->job,
+                    advise("For details, run", "dhetcd show %s", w->job));
 }
 
 int lost_host_recall(Work *w, const char *address, Error **reterr) {
@@ -127,7 +127,7 @@ bool lost_host_give_up(void *world) {
 Error *lost_host_missing(Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW)
                 if (host_is_lost(h) && !h->given_up)
-                        return error_new("%s became a voting member, and then stopped answering. %s", h->address,
+                        return error_new("%s became a voting member, and then stopped answering", h->address,
                                          advise("Bring that member back, or remove it from the cluster",
                                                 "dhetcd remove %s", h->address));
         return NULL;

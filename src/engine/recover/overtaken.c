@@ -86,8 +86,8 @@ static int end_taken_over(Work *w, const History *history, const HistoryEntry *o
 
 static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, Error **reterr) {
         _cleanup_free_ Error *text =
-                error_new("it is not continued, because job %s (%s) has changed the cluster since; %s", last->job,
-                          SHORT(last->kind), advise("see", "dhetcd history"));
+                error_new("it is not continued, because job %s (%s) has changed the cluster since", last->job,
+                          SHORT(last->kind), advise("For details, run", "dhetcd history"));
 
         if (streq(own->outcome, "failed"))
                 return txn_end(w->transaction, TXN_FAILED, text, reterr);
@@ -120,8 +120,9 @@ static int end_by_history(Work *w, const Recovery *how, Error **reterr) {
                 return 0;
         if (status.state.behind > 0 && streq(status.state.stale_lock, w->job))
                 return fail(reterr, -EAGAIN,
-                            "the job has ended on the other hosts, and this host has not caught up yet (%s); %s",
-                            status.state.failure ?: "it is still trying", advise("see", "journalctl -u " HISTORY_UNIT));
+                            "the job has ended on the other hosts, and this host has not caught up yet (%s)",
+                            status.state.failure ?: "it is still trying",
+                            advise("For details, run", "journalctl -u " HISTORY_UNIT));
 
         if (fate == FATE_DISPLACED)
                 return end_displaced(w, &own, reterr);
@@ -135,8 +136,8 @@ static int end_by_history(Work *w, const Recovery *how, Error **reterr) {
 static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, Error **reterr) {
         FOREACH_PEER (p, x)
                 if (!how->by_operator && peers_are_rivals(x->peers, p))
-                        return fail(reterr, -EAGAIN, "%s has gone on as another cluster in the meantime. %s",
-                                    p->address, advise("To choose one, see", "dhetcd doctor"));
+                        return fail(reterr, -EAGAIN, "%s has gone on as another cluster in the meantime", p->address,
+                                    advise("To choose one, run", "dhetcd doctor"));
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const Peer *p = exchange_find(x, h->address);
@@ -144,8 +145,8 @@ static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, Err
                 if (p && !peer_answers(p))
                         return fail(reterr, -EAGAIN,
                                     "%s does not answer, and may have ended this job while this host was off, so going "
-                                    "on could make a second cluster. Bring it back. %s",
-                                    h->address,
+                                    "on could make a second cluster",
+                                    h->address, advise_text("Bring it back"),
                                     advise("If it is permanently lost", "dhetcd recover --without=%s %s", h->address,
                                            w->job));
         }

@@ -117,11 +117,11 @@ static int follow_once(Work *w, const Recovery *how, Error **reterr) {
                 return r;
 
         if (!t.outcome)
-                return fail(reterr, -EAGAIN, "%s took the job over and is still working on it; %s", t.by,
-                            advise_on(t.by, "see", "dhetcd show %s", w->job));
+                return fail(reterr, -EAGAIN, "%s took the job over and is still working on it", t.by,
+                            advise_on(t.by, "For details, run", "dhetcd show %s", w->job));
         if (!streq(t.outcome, "succeeded") && !streq(t.outcome, "rolled-back"))
-                return fail(reterr, -EBADMSG, "%s ended the job, but its outcome is unknown; %s", t.by,
-                            advise_on(t.by, "see", "dhetcd show %s", w->job));
+                return fail(reterr, -EBADMSG, "%s ended the job, but its outcome is unknown", t.by,
+                            advise_on(t.by, "For details, run", "dhetcd show %s", w->job));
         return end_here(w, &t, reterr);
 }
 

@@ -40,13 +40,13 @@ static int check_unreachable(Work *w, Host *former, Error **reterr) {
 
         r = host_recall(former->client, w->job, CALL_TIMEOUT, &records, &why);
         if (r >= 0 && records.job)
-                return fail(reterr, -EPERM, "%s answers and knows the job; %s", former->address,
-                            advise_on(former->address, "run", "dhetcd recover %s", w->job));
+                return fail(reterr, -EPERM, "%s answers and knows the job", former->address,
+                            advise_on(former->address, "Run", "dhetcd recover %s", w->job));
         if (r < 0 && r != -EHOSTUNREACH && r != -ETIMEDOUT)
-                return fail(reterr, -EPERM, "%s answers, but with an error (%s); %s", former->address, CAUSE(why, r),
-                            advise_on(former->address, "run", "dhetcd recover %s", w->job));
+                return fail(reterr, -EPERM, "%s answers, but with an error (%s)", former->address, CAUSE(why, r),
+                            advise_on(former->address, "Run", "dhetcd recover %s", w->job));
         if (r < 0 && former_member_answers(w, former))
-                return fail(reterr, -EPERM, "%s is up and its etcd answers, but its dhetcdd is unreachable (%s). %s",
+                return fail(reterr, -EPERM, "%s is up and its etcd answers, but its dhetcdd is unreachable (%s)",
                             former->address, CAUSE(why, r),
                             advise_on(former->address, "To recover the job there, run", "dhetcd recover %s", w->job));
         return 0;
@@ -146,8 +146,8 @@ static int take_over_once(Work *w, Error **reterr) {
         verdict = choose_verdict(&evidence, w->plan->decides_without_etcd, unread, work_members(w));
         if (verdict == VERDICT_UNKNOWN)
                 return fail(reterr, -EHOSTUNREACH,
-                            "a majority of the members do not answer, and may be running on the restored data. Bring "
-                            "one of them back, or end this job with another restore");
+                            "a majority of the members do not answer, and may be running on the restored data",
+                            advise_text("Bring one of them back, or end this job with another restore"));
         if (verdict == VERDICT_SUCCEEDED) {
                 r = release_after_success(w, reterr);
                 if (r < 0)

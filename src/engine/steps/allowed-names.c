@@ -81,10 +81,12 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
 
         text_make_printable(list);
         return fail(reterr, -EKEYREJECTED,
-                    "%s: its allowed-cn would refuse the new peer certificates, whose common names are %s. Add them to "
-                    "that list%s. %s",
-                    h->address, list,
-                    restarts && restart_costs_quorum(w) ? "; the cluster has no quorum while that member restarts" : "",
+                    "%s: its allowed-cn would refuse the new peer certificates, whose common names are %s", h->address,
+                    list,
+                    advise_text("Add them to that list%s",
+                                restarts && restart_costs_quorum(w)
+                                        ? "; the cluster has no quorum while that member restarts"
+                                        : ""),
                     advise_on(h->address, "If it is written in brackets, run",
                               "sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s", list, DH_ETCD_CONFIG,
                               restarts ? " && systemctl restart dh-etcd" : ""));

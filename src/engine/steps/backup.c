@@ -71,8 +71,8 @@ static int find_source(Work *w, Host **ret, Error **reterr) {
                 }
         }
         if (best == 0)
-                return fail(reterr, -EHOSTDOWN, "no member that has the cluster's data has a leader; %s",
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "no member that has the cluster's data has a leader",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 
@@ -159,8 +159,7 @@ static int save_configuration(Work *w, const Saving *s) {
                 return r;
         if (r < 0)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "The backup has etcd's data only, without configuration and passwords: %s",
-                           error_text(why, r));
+                           "The backup has etcd's data only, without configuration and passwords: %s", CAUSE(why, r));
         return 0;
 }
 

@@ -15,8 +15,9 @@ static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
         Host *h;
 
         if (m->learner || !m->endpoint)
-                return fail(reterr, -EBUSY, "member %" PRIx64 " %s; %s", m->id,
-                            m->learner ? "is a learner" : "has never started", advise("see", "dhetcd doctor"));
+                return fail(reterr, -EBUSY, "member %" PRIx64 " %s", m->id,
+                            m->learner ? "is a learner" : "has never started",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         if (!member_address(m) || !m->peer_url)
                 return fail(reterr, -EUCLEAN, "member '%s' has no URL with an address, which ssh needs", m->name);
 
@@ -66,15 +67,12 @@ int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[stat
         uint16_t port;
 
         if (m->learner)
-                return fail(
-                        reterr, -EBUSY,
-                        "member %" PRIx64
-                        " is already a learner, and etcd allows only one at a time. Promote or remove it first: \"%s\"",
-                        m->id, advise(NULL, "etcdctl.sh member remove %" PRIx64, m->id));
+                return fail(reterr, -EBUSY,
+                            "member %" PRIx64 " is already a learner, and etcd allows only one at a time", m->id,
+                            advise("Promote it first, or remove it", "etcdctl.sh member remove %" PRIx64, m->id));
         if (*m->name == '\0')
-                return fail(reterr, -EHOSTDOWN,
-                            "member %" PRIx64 " has never started. Start it, or remove it with \"%s\"", m->id,
-                            advise(NULL, "etcdctl.sh member remove %" PRIx64, m->id));
+                return fail(reterr, -EHOSTDOWN, "member %" PRIx64 " has never started", m->id,
+                            advise("Start it, or remove it", "etcdctl.sh member remove %" PRIx64, m->id));
         if (node_number_of(m->name) == 0)
                 return fail(reterr, -EUCLEAN,
                             "member '%s' has no node number in its name; config_generator.sh uses names such as etcd-1",
@@ -83,14 +81,15 @@ int check_member_entry(const Work *w, const EtcdMember *m, char ret_address[stat
             address_from_url(m->peer_urls[0], ret_address, &port) < 0)
                 return fail(reterr, -EUCLEAN,
                             "member '%s' does not have exactly one peer URL https://ADDRESS:PORT, which new members "
-                            "and ssh need. Give it one, without a restart: \"%s\", and write the same as "
-                            "initial-advertise-peer-urls into its config.yaml",
+                            "and ssh need",
                             m->name,
-                            advise(NULL, "etcdctl.sh member update %" PRIx64 " --peer-urls=https://ADDRESS:%u", m->id,
-                                   DH_ETCD_PEER_PORT));
+                            advise("To set one without a restart, run",
+                                   "etcdctl.sh member update %" PRIx64 " --peer-urls=https://ADDRESS:%u", m->id,
+                                   DH_ETCD_PEER_PORT),
+                            advise_text("Then set the same URL as initial-advertise-peer-urls in its config.yaml"));
         if (strv_contains(w->request->nodes, ret_address))
-                return fail(reterr, -EEXIST, "%s is already a member of the cluster ('%s'); name only the other nodes",
-                            ret_address, m->name);
+                return fail(reterr, -EEXIST, "%s is already a member of the cluster ('%s')", ret_address, m->name,
+                            advise_text("Name only the other nodes"));
         return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <assert.h>
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "choose-hosts.h"
@@ -113,17 +114,18 @@ static int refuse_on_copy(Work *w, Examined *x, Error **reterr) {
                 original = work_find_member(w, data->member_id);
         if (original && !original->this_host && address_check(original->address) >= 0)
                 return fail(reterr, -EUCLEAN,
-                            "this host has the configuration or the data of the member %s, but not its address. If it "
-                            "is a copy of that machine, make it a cluster of its own first; see: man dhetcd-history",
-                            original->address);
+                            "this host has the configuration or the data of the member %s, but not its address",
+                            original->address,
+                            advise_text("If it is a copy of that machine, make it a cluster of its own first, as "
+                                        "dhetcd-history(7) describes"));
 
         if (list && data->cluster_id != 0 && data->cluster_id != list->cluster_id && !x->own.left_by &&
             streq(x->own.unit.unit_file_state, "enabled"))
                 return fail(reterr, -EUCLEAN,
                             "this host's member belongs to cluster %" PRIx64
-                            ", but the endpoints in " DH_ROOT_CLIENT_DIR " lead to cluster %" PRIx64
-                            ". Correct them, or start the job on a member of that cluster",
-                            data->cluster_id, list->cluster_id);
+                            ", but the endpoints in " DH_ROOT_CLIENT_DIR " lead to cluster %" PRIx64,
+                            data->cluster_id, list->cluster_id,
+                            advise_text("Correct them, or start the job on a member of that cluster"));
         return 0;
 }
 

@@ -4,6 +4,7 @@
  * with the cluster's passwords, and trust in its members. Nothing of any host is changed by it. */
 
 #include "allowed-names.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "deephaven/package.h"
@@ -98,9 +99,10 @@ static void note_if_pinned(Work *w, const Host *h, const Certificates *trusted) 
                 return;
         work_event(w, EVENT_CERTIFICATE_NOTE, LOG_NOTICE, h,
                    "%s: The CA of its client port is not in its own files, so the package and the clients of new nodes "
-                   "trust its certificate directly. When you renew that certificate, add the CA to their cacert. If "
-                   "CAFile= is set in /etc/dhetcd/dhetcd.conf, jobs distribute the CA",
-                   h->address);
+                   "trust its certificate directly",
+                   h->address,
+                   advise_text("When you renew that certificate, add the CA to their cacert. If CAFile= is set in "
+                               "/etc/dhetcd/dhetcd.conf, jobs distribute the CA"));
 }
 
 static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, Error **reterr) {

@@ -84,12 +84,12 @@ static Error *general_advice(const Host *h, const TrialAnswer *answer) {
         _cleanup_free_ char *command = NULL;
 
         if (answer->started && answer->error == -EACCES)
-                return error_new("Write root's password into " DH_ROOT_CLIENT_DIR
-                                 "/password. If the package has the right one: cd " DH_SYSCONFIG_DIR
-                                 " && " DH_CONFIG_PACKAGER " etcd unpackage-client");
+                return error_new("", advise_text("Write root's password into " DH_ROOT_CLIENT_DIR "/password"),
+                                 advise("If the package has the right one",
+                                        "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"));
 
         command = start_failure_command(answer->why, &h->facts);
-        return command ? error_new("%s", advise_on(h->address, "Run", "%s", command)) : NULL;
+        return command ? error_new("", advise_on(h->address, "Run", "%s", command)) : NULL;
 }
 
 /* A trial that has timed out, or whose etcd was killed, shows neither that the member works nor that it does not. */
@@ -104,9 +104,8 @@ static int refuse_unknown(const Host *h, const TrialAnswer *answer, Error **rete
                 return -ENOMEM;
 
         return fail(reterr, -ETIME,
-                    "%s: the trial of its etcd has no result: %s. That host may be short of memory, or busy; repeat "
-                    "the command when it is not",
-                    h->address, why);
+                    "%s: the trial of its etcd has no result: %s. That host may be short of memory, or busy",
+                    h->address, why, advise_text("Repeat the command when it is not"));
 }
 
 static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
@@ -125,8 +124,8 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
         text_make_printable(text);
 
         if (!general && !own)
-                return fail(reterr, -EUCLEAN, "%s. %s", text, advise("See", "dhetcd doctor"));
-        return fail(reterr, -EUCLEAN, "%s. %s%s%s", text, general, general && own ? ". " : "", own);
+                return fail(reterr, -EUCLEAN, "%s", text, advise("To diagnose the cluster, run", "dhetcd doctor"));
+        return fail(reterr, -EUCLEAN, "%s%s%s", text, own && own->n_reasons > 0 ? ". " : "", own, advice_of(general));
 }
 
 /* ---- its clients and peers ---- */
@@ -152,7 +151,6 @@ static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *
 
 static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
-        _cleanup_free_ char *text = NULL;
         _cleanup_free_ Error *fault = NULL;
         int r;
 
@@ -171,14 +169,14 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
                         return r;
         }
 
-        text = format("%s%s%s", error_text(fault, -ENOMEM), answer->rejection ? "; etcd logs: " : "",
-                      answer->rejection ?: "");
-        if (!fault || !text)
+        if (answer->rejection)
+                (void) fail(&fault, -EUCLEAN, "%s; etcd logs: %s", fault, answer->rejection);
+        if (!fault)
                 return -ENOMEM;
 
-        text_make_printable(text);
-        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s. %s. %s", h->address,
-                    as_phrase(error_reword(fault, text)), advise("See", "dhetcd doctor"),
+        error_make_printable(fault);
+        return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s", h->address, fault,
+                    advise("To diagnose the cluster, run", "dhetcd doctor"),
                     advise_option(w->request, NULL, "force", "If this failure does not matter"));
 }
 
@@ -221,8 +219,8 @@ static int find_logins(Trials *t, const json_t *present, Error **reterr) {
         t->root = client_login_of(strv_contains(t->without_login, ROOT_FOLDER) ? t->kind->passwords : present,
                                   ROOT_FOLDER);
         if (!t->root.user)
-                return fail(reterr, -ENOENT, DH_ROOT_CLIENT_DIR " has no user or no password; %s",
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -ENOENT, DH_ROOT_CLIENT_DIR " has no user or no password",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 

@@ -87,7 +87,7 @@ static int unlock_apply(void *world, Error **reterr) {
 
         if (r < 0) /* nothing depends on it */
                 work_event(w, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL, "The report of this job is incomplete: %s",
-                           error_text(why, r));
+                           CAUSE(why, r));
 
         r = history_close(w, /* back= */ false, reterr);
         if (r < 0)

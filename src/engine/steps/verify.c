@@ -150,7 +150,8 @@ static Error *describe_failed_checks(const Work *w, const char *done, const char
 
         if (error_advises(found, "dhetcd doctor"))
                 return error_new("%sa check now fails: %s", done, found);
-        return error_new("%sa check now fails: %s. %s", done, found, advise("See", "dhetcd doctor"));
+        return error_new("%sa check now fails: %s", done, found,
+                         advise("To diagnose the cluster, run", "dhetcd doctor"));
 }
 
 Error *verify_failure(const Work *w) {

@@ -140,9 +140,8 @@ static int complete_port(KeyPair *pair, const ConfigTls *port, Pool **pool, Erro
         if (r < 0)
                 return r;
         if (X509_cmp_time(X509_get0_notBefore(chain.items[0]), &soon) > 0)
-                return fail(reterr, -ETIME,
-                            "the new certificate is not valid yet by this host's clock. Set the clocks; %s",
-                            advise("see", "timedatectl"));
+                return fail(reterr, -ETIME, "the new certificate is not valid yet by this host's clock",
+                            advise_text("Set the clocks"), advise("For details, run", "timedatectl"));
         return 0;
 }
 
@@ -160,9 +159,9 @@ static int add_member_pairs(Renewal *renewal, const KeyPair *client, const KeyPa
                 return 0;
         if (streq(client->cert, peer->cert) || streq(client->key, peer->key))
                 return fail(reterr, -EUCLEAN,
-                            "both ports use %s, but config_generator.sh generates a certificate for each. Give the "
-                            "peer port its own copies of the certificate and key in %s",
-                            peer->key, DH_ETCD_CONFIG);
+                            "both ports use %s, but config_generator.sh generates a certificate for each", peer->key,
+                            advise_text("Give the peer port its own copies of the certificate and key in %s",
+                                        DH_ETCD_CONFIG));
 
         renewal->member[renewal->n_member++] = *peer;
         return 0;
@@ -185,10 +184,12 @@ static int check_authorities(const ClientFolders *folders, const KeyPair *pair, 
 
                 if (authority->text && chain_has_authority(&old, authority->text) &&
                     !chain_has_authority(&new, authority->text))
-                        return fail(reterr, -EKEYREJECTED,
-                                    "the new certificate is not valid for the name in %s, so that client would be "
-                                    "locked out. Make config_generator.sh put that name into the servers' certificates",
-                                    authority->path);
+                        return fail(
+                                reterr, -EKEYREJECTED,
+                                "the new certificate is not valid for the name in %s, so that client would be locked "
+                                "out",
+                                authority->path,
+                                advise_text("Make config_generator.sh put that name into the servers' certificates"));
         }
         return 0;
 }

@@ -2,6 +2,7 @@
 
 #include "client-edit.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -155,10 +156,8 @@ static int write_edited(const Call *c, const Update *u, const ClientFile *f, con
         if (f->copy)
                 return client_file_write(f, text, reterr);
         if (u->check)
-                return fail(
-                        reterr, -EXDEV,
-                        "%s, so its client would not learn of the new node. Replace the link with a copy of the file",
-                        f->why ?: PLAIN(f->path));
+                return fail(reterr, -EXDEV, "%s, so its client would not learn of the new node",
+                            f->why ?: PLAIN(f->path), advise_text("Replace the link with a copy of the file"));
         call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client folder is left unchanged: %s",
                    f->why ? f->why->text : f->path);
         return 0;
@@ -201,11 +200,12 @@ static int check_authority(const ClientFolders *folders, const Membership *m, co
                                 invalid = node->address;
                 }
                 if (works && invalid)
-                        return fail(reterr, -EKEYREJECTED,
-                                    "the certificate that config_generator.sh generated for %s is not valid for the "
-                                    "name in %s, so that client could not use the new member. Make config_generator.sh "
-                                    "put that name into the servers' certificates",
-                                    invalid, authority->path);
+                        return fail(
+                                reterr, -EKEYREJECTED,
+                                "the certificate that config_generator.sh generated for %s is not valid for the name "
+                                "in %s, so that client could not use the new member",
+                                invalid, authority->path,
+                                advise_text("Make config_generator.sh put that name into the servers' certificates"));
         }
         return 0;
 }

@@ -130,8 +130,8 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
         ret->uid = strsep(&rest, "\n");
         ret->gid = strsep(&rest, "\n");
         if (!ret->gid)
-                return fail(reterr, -EBADMSG, "%s cannot be sourced; %s", DH_USERS_FILE,
-                            advise("try", "bash -xc 'source %s'", DH_USERS_FILE));
+                return fail(reterr, -EBADMSG, "%s cannot be sourced", DH_USERS_FILE,
+                            advise("To test it, run", "bash -xc 'source %s'", DH_USERS_FILE));
 
         r = read_used_files(&rest, ret, reterr);
         if (r < 0)
@@ -154,13 +154,13 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
 
 static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) {
         if (!user_is_plausible(reading->name))
-                return fail(reterr, -ENODATA,
-                            "%s does not set DH_ADMIN_USER to a valid user name. dhetcd reads it in a sandbox, without "
-                            "network and home directories; %s",
-                            DH_USERS_FILE, advise("compare", "bash -xc 'source %s'", DH_USERS_FILE));
+                return fail(
+                        reterr, -ENODATA, "%s does not set DH_ADMIN_USER to a valid user name", DH_USERS_FILE,
+                        advise("The file is read in a sandbox, without network and home directories. To compare, run",
+                               "bash -xc 'source %s'", DH_USERS_FILE));
         if (parse_id(reading->uid, &ret->uid) < 0 || parse_id(reading->gid, &ret->gid) < 0)
-                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, does not exist on this host; see: id %s",
-                            reading->name, DH_USERS_FILE, reading->name);
+                return fail(reterr, -ESRCH, "the user %s, DH_ADMIN_USER of %s, does not exist on this host",
+                            reading->name, DH_USERS_FILE, advise("To check it, run", "id %s", reading->name));
 
         for (const char *const *path = reading->used; *path; path++)
                 if (strv_append(&ret->used_files, *path) < 0)
@@ -235,9 +235,10 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, E
         if (second.closed && !is_conclusive(&second) && !is_conclusive(first))
                 return fail(reterr, -EACCES,
                             "DH_ADMIN_USER cannot be determined without %s, which dhetcd hides from dh_users because "
-                            "that directory may contain secrets. Move the file to /etc/sysconfig/deephaven, or let "
-                            "every account read it (chmod o+r, and o+x for its folders)",
-                            SHORT(second.closed));
+                            "that directory may contain secrets",
+                            SHORT(second.closed),
+                            advise_text("Move the file to /etc/sysconfig/deephaven, or let every account read it "
+                                        "(chmod o+r, and o+x for its folders)"));
         if (!is_conclusive(&second))
                 return take_reading(first, ret, reterr);
         if (has_ids(&second))
@@ -250,8 +251,8 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, E
 
         /* Everybody may read a job's messages, and a name that is no user's may come from any closed file. */
         if (!*ids.uid && !streq(ids.name, first->name))
-                return fail(reterr, -ESRCH, "DH_ADMIN_USER of %s does not exist on this host; %s", DH_USERS_FILE,
-                            advise("see", "bash -c 'source %s; id $DH_ADMIN_USER'", DH_USERS_FILE));
+                return fail(reterr, -ESRCH, "DH_ADMIN_USER of %s does not exist on this host", DH_USERS_FILE,
+                            advise("For details, run", "bash -c 'source %s; id $DH_ADMIN_USER'", DH_USERS_FILE));
 
         memcpy(ids.used, second.used, sizeof(ids.used));
         return take_reading(&ids, ret, reterr);
@@ -268,7 +269,8 @@ int admin_user_read(sd_bus *bus, const AdminUserAnswer *known, AdminUser *ret, E
         if (r != 0)
                 return r < 0 ? r : 0;
         if (path_exists(DH_USERS_FILE) <= 0)
-                return fail(reterr, -ENOENT, "%s does not exist; install Deephaven on this host first", DH_USERS_FILE);
+                return fail(reterr, -ENOENT, "%s does not exist", DH_USERS_FILE,
+                            advise_text("Install Deephaven on this host first"));
 
         r = run_reader(bus, NULL, NULL, &first, reterr);
         if (r < 0)

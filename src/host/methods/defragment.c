@@ -5,6 +5,7 @@
 
 #include "host/defrag-copy.h"
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -53,8 +54,8 @@ static int defrag_prepare(const Call *c, Defrag *d, Error **reterr) {
                 return r;
         if (r < 0)
                 return fail(reterr, r,
-                            "no etcdutl (for etcd 3.4: etcdctl) that matches this host's version of etcd was found. "
-                            "Install it in /usr/bin or /usr/local/bin");
+                            "no etcdutl (for etcd 3.4: etcdctl) that matches this host's version of etcd was found",
+                            advise_text("Install it in /usr/bin or /usr/local/bin"));
 
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0)

@@ -4,6 +4,7 @@
 
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -39,9 +40,8 @@ static int restore_snapshot(const Call *c, const char *data, const char *snapsho
         if (path_exists(snapshot) <= 0)
                 return fail(reterr, -ENOENT, "%s does not exist", snapshot);
         if (!config->name || !config->initial_advertise_peer_urls || !config->initial_cluster_token)
-                return fail(reterr, -ENOKEY,
-                            "%s lacks name, initial-advertise-peer-urls or initial-cluster-token; fix it by hand",
-                            DH_ETCD_CONFIG);
+                return fail(reterr, -ENOKEY, "%s lacks name, initial-advertise-peer-urls or initial-cluster-token",
+                            DH_ETCD_CONFIG, advise_text("Fix it by hand"));
         cluster = format("%s=%s", config->name, config->initial_advertise_peer_urls);
         token = format("%s-%s", config->initial_cluster_token, c->job);
         if (!cluster || !token || setenv("ETCDCTL_API", "3", 1) < 0)

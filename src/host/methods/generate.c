@@ -4,6 +4,7 @@
  * replaces the host's own in a later step. The cluster has passwords already, which replace the generated ones in the
  * package; and its clients and members trust the present members, which keep their certificates. */
 
+#include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -69,9 +70,9 @@ static int check_peers_match(const PackageTls *tls, const Membership *m, Error *
                         if (old->tls.peer.verifies && !packed->has_peer_certificate)
                                 return fail(reterr, -EKEYREJECTED,
                                             "%s verifies its peers, and would refuse the new node %s, which has no "
-                                            "cert-file in peer-transport-security. Make config_generator.sh secure the "
-                                            "peers as the members do",
-                                            old->address, node->address);
+                                            "cert-file in peer-transport-security",
+                                            old->address, node->address,
+                                            advise_text("Make config_generator.sh secure the peers as the members do"));
         }
         return 0;
 }
@@ -99,9 +100,10 @@ static int check_certificates(const Stage *stage, const char *package, const jso
         if (r > 0)
                 return fail(reterr, -EPERM,
                             "it contains a CA that was found in %s in a file not owned by root, and that no member "
-                            "trusts. Find out who put it there, and remove it. If it is the cluster's own CA, name a "
-                            "copy as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]",
-                            DH_SYSCONFIG_DIR);
+                            "trusts. Find out who put it there, and remove it",
+                            DH_SYSCONFIG_DIR,
+                            advise_text("If it is the cluster's own CA, name a copy as CAFile= in "
+                                        "/etc/dhetcd/dhetcd.conf, section [etcd]"));
 
         r = check_peers_match(&tls, m, reterr);
         if (r < 0)

@@ -134,8 +134,8 @@ int data_directory_give(const Call *c, const char *path, const ServiceAccount *e
         if (r == -EPERM)
                 return fail(reterr, r,
                             "%s contains an entry of another owner that is neither a directory nor a file with a "
-                            "single link; see: find %s ! -user %s -ls",
-                            p.path, p.path, etcd->name);
+                            "single link",
+                            p.path, advise("To list the files, run", "find %s ! -user %s -ls", p.path, etcd->name));
         if (r < 0)
                 return r;
 
@@ -176,8 +176,8 @@ int own_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
 
         /* The doctor of dhetcd 1.2 calls this method even if the unit's account is unknown. */
         if (!unit_user(&unit) || etcd.uid == 0 || etcd_runs_as_other_account(&unit, &etcd))
-                return fail(reterr, -EUCLEAN, "it is unknown which account needs the data; %s",
-                            advise("see", "systemctl cat " DH_ETCD_UNIT));
+                return fail(reterr, -EUCLEAN, "it is unknown which account needs the data",
+                            advise("For details, run", "systemctl cat " DH_ETCD_UNIT));
 
         return data_directory_give(c, p.path, &etcd, /* noted= */ true, reterr);
 }

@@ -39,8 +39,8 @@ static int refuse_side_of_split(const char *path, Error **reterr) {
 
         if (strv_length(state.rivals) > 0)
                 return fail(reterr, -EUCLEAN,
-                            "%s has the data of one side of a split, and is not moved aside for an addition; %s", path,
-                            advise("see", "dhetcd doctor"));
+                            "%s has the data of one side of a split, and is not moved aside for an addition", path,
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 
@@ -82,7 +82,8 @@ int prepare_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         if (state == DATA_DIRECTORY_IN_USE && unit_has_processes(&unit))
                 return fail(reterr, -EBUSY, "%s is in use: %s is running on this host", p.path, DH_ETCD_UNIT);
         if (state == DATA_DIRECTORY_IN_USE && !c->request.prepare_data_directory.move_aside)
-                return fail(reterr, -ENOTEMPTY, "%s is not empty; check it, then use --move-data-aside", p.path);
+                return fail(reterr, -ENOTEMPTY, "%s is not empty", p.path,
+                            advise_text("Check it, then start the job with the dhetcd command and --move-data-aside"));
 
         r = places_keep_data(c, p.path, state, reterr);
         if (r < 0)
@@ -94,7 +95,8 @@ int prepare_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         else if (!had_parent)
                 r = -ENOENT;
         if (r < 0)
-                return fail(reterr, r, "%s cannot be created: %s; create it by hand", p.parent, strerror(-r));
+                return fail(reterr, r, "%s cannot be created: %s", p.parent, strerror(-r),
+                            advise_text("Create it by hand"));
         r = data_directory_move_aside(p.path, tag, reterr);
         CALL_FAILPOINT(c, "moved");
         if (r < 0)

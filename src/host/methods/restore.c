@@ -101,8 +101,8 @@ static int stage_data(const Call *c, Error **reterr) {
 
         r = data_swap_stage(p.path, tag, command, etcd.uid, c->admin.gid, &why);
         if (r < 0)
-                return fail(reterr, r, "%s; %s", CAUSE(why, r),
-                            advise("on that host, see", "journalctl -u " METHOD_UNIT, c->job, c->step, c->method));
+                return fail(reterr, r, "%s", CAUSE(why, r),
+                            advise("For details, run", "journalctl -u " METHOD_UNIT, c->job, c->step, c->method));
         return 0;
 }
 
@@ -121,7 +121,8 @@ static int swap_staged(const Call *c, const char *step, const void *record, Erro
         if (!tag)
                 return -ENOMEM;
         if (data_directory_runs(path))
-                return fail(reterr, -EBUSY, "an etcd other than %s is running on %s; stop it", DH_ETCD_UNIT, path);
+                return fail(reterr, -EBUSY, "an etcd other than %s is running on %s", DH_ETCD_UNIT, path,
+                            advise_text("Stop it"));
 
         r = data_swap(path, tag, reterr);
         if (r < 0)

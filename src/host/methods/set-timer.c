@@ -20,8 +20,8 @@
 
 #define UNIT_TIMEOUT (30 * USEC_PER_SEC)
 
-static Phrase *advise_on_date(const char *on) {
-        return advise("try", "systemd-analyze calendar '%s'", on);
+static Advice *advise_on_date(const char *on) {
+        return advise("To check the expression, run", "systemd-analyze calendar '%s'", on);
 }
 
 static int list_other_drop_ins(const Call *c, const char *node, const char *timer, char ***ret, Error **reterr) {
@@ -51,10 +51,9 @@ static int blame_drop_ins(const Call *c, const char *node, const char *timer, co
         if (!list)
                 return -ENOMEM;
 
-        return fail(reterr, -EINVAL,
-                    "Nothing was scheduled, because systemd did not arm %s for the requested time. Remove the timer "
-                    "settings from %s and try again. %s",
-                    timer, list, advise("To see them", "systemctl cat %s", timer));
+        return fail(reterr, -EINVAL, "Nothing was scheduled, because systemd did not arm %s for the requested time",
+                    timer, advise_text("Remove the timer settings from %s and try again", list),
+                    advise("To see them", "systemctl cat %s", timer));
 }
 
 static int arm_timer(const Call *c, const char *timer, const char *on, bool has_elapsed, Error **reterr) {
@@ -65,8 +64,8 @@ static int arm_timer(const Call *c, const char *timer, const char *on, bool has_
         /* An elapsed timer ignores a new time until it is restarted. */
         r = unit_run_verb(c->bus, has_elapsed ? "RestartUnit" : "StartUnit", timer, UNIT_TIMEOUT, &why);
         if (r < 0)
-                return fail(reterr, -EINVAL, "%s could not be started (%s); is '%s' a valid date? %s", timer,
-                            CAUSE(why, r), on, advise_on_date(on));
+                return fail(reterr, -EINVAL, "%s could not be started with the time '%s': %s", timer, on, CAUSE(why, r),
+                            advise_on_date(on));
 
         r = timer_read_state(c->bus, timer, &state);
         if (r < 0)
@@ -77,14 +76,14 @@ static int arm_timer(const Call *c, const char *timer, const char *on, bool has_
         if (state.running && !calendar_is_fixed(on))
                 return 0;
         if (state.next_usec == 0)
-                return fail(reterr, -EINVAL, "systemd finds no future date in '%s'; %s", on, advise_on_date(on));
+                return fail(reterr, -EINVAL, "systemd finds no future date in '%s'", on, advise_on_date(on));
 
         r = timer_is_overridden(c->bus, timer, &state, on);
         if (r < 0)
                 return fail(reterr, r, "the next date of %s cannot be checked: %s", timer, strerror(-r));
         if (r > 0)
-                return fail(reterr, -EINVAL, "%s would fire on %s instead of '%s'; %s", timer,
-                            SCHEDULE_DATE(state.next_usec), on, advise("see", "systemctl cat %s", timer));
+                return fail(reterr, -EINVAL, "%s would fire on %s instead of '%s'", timer,
+                            SCHEDULE_DATE(state.next_usec), on, advise("For details, run", "systemctl cat %s", timer));
         return 0;
 }
 
@@ -190,8 +189,8 @@ static int make_room(const Call *c, char *const *nodes, Error **reterr) {
                 const ScheduleEntry *other = schedule_list_find(&all, *node);
 
                 if (other && !schedule_is_spent(other))
-                        return fail(reterr, -EEXIST, "%s is already scheduled for '%s'; %s", *node, other->schedule.on,
-                                    advise("remove that schedule first", "dhetcd unschedule %s", *node));
+                        return fail(reterr, -EEXIST, "%s is already scheduled for '%s'", *node, other->schedule.on,
+                                    advise("Remove that schedule first", "dhetcd unschedule %s", *node));
         }
         return remove_spent(c, &all, nodes, reterr);
 }

@@ -67,10 +67,11 @@ int settings_file_read(const ServiceAccount *etcd, const char *path, char **ret,
         int r;
 
         if (*path != '/')
-                return fail(reterr, -EINVAL, "'%s' is a relative path; use an absolute path", SHORT(path));
+                return fail(reterr, -EINVAL, "'%s' is a relative path", SHORT(path),
+                            advise_text("Use an absolute path"));
         if (!account)
-                return fail(reterr, -ESRCH, "etcd's account does not exist; %s",
-                            advise("see", "systemctl cat " DH_ETCD_UNIT));
+                return fail(reterr, -ESRCH, "etcd's account does not exist",
+                            advise("For details, run", "systemctl cat " DH_ETCD_UNIT));
 
         real = realpath(path, NULL);
         fd = real ? open_as(account, real) : -errno;

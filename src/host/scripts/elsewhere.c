@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -98,11 +99,11 @@ static int check_is_no_data(const char *real, const Config *config, Error **rete
 
         for (size_t i = 0; i < ELEMENTSOF(places); i++)
                 if (overlaps(real, places[i]))
-                        return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps %s; name a narrower path", real,
-                                    places[i]);
+                        return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps %s", real, places[i],
+                                    advise_text("Name a narrower path"));
         if (data_place_find_own(&own, NULL) >= 0 && overlaps(real, own.path))
-                return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps etcd's data; name a narrower path",
-                            real);
+                return fail(reterr, -EPERM, "WritePaths= has %s, which overlaps etcd's data", real,
+                            advise_text("Name a narrower path"));
         return 0;
 }
 

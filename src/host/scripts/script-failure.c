@@ -15,7 +15,7 @@
 #define PATH_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/+@-"
 #define DROP_IN_FOLDER "/etc/dhetcd/dhetcd.conf.d"
 #define UNIT_DROP_INS "/etc/systemd/system/dhetcd-exec-.service.d"
-#define ON_EVERY_NODE "Run on every node"
+#define ON_EVERY_NODE "Every node needs this change. Run"
 #define IN_SETTINGS "to the section [scripts] of /etc/dhetcd/dhetcd.conf on every node"
 #define LINES_MAX 50U
 #define LATE_LINES_ROUNDS 10U /* of 50 ms: the journal may get the last lines after systemd has seen the end */
@@ -80,17 +80,15 @@ static Error *advise_on_home(const Config *config, const char *line, const char 
         const char *present = config->script_copy_paths ?: "";
         bool is_folder = !streq(allowed, path) || strstr(line, "directory");
 
-        return error_new(
-                "It could not write %s, because scripts see a read-only file system. With CopyPaths= it writes "
-                "to a copy. %s",
-                path,
-                advise(ON_EVERY_NODE,
-                       "%s %s && mkdir -p " DROP_IN_FOLDER
-                       " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
-                       is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed));
+        return error_new("It could not write %s, because scripts see a read-only file system", path,
+                         advise_text("With CopyPaths= it writes to a copy"),
+                         advise(ON_EVERY_NODE,
+                                "%s %s && mkdir -p " DROP_IN_FOLDER
+                                " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
+                                is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed));
 }
 
-static Phrase *advise_write_paths(const Config *config, const char *more) {
+static Advice *advise_write_paths(const Config *config, const char *more) {
         const char *present = config->script_write_paths ?: "";
 
         return advise(ON_EVERY_NODE,
@@ -106,28 +104,31 @@ static Error *advise_on_paths(const Config *config, const char *line) {
         path = last_path(line);
         allowed = path ? path_to_allow(path) : NULL;
         if (!allowed)
-                return error_new("It tried to write to a read-only file system. List the paths that it needs in "
-                                 "WritePaths= in the section [scripts] of /etc/dhetcd/dhetcd.conf, on every node");
+                return error_new(
+                        "It tried to write to a read-only file system",
+                        advise_text("List the paths that it needs in "
+                                    "WritePaths= in the section [scripts] of /etc/dhetcd/dhetcd.conf, on every node"));
 
         if (path_is_below(allowed, "/root") || path_is_below(allowed, "/home"))
                 return advise_on_home(config, line, path, allowed);
 
-        return error_new("It could not write %s, because scripts see a read-only file system. WritePaths= allows that, "
-                         "with a snapshot for the rollback; CopyPaths= would discard the changes. %s",
-                         path, advise_write_paths(config, allowed));
+        return error_new("It could not write %s, because scripts see a read-only file system", path,
+                         advise_text("WritePaths= allows that, with a snapshot for the rollback; CopyPaths= would "
+                                     "discard the changes"),
+                         advise_write_paths(config, allowed));
 }
 
 /* useradd(8) and its like do not say why they cannot lock these files. */
 static Error *advise_on_accounts(const Config *config) {
-        return error_new(
-                "It could not change an account, because scripts see a read-only file system. WritePaths= allows "
-                "that, with a snapshot for the rollback. %s",
-                advise_write_paths(config, "/etc/passwd /etc/shadow /etc/group /etc/gshadow"));
+        return error_new("It could not change an account, because scripts see a read-only file system",
+                         advise_text("WritePaths= allows that, with a snapshot for the rollback"),
+                         advise_write_paths(config, "/etc/passwd /etc/shadow /etc/group /etc/gshadow"));
 }
 
 static Error *advise_on_kernel(void) {
-        return error_new("It could not change a setting of the kernel, which the sandbox forbids because no "
-                         "rollback undoes that. A drop-in allows it. %s",
+        return error_new("It could not change a setting of the kernel, which the sandbox forbids because no rollback "
+                         "undoes that",
+                         advise_text("A drop-in allows it"),
                          advise(ON_EVERY_NODE, "mkdir -p " UNIT_DROP_INS
                                                " && printf '[Service]\\nProtectKernelTunables=no\\n' >" UNIT_DROP_INS
                                                "/zz-kernel.conf && systemctl daemon-reload"));
@@ -150,15 +151,18 @@ static Error *advise_on_output(const Config *config, const char *unit, const cha
         if (last_line_with(lines, "cannot lock /etc/"))
                 return advise_on_accounts(config);
         if (last_line_with(lines, DIALOG_UNANSWERED))
-                return error_new("It asked a question, which its output shows. Add the line \"Answer=QUESTION => "
-                                 "ANSWER\" " IN_SETTINGS);
+                return error_new("It asked a question, which its output shows",
+                                 advise_text("Add the line \"Answer=QUESTION => "
+                                             "ANSWER\" " IN_SETTINGS));
         if (last_line_with(lines, "command not found") || last_line_with(lines, "unbound variable") ||
             last_line_with(lines, "not set"))
-                return error_new("If it needs a variable or a PATH that root's login does not give it, add the line "
-                                 "\"Environment=NAME=VALUE\" " IN_SETTINGS);
+                return error_new("", advise_text("If the script needs a variable or a PATH that root's login does not "
+                                                 "give it, add the line "
+                                                 "\"Environment=NAME=VALUE\" " IN_SETTINGS));
         if (streq(result, "timeout"))
-                return error_new("If it needs more time, raise StepTimeoutSec= in the section [job] of "
-                                 "/etc/dhetcd/dhetcd.conf on the job's host");
+                return error_new(
+                        "", advise_text("If the script needs more time, raise StepTimeoutSec= in the section [job] of "
+                                        "/etc/dhetcd/dhetcd.conf on the job's host"));
         return NULL;
 }
 
@@ -168,15 +172,15 @@ int script_explain_failure(const Call *c, const Config *config, const char *scri
 
         if (status == SCRIPT_EXIT_NAMESPACE)
                 return fail(reterr, -EREMOTEIO,
-                            "the vendor's script %s was not run, because systemd could not set up its sandbox (%s). "
-                            "For more detail, run \"%s\" and try again. %s",
-                            script, result, advise(NULL, "systemd-analyze log-level debug"),
-                            advise("On that host, see", "journalctl -u 'dhetcd-exec-*'"));
+                            "the script %s was not run, because systemd could not set up its sandbox (%s)", script,
+                            result, advise("For details, run", "journalctl -u 'dhetcd-exec-*'"),
+                            advise("To log more detail at the next attempt, run", "systemd-analyze log-level debug"));
 
         advice = advise_on_output(config, unit, result);
         result = unit_kill_cause(result, status == SIGKILL) ?: result;
-        return fail(reterr, -EREMOTEIO, "the vendor's script %s failed (%s, status %d). %s%s%s", script, result, status,
-                    advise("Read the script's output", "journalctl DHETCD_JOB=%s", c->job), advice ? ". " : "", advice);
+        return fail(reterr, -EREMOTEIO, "the script %s failed (%s, status %d)%s%s", script, result, status,
+                    advice && advice->n_reasons > 0 ? ". " : "", advice,
+                    advise("To read the script's output, run", "journalctl DHETCD_JOB=%s", c->job));
 }
 
 void script_attach_lines(Error **error, const char *program, const char *unit) {

@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/error.h"
 #include "basic/fs.h"
@@ -258,9 +259,8 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
 
         /* ProtectHome= keeps these read-only, for the script and for the undo. */
         if (strv_contains(around->writable, "/root") || strv_contains(around->writable, "/home"))
-                return fail(reterr, -EPERM,
-                            "WritePaths= would make all of /root or /home writable. Name an existing folder below it, "
-                            "or use CopyPaths=");
+                return fail(reterr, -EPERM, "WritePaths= would make all of /root or /home writable",
+                            advise_text("Name an existing folder below it, or use CopyPaths="));
         return 0;
 }
 
@@ -490,8 +490,8 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
         if (!unit)
                 return -ENOMEM;
         if (access(s->argv[0], X_OK) < 0)
-                return fail(reterr, -errno, "%s cannot be run: %s; install Deephaven on this host first", s->argv[0],
-                            strerror(errno));
+                return fail(reterr, -errno, "%s cannot be run: %s", s->argv[0], strerror(errno),
+                            advise_text("Install Deephaven on this host first"));
 
         r = vendor_scripts_check(reterr);
         if (r < 0)

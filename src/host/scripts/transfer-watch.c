@@ -166,13 +166,12 @@ int transfer_wait(TransferWatch *w, Error **reterr) {
 
         span_to_string(w->stall_timeout, span);
         if (w->stalled)
-                return fail(reterr, -EREMOTEIO,
-                            "etcd has stored no data for %s; %s. On a very slow link, raise StepTimeoutSec= in the "
-                            "section [job] of /etc/dhetcd/dhetcd.conf",
-                            span, advise("on that host, see", "journalctl -u %s", DH_ETCD_UNIT));
+                return fail(reterr, -EREMOTEIO, "etcd has stored no data for %s", span,
+                            advise("For details, run", "journalctl -u %s", DH_ETCD_UNIT),
+                            advise_text("On a very slow link, raise StepTimeoutSec= in the section [job] of "
+                                        "/etc/dhetcd/dhetcd.conf"));
         if (r == -ETIMEDOUT)
-                return fail(reterr, -EREMOTEIO,
-                            "timed out while etcd was receiving its data. Raise SyncTimeoutSec= in the section [job] "
-                            "of /etc/dhetcd/dhetcd.conf");
+                return fail(reterr, -EREMOTEIO, "timed out while etcd was receiving its data",
+                            advise_text("Raise SyncTimeoutSec= in the section [job] of /etc/dhetcd/dhetcd.conf"));
         return fail(reterr, -EREMOTEIO, "%s", CAUSE(why, r));
 }

@@ -2,6 +2,7 @@
 
 /* Finds hosts that are not members but can log in to the members. Such a login equals root. */
 
+#include "basic/advice.h"
 #include "disk/login-keys.h"
 #include "subjects.h"
 
@@ -42,8 +43,8 @@ static void report_key_of_setup(Examiner *e, const LoginFacts *login) {
         f = finding_add(e, NULL, login->address, "%s %s, and its ssh key gives it the rights of root on %s",
                         login->address, login->waits ? "is set up but not added yet" : "is no longer a member",
                         hosts ?: "?");
-        finding_command(f, NULL, "dhetcd setup --remove %s%s", login->address,
-                        login->waits ? " # if it will not be added" : "");
+        finding_command(f, NULL, "dhetcd setup --remove %s", login->address,
+                        login->waits ? advise_text("if it will not be added") : NULL);
 }
 
 static void report_key_by_hand(Examiner *e, const ViewHost *h, const LoginFacts *login) {
@@ -53,7 +54,7 @@ static void report_key_by_hand(Examiner *e, const ViewHost *h, const LoginFacts 
         f = finding_add(e, h->address, login->address,
                         "%s is no longer a member, but the key %s, which is named after it, has the rights of root",
                         login->address, comment);
-        finding_command(f, h->address, "grep -nF %s " LOGIN_KEYS_FILE " # delete that line", comment);
+        finding_command(f, h->address, "grep -nF %s " LOGIN_KEYS_FILE, comment, advise_text("delete that line"));
 }
 
 void check_keys_of_former_members(Examiner *e, const ViewHost *h) {

@@ -10,8 +10,7 @@
 
 #define NOTICE_USEC (USEC_PER_SEC * 3600 * 24 * 60)
 
-static void report(Examiner *e, const ViewHost *h, const char *name, const char *what, int64_t usec,
-                   const char *command) {
+static void report(Examiner *e, const ViewHost *h, const char *name, const char *what, int64_t usec, bool in_future) {
         time_t seconds = (time_t) (usec / (int64_t) USEC_PER_SEC);
         char date[32] = "?";
         struct tm tm;
@@ -21,9 +20,12 @@ static void report(Examiner *e, const ViewHost *h, const char *name, const char 
                 (void) strftime(date, sizeof(date), "%F %R UTC", &tm);
 
         f = finding_add(e, h->address, name, "%s %s %s", name, what, date);
-        finding_command(f, NULL, "%s", command);
+        if (in_future)
+                finding_command(f, NULL, "timedatectl", advise_text("on each host: one of the clocks is wrong"));
+        else
+                finding_command(f, NULL, "dhetcd renew");
         if (f && f->command)
-                finding_message(f, "%s: the certificate %s %s %s. %s", h->address, name, what, date, finding_advice(f));
+                finding_message(f, "%s: the certificate %s %s %s", h->address, name, what, date, finding_advice(f));
 }
 
 /* A certificate is judged by its host's clock, as etcd there judges it. */
@@ -33,11 +35,11 @@ static void examine_dates(Examiner *e, const ViewHost *h, const char *name, int6
 
         if (invalid && from > now)
                 report(e, h, name, "is not valid before", from,
-                       "timedatectl # on each host: one of the clocks is wrong");
+                       /* in_future= */ true);
         else if (invalid && !valid)
-                report(e, h, name, "expired on", until, "dhetcd renew");
+                report(e, h, name, "expired on", until, /* in_future= */ false);
         else if (!invalid && valid && (uint64_t) until - (uint64_t) now < NOTICE_USEC)
-                report(e, h, name, "expires on", until, "dhetcd renew");
+                report(e, h, name, "expires on", until, /* in_future= */ false);
 }
 
 typedef struct Dates {

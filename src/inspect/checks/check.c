@@ -36,12 +36,9 @@ bool examiner_knows(const Examiner *e, const char *kind, const char *host, const
 
 /* The text becomes one line: a line of a journal may be cut in the midst of a character. */
 static void set_text(Error **field, const Error *text) {
-        _cleanup_free_ char *line = text ? strdup(text->text) : NULL;
-
-        if (line)
-                text_make_printable(line);
         free(*field);
-        *field = error_reword(text, line);
+        *field = error_copy(text);
+        error_make_printable(*field);
 }
 
 Finding *finding_take(Examiner *e, const char *host, const char *subject, Error *evidence) {
@@ -125,40 +122,45 @@ bool finding_refuses(const Finding *f, Moment moment) {
         return effect == EFFECT_REFUSE || (effect == EFFECT_IF_NEW && !f->known);
 }
 
-/* Returns where the shell would find a comment in the line, or else its end. */
-static const char *find_comment(const char *line) {
-        char quote = 0;
-
-        for (; *line && (quote || strncmp(line, " # ", strlen(" # ")) != 0); line++)
-                if (*line == '\\' && quote != '\'' && line[1])
-                        line++;
-                else if (*line == quote)
-                        quote = 0;
-                else if (!quote && strchr("'\"", *line))
-                        quote = *line;
-        return line;
+static const char *command_of(const Finding *f) {
+        return error_first_cause(f->command, 0);
 }
 
-/* The comment becomes the command's text, and may itself advise a command. */
-static Error *describe_command(const Finding *f, const char *purpose) {
-        const char *line = f->command->text, *comment = find_comment(line);
-        _cleanup_free_ char *command = strndup(line, (size_t) (comment - line));
-        NextCommand next = { .command = command,
-                             .host = f->where,
-                             .text = *comment ? comment + strlen(" # ") : purpose };
-        Error of_command = { .text = "", .next = { &next, 1 } }, of_comment = *f->command;
-
-        if (!command)
-                return NULL;
-
-        of_comment.text = comment;
-        return error_new("%s%s%s", &of_command, advise_on(f->where, purpose, "%s", command), &of_comment);
+/* Returns the comment on the finding's command, or NULL. */
+static const char *comment_of(const Finding *f) {
+        FOREACH_ITEM (hint, f->command, hints)
+                if (!hint->command)
+                        return hint->text;
+        return NULL;
 }
 
-Phrase *finding_advice(const Finding *f) {
+static Advice *advise_command(const Finding *f, const char *purpose) {
+        Advice *advice = advise_hint(&(Hint){ purpose, command_of(f), f->where, comment_of(f) });
+
+        FOREACH_ITEM (hint, f->command, hints)
+                if (hint->command)
+                        advice = advice_join(advice, advise_hint(hint));
+        return advice;
+}
+
+Advice *finding_advice(const Finding *f) {
         assert(f->command);
 
-        return as_phrase(describe_command(f, "Run"));
+        return advise_command(f, "Run");
+}
+
+/* Returns the command with all its advice as a shell comment; NULL on OOM. */
+static const char *command_with_comment(const Finding *f, Pool **pool) {
+        const char *line = command_of(f);
+
+        FOREACH_ITEM (hint, f->command, hints) {
+                _cleanup_free_ char *text = hint_to_string(hint);
+
+                if (!line || !text)
+                        return NULL;
+                line = pool_format(pool, "%s%s%s", line, hint == f->command->hints ? " # " : ". ", text);
+        }
+        return line;
 }
 
 uint64_t room_set_aside(const HostFacts *facts) {
@@ -177,15 +179,15 @@ Error *finding_to_message(const Finding *f) {
                 return error_copy(f->message);
         if (!f->command)
                 return error_new("%s%s%s", host, colon, f->evidence);
-        return error_new("%s%s%s. %s. %s", host, colon, f->evidence, f->check->cause, finding_advice(f));
+        return error_new("%s%s%s. %s", host, colon, f->evidence, f->check->cause, finding_advice(f));
 }
 
 int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
-        _cleanup_free_ Error *command = f->command ? describe_command(f, /* purpose= */ NULL) : NULL;
         const Error *all;
 
         all = pool_take(pool,
-                        error_new("%s%s%s", f->fix ? advise(NULL, "dhetcd doctor --fix") : NULL, command, f->evidence));
+                        error_new("", f->fix ? advise(NULL, "dhetcd doctor --fix") : NULL,
+                                  f->command ? advise_command(f, /* purpose= */ NULL) : NULL, advice_of(f->evidence)));
         if (!all)
                 return -ENOMEM;
 
@@ -196,7 +198,7 @@ int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
                 .subject = f->subject,
                 .cause = f->check->cause,
                 .evidence = f->evidence->text,
-                .command = f->command ? f->command->text : NULL,
+                .command = f->command ? command_with_comment(f, pool) : NULL,
                 .where = f->where,
                 .fixable = f->fix,
                 .fix = f->fix,

@@ -55,7 +55,7 @@ struct Finding {
         char *host;    /* NULL: it is about the cluster */
         char *subject; /* tells the findings of one check on one host apart; may be NULL */
         Error *evidence;
-        Error *command;  /* the fix, or NULL: a line of the shell, which may end with a comment */
+        Error *command;  /* the fix, or NULL: a shell command in place of a cause, and hints on it */
         char *where;     /* the host of the fix; NULL for this one */
         Error *message;  /* what a job says, where that is not made of the other texts */
         FindingFix *fix; /* what "doctor --fix" needs; NULL: it is not fixable */
@@ -82,7 +82,7 @@ bool finding_refuses(const Finding *f, Moment moment);
 Error *finding_to_message(const Finding *f);
 
 /* Returns "Run: COMMAND" for a finding that has a command, as advise() does. */
-Phrase *finding_advice(const Finding *f);
+Advice *finding_advice(const Finding *f);
 /* Makes the record of a finding, which borrows from the finding and the pool. */
 int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) _must_check_;
 
@@ -99,7 +99,7 @@ struct Examiner {
 
 /* Adds a finding about a host (NULL: the cluster), and returns it. `subject` (may be NULL) tells it from the check's
  * other findings about that host. The functions below accept the NULL that it returns when memory runs out. The
- * formats are those of error_new(). */
+ * formats are those of error_new(). Advice that is passed to finding_command() is shown as a shell comment. */
 #define finding_add(e, host, subject, ...) finding_take(e, host, subject, error_new(__VA_ARGS__))
 #define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
 #define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))

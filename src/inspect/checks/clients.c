@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "inspect/rejection.h"
 #include "subjects.h"
 
@@ -81,7 +82,7 @@ bool client_was_dead(const Examiner *e, const ViewHost *h, const ClientResult *c
 
 /* `subject` names the fault in the baseline; `text` is taken. */
 static void add_fault(Faults *faults, const ClientResult *client, const char *subject, Error *text) {
-        _cleanup_free_ Error *taken = text, *data = error_reword(text, "");
+        _cleanup_free_ Error *taken = text;
         _cleanup_free_ char *key = format("%s %s", client->folder, subject);
         Examiner *e = faults->examiner;
         const char *address = faults->host->address;
@@ -97,12 +98,12 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
                 client_was_dead(e, faults->host, client);
         examiner_note(e, e->check->id, address, key);
 
-        (void) fail(&faults->quoted, -EUCLEAN, "%s%s", faults->quoted, data);
+        (void) fail(&faults->quoted, -EUCLEAN, "", advice_of(faults->quoted), advice_of(taken));
 
         group = known ? faults->known : faults->folders;
-        if (!json_object_get(group, taken->text))
-                (void) json_object_set_new(group, taken->text, json_array());
-        if (json_array_append_new(json_object_get(group, taken->text), json_string(client->folder)) < 0)
+        if (!json_object_get(group, error_first_cause(taken, 0)))
+                (void) json_object_set_new(group, error_first_cause(taken, 0), json_array());
+        if (json_array_append_new(json_object_get(group, error_first_cause(taken, 0)), json_string(client->folder)) < 0)
                 e->out_of_memory = true;
 }
 
@@ -114,12 +115,13 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 _cleanup_free_ char *names = json_join(folders, ", ");
                 Finding *f;
 
-                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s%s",
+                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s",
                                 json_array_size(folders) > 1 ? "s" : "", names ?: "?",
                                 faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text,
-                                faults->quoted);
-                finding_command(f, address, "ls -lL %s/%s # %s", DH_CLIENT_DIR,
-                                shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"), advice);
+                                advice_of(faults->quoted));
+                finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
+                                shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"),
+                                advise_text("%s", advice));
                 if (f)
                         f->known = group == faults->known;
         }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "subjects.h"
 
@@ -20,14 +21,12 @@ void check_config_unusable(Examiner *e, const ViewMember *m, const HostFacts *fa
 
         f = finding_add(e, m->address, NULL, "%s", facts->config_error ?: DH_ETCD_CONFIG " does not exist");
         if (!facts->config_error && streq(facts->unit.active_state, "active"))
-                finding_command(f, m->address,
-                                "ls -l %s/ # put the file back by hand; the package would replace the certificates",
-                                DH_ETCD_LATEST);
+                finding_command(f, m->address, "ls -l %s/", DH_ETCD_LATEST,
+                                advise_text("put the file back by hand; the package would replace the certificates"));
         else if (streq(facts->unit.active_state, "active"))
                 finding_command(
-                        f, m->address,
-                        "cat -n %s # correct it by hand; the package would replace its settings and certificates",
-                        DH_ETCD_CONFIG);
+                        f, m->address, "cat -n %s", DH_ETCD_CONFIG,
+                        advise_text("correct it by hand; the package would replace its settings and certificates"));
         else
                 finding_command(f, m->address, "cd %s && %s etcd unpackage-server NODE-NUMBER", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
@@ -166,8 +165,8 @@ void check_config_list(Examiner *e, const ViewMember *m, const HostFacts *facts)
 
         right = list_of_voters(e->view);
         f = finding_add(e, m->address, NULL, "%s: initial-cluster %s", DH_ETCD_CONFIG, wrong);
-        finding_command(f, m->address, "grep -A1 '^initial-cluster:' %s # must be: %s", DH_ETCD_CONFIG,
-                        shell_word(right, "the members"));
+        finding_command(f, m->address, "grep -A1 '^initial-cluster:' %s", DH_ETCD_CONFIG,
+                        advise_text("must be: %s", shell_word(right, "the members")));
         if (right && member_works(m) && !m->learner && streq(facts->config.name, m->name))
                 finding_fix(f, &(FindingFix){ .initial_cluster = right });
 }
@@ -217,7 +216,8 @@ void check_config_own(Examiner *e, const ViewMember *m, const HostFacts *facts) 
         else
                 f = compare_cluster_id(e, m, facts);
 
-        finding_command(f, m->address, "cat -n %s # do not restart dh-etcd until it is corrected", DH_ETCD_CONFIG);
+        finding_command(f, m->address, "cat -n %s", DH_ETCD_CONFIG,
+                        advise_text("do not restart dh-etcd until it is corrected"));
 }
 
 void check_config_strict(Examiner *e, const ViewHost *h) {
@@ -227,8 +227,8 @@ void check_config_strict(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "%s: strict-reconfig-check: false", DH_ETCD_CONFIG);
-        finding_command(f, h->address, "sed -i '/^strict-reconfig-check:/d' %s # etcd reads it at its next start",
-                        DH_ETCD_CONFIG);
+        finding_command(f, h->address, "sed -i '/^strict-reconfig-check:/d' %s", DH_ETCD_CONFIG,
+                        advise_text("etcd reads it at its next start"));
 }
 
 void check_config_force(Examiner *e, const ViewHost *h) {
@@ -246,7 +246,8 @@ void check_settings_ignored(Examiner *e, const ViewHost *h) {
                 _cleanup_free_ char *path = strndup(*line, strcspn(*line, ":"));
                 Finding *f = finding_add(e, h->address, *line, "%s", *line);
 
-                finding_command(f, h->address, "cat -n %s # correct it by hand", shell_word(path, "FILE"));
+                finding_command(f, h->address, "cat -n %s", shell_word(path, "FILE"),
+                                advise_text("correct it by hand"));
         }
 }
 
@@ -307,8 +308,8 @@ static void compare_setting(Examiner *e, const ViewHost *h, const ViewHost *usua
 
         f = finding_add(e, h->address, key, "%s: %s is %s on this member, but %s on %s", DH_ETCD_CONFIG, SHORT(key),
                         SHORT(value ?: "not set"), SHORT(expected ?: "not set"), usual->address);
-        finding_command(f, h->address, "cat -n %s # once it is corrected, restart dh-etcd, one member at a time",
-                        DH_ETCD_CONFIG);
+        finding_command(f, h->address, "cat -n %s", DH_ETCD_CONFIG,
+                        advise_text("once it is corrected, restart dh-etcd, one member at a time"));
 }
 
 static void compare_settings(Examiner *e, const ViewHost *h) {

@@ -2,6 +2,7 @@
 
 /* Whether Deephaven runs, and whether its installation is complete. A job's installer may be changing both. */
 
+#include "basic/advice.h"
 #include "basic/names.h"
 #include "subjects.h"
 
@@ -44,8 +45,8 @@ static void report_processes(Examiner *e, const DeephavenFacts *node, bool inten
                 command = monit_command(node->admin, process_is_alive(process) ? "status" : "start", process->name);
                 f = finding_add(e, node->host, process->name, "monit does not report %s as running, but as \"%s\"",
                                 process->name, SHORT(process->status));
-                finding_command(f, node->host, "%s%s", command ?: DH_MONIT " summary",
-                                process->stopped ? " # unless it was stopped on purpose" : "");
+                finding_command(f, node->host, "%s", command ?: DH_MONIT " summary",
+                                process->stopped ? advise_text("unless it was stopped on purpose") : NULL);
         }
 }
 
@@ -88,7 +89,7 @@ void check_installer_dir(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "Directory= in [install] cannot be used: %s", e->view->installer.unusable);
-        finding_command(f, NULL, "dhetcd config # shows the file with that setting");
+        finding_command(f, NULL, "dhetcd config", advise_text("shows the file with that setting"));
 }
 
 void check_installer_dir_unknown(Examiner *e, const ViewHost *h) {
@@ -105,8 +106,8 @@ void check_installer_cnf(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", v->installer.cnf_fault);
-        finding_command(f, NULL, "%s%s", v->installer.cnf_commands,
-                        v->installer.cnf_has_newcomers ? " # unless the nodes are added first" : "");
+        finding_command(f, NULL, "%s", v->installer.cnf_commands,
+                        v->installer.cnf_has_newcomers ? advise_text("unless the nodes are added first") : NULL);
 }
 
 void check_installation(Examiner *e, const ViewHost *h) {
@@ -118,8 +119,8 @@ void check_installation(Examiner *e, const ViewHost *h) {
                 f = finding_add(e, h->address, NULL,
                                 "the installer of job %s is still running, although the job's window has ended",
                                 SHORT(overdue->job));
-                finding_command(f, h->address, "journalctl -e DHETCD_JOB=%s # %s", shell_word(overdue->job, "JOB"),
-                                advise("to end it", "dhetcd cancel %s", shell_word(overdue->job, "JOB")));
+                finding_command(f, h->address, "journalctl -e DHETCD_JOB=%s", shell_word(overdue->job, "JOB"),
+                                advise("To end it", "dhetcd cancel %s", shell_word(overdue->job, "JOB")));
         }
         if (a_job_may_be_at_work(e->view))
                 return;
@@ -127,14 +128,16 @@ void check_installation(Examiner *e, const ViewHost *h) {
         if (!h->this_host && h->deephaven.unfinished_by) {
                 f = finding_add(e, h->address, NULL, "the installer of job %s has not run to its end",
                                 h->deephaven.unfinished_by);
-                finding_command(f, h->address, "dhetcd doctor # shows how to finish it, or to give it up");
+                finding_command(f, h->address, "dhetcd doctor",
+                                advise_text("shows how to finish it, or to give it up"));
         }
         if (!h->this_host || !own->text)
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", own->text);
         if (own->give_up)
-                finding_command(f, NULL, "%s # or, to give the new nodes up: %s", own->finish, own->give_up);
+                finding_command(f, NULL, "%s", own->finish,
+                                advise_text("or, to give the new nodes up: %s", own->give_up));
         else
                 finding_command(f, own->host, "%s", own->finish);
 }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "inspect/gather.h"
 #include "protocol/disk-speed.h"
 #include "subjects.h"
@@ -66,9 +67,10 @@ static void report_slow_node(Examiner *e, const ViewHost *h, const char *limit, 
 
         finding_add(e, h->address, NULL,
                     "its disk is slow: a sync (fdatasync) in %s takes %" PRIu64
-                    " ms (the median of %u)%s. %s is %" PRIu64 " ms, %s. Put " DH_ETCD_DATA_PARENT " on a faster disk",
+                    " ms (the median of %u)%s. %s is %" PRIu64 " ms, %s",
                     SHORT(h->survey.syncs.path ?: DH_ETCD_DATA_PARENT), sync_time_of(h) / USEC_PER_MSEC,
-                    h->survey.syncs.count, compared ?: "", limit, limit_msec, then);
+                    h->survey.syncs.count, compared ?: "", limit, limit_msec, then,
+                    advise_text("Put " DH_ETCD_DATA_PARENT " on a faster disk"));
 }
 
 void check_disk_too_slow(Examiner *e, const ViewHost *h) {

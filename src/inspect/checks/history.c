@@ -12,8 +12,8 @@ void check_history_damaged(Examiner *e, const ViewHost *h) {
         const char *damage = h->facts.history.damage;
 
         if (damage)
-                finding_command(finding_add(e, h->address, NULL, "%s", damage), h->this_host ? NULL : h->address,
-                                "%s # asks the other hosts", history_repair(damage));
+                finding_command(finding_add(e, h->address, NULL, "%s", damage), h->this_host ? NULL : h->address, "%s",
+                                history_repair(damage), advise_text("asks the other hosts"));
 }
 
 static char *number_or_unknown(int64_t n) {
@@ -49,9 +49,8 @@ void check_sides(Examiner *e) {
                         side->reverted ? ". It has gone back to a state from before the other side's members "
                                          "were added, as after the revert of a machine, and lacks the writes since then"
                                        : "");
-                finding_command(f, where_to_abandon(e->view, side),
-                                "dhetcd abandon %s # if this is the side to give up; its data is kept",
-                                side->members[0]);
+                finding_command(f, where_to_abandon(e->view, side), "dhetcd abandon %s", side->members[0],
+                                advise_text("if this is the side to give up; its data is kept"));
         }
 }
 
@@ -66,8 +65,8 @@ void check_rivals_unseen(Examiner *e, const ViewHost *h) {
                                 finding_add(
                                         e, *rival, "side",
                                         "it had gone on as another cluster, and cannot be examined from this host now"),
-                                NULL, "dhetcd abandon %s # if that is the side to give up; its data is kept",
-                                shell_word(*rival, "ADDRESS"));
+                                NULL, "dhetcd abandon %s", shell_word(*rival, "ADDRESS"),
+                                advise_text("if that is the side to give up; its data is kept"));
 }
 
 static bool is_on_a_side(const View *v, const ViewHost *h) {
@@ -122,7 +121,7 @@ void check_node_apart(Examiner *e, const ViewHost *h) {
                                 SHORT(rival));
         else
                 return;
-        finding_command(f, h->address, "dhetcd doctor # compare the two sides");
+        finding_command(f, h->address, "dhetcd doctor", advise_text("compare the two sides"));
 }
 
 void check_host_behind(Examiner *e, const ViewHost *h) {
@@ -146,9 +145,10 @@ void check_awaited_runs(Examiner *e) {
         STRV_FOREACH (address, e->view->awaited_running)
                 finding_command(finding_add(e, *address, NULL,
                                             "a job has gone on without this member, its peer port answers, and it has "
-                                            "not been stopped; %s",
-                                            advise("see", "journalctl -u " HISTORY_UNIT)),
-                                NULL, "dhetcd abandon %s # if the address belongs to another machine by now", *address);
+                                            "not been stopped",
+                                            advise("For details, run", "journalctl -u " HISTORY_UNIT)),
+                                NULL, "dhetcd abandon %s", *address,
+                                advise_text("if the address belongs to another machine by now"));
 }
 
 void check_removed_enabled(Examiner *e, const ViewHost *h) {

@@ -24,8 +24,8 @@ void check_host_silent(Examiner *e) {
                 if (error_advises(h->error, "dhetcd trust"))
                         finding_command(f, NULL, "dhetcd trust %s", h->address);
                 else
-                        finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd # once that host is up",
-                                        h->address);
+                        finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd", h->address,
+                                        advise_text("once that host is up"));
                 if (f && h->error_code < 0)
                         f->error = h->error_code;
         }
@@ -39,9 +39,9 @@ void check_dhetcd_version(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "it has dhetcd %s, and this host has %s", version, DHETCD_VERSION);
-        finding_command(f, h->address, "dhetcd --version # install the same package on every host");
-        finding_message(f, "%s has dhetcd %s, this host has %s. Install the same version on both", h->address, version,
-                        DHETCD_VERSION);
+        finding_command(f, h->address, "dhetcd --version", advise_text("install the same package on every host"));
+        finding_message(f, "%s has dhetcd %s, this host has %s", h->address, version, DHETCD_VERSION,
+                        advise_text("Install the same version on both"));
 }
 
 void check_host_unfit(Examiner *e, const ViewHost *h) {
@@ -57,16 +57,14 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
         }
         json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
                 if (!json_is_true(present) && !view_awaits_installer(e->view, h)) {
-                        finding_add(
-                                e, h->address, NULL,
-                                "the vendor's %s does not exist. Run the installer first (step 2 of the vendor's page)",
-                                script);
+                        finding_add(e, h->address, NULL, "the vendor's %s does not exist", script,
+                                    advise_text("Run the Deephaven installer first (step 2 of the Deephaven "
+                                                "procedure); it may stop Deephaven"));
                         return;
                 }
 
         if (e->view->job.after_installer && h->role == ROLE_JOINING && view_node_lacks(e->view, h))
-                finding_add(e, h->address, NULL, "it %s, although the installer has run. %s",
-                            view_node_lacks(e->view, h),
+                finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
                             advise("Read the installer's output", "journalctl DHETCD_JOB=%s", e->view->job.id));
         else if (strv_length(facts->obstacles) > 0)
                 finding_add(e, h->address, NULL, "%s", facts->obstacles[0]);
@@ -75,7 +73,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
 }
 
 /* "grow" replaces no member, so a replacement has the installer's first run made by itself. */
-static Phrase *advise_installer(const View *v) {
+static Advice *advise_installer(const View *v) {
         const char *dir = SHELL_QUOTED(v->installer_dir ?: "INSTALLER-FOLDER");
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *words = NULL;
@@ -88,16 +86,16 @@ static Phrase *advise_installer(const View *v) {
         if (!words)
                 return NULL;
         if (v->job.leaving != 0)
-                return advise("Install etcd by hand, or with the installer",
+                return advise("Install etcd by hand, or run the Deephaven installer, which may stop Deephaven",
                               "dhetcd cnf add --installer-dir=%s %s && dhetcd install --installer-dir=%s "
                               "--expect=etcd-setup-check",
                               dir, words, dir);
 
-        return as_phrase(
-                error_new("%s. %s",
-                          advise("Install etcd by hand, or add the nodes with the installer",
-                                 "dhetcd grow --installer-dir=%s %s", dir, words),
-                          advise("To have dhetcd-add@ run the installer too", "dhetcd setup --installer-dir=%s", dir)));
+        return advice_join(advise("Install etcd by hand, or add the nodes with the installer, which may stop Deephaven",
+                                  "dhetcd grow --installer-dir=%s %s", dir, words),
+                           v->job.unit_runs_installer ? NULL
+                                                      : advise("To make dhetcd-add@ run the installer too",
+                                                               "dhetcd setup --installer-dir=%s", dir));
 }
 
 /* With WritePaths= a vendor's script may bring etcd, so such a node gets the row with the warning. */
@@ -123,23 +121,22 @@ void check_etcd_missing(Examiner *e) {
                 finding_message(f, "%s. The job goes on, because WritePaths= lets a vendor's script install it",
                                 list ?: "?");
         else
-                finding_message(f, "%s; the vendor's installer brings that. %s", list ?: "?",
-                                advise_installer(e->view));
+                finding_message(f, "%s", list ?: "?", advise_installer(e->view));
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {
-        _cleanup_free_ Error *advice =
-                error_new("%s", advise_on(h->address, "Set the clock, for example with chronyc; see", "timedatectl"));
+        _cleanup_free_ Error *advice = error_new(
+                "", advise_on(h->address, "Set the clock, for example with chronyc. To check it, run", "timedatectl"));
         int64_t seconds = h->clock_skew / (int64_t) USEC_PER_SEC;
 
         if (h->clock_skew > CLOCK_AHEAD_MAX)
-                finding_add(e, h->address, NULL, "its clock is %" PRId64 " s ahead of this host's. %s", seconds,
-                            advice);
+                finding_add(e, h->address, NULL, "its clock is %" PRId64 " s ahead of this host's", seconds,
+                            advice_of(advice));
         if (h->clock_skew < -CLOCK_BEHIND_MAX)
                 finding_add(e, h->address, NULL,
                             "its clock is %" PRId64
-                            " s behind this host's, so new certificates would not be valid there yet. %s",
-                            -seconds, advice);
+                            " s behind this host's, so new certificates would not be valid there yet",
+                            -seconds, advice_of(advice));
 }
 
 void check_root_client(Examiner *e, const ViewHost *h) {
@@ -164,9 +161,8 @@ void check_root_client(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR,
                                 DH_CONFIG_PACKAGER);
         else
-                finding_command(f, h->address,
-                                "ssh root@%s tar -C %s -c root | tar -C %s -xp # or run dhetcd on that host instead",
-                                source ?: "MEMBER", DH_CLIENT_DIR, DH_CLIENT_DIR);
+                finding_command(f, h->address, "ssh root@%s tar -C %s -c root | tar -C %s -xp", source ?: "MEMBER",
+                                DH_CLIENT_DIR, DH_CLIENT_DIR, advise_text("or run dhetcd on that host instead"));
 }
 
 /* ---- DH_ADMIN_USER ---- */
@@ -207,7 +203,8 @@ void check_admin_differs(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL, "DH_ADMIN_USER is %s on that host, but %s on %s", there->name, here->name,
                         reference->address);
-        finding_command(f, h->address, "bash -xc 'source %s' # shows where the name comes from", DH_USERS_FILE);
+        finding_command(f, h->address, "bash -xc 'source %s'", DH_USERS_FILE,
+                        advise_text("shows where the name comes from"));
 }
 
 /* ---- jobs ---- */
@@ -268,8 +265,8 @@ void check_lock_unknown(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL, "job %s of %s, which does not answer, has locked this host (%s/lock.json)",
                         id, coordinator ?: "?", DHETCD_HOST_DIR);
-        finding_command(f, NULL, "dhetcd recover --takeover %s # if that host is permanently lost",
-                        shell_word(id, "JOB"));
+        finding_command(f, NULL, "dhetcd recover --takeover %s", shell_word(id, "JOB"),
+                        advise_text("if that host is permanently lost"));
 }
 
 static void report_jobs(Examiner *e, const ViewHost *h, const char *state, const char *other_state, const char *verb) {
@@ -298,7 +295,7 @@ void check_job_open(Examiner *e, const ViewHost *h) {
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why) {
         Finding *f = finding_add(e, host, what, "%s could not be checked: %s", what, why);
 
-        finding_command(f, NULL, "dhetcd doctor # once that cause is fixed");
+        finding_command(f, NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
         if (f)
                 finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
 }
@@ -314,7 +311,7 @@ void check_survey_failed(Examiner *e, const ViewHost *h) {
                 _cleanup_free_ Error *text = NULL;
 
                 if (command)
-                        text = error_new("%s. %s", *failure, advise_on(h->address, "Run", "%s", command));
+                        text = error_new("%s", *failure, advise_on(h->address, "Run", "%s", command));
                 add_unchecked(e, h->address, "some of its files and connections", text ?: PLAIN(*failure));
         }
 }

@@ -40,20 +40,20 @@ static void advise_on_lost_quorum(const View *v, Finding *f) {
         }
 
         if (!any_examined && own && own->facts.left_by)
-                finding_command(f, NULL, "dhetcd history # names the members; boot their hosts");
+                finding_command(f, NULL, "dhetcd history", advise_text("names the members; boot their hosts"));
         else if (survivor || !any_examined)
-                finding_command(f, survivor && !survivor->this_host ? survivor->address : NULL,
-                                "dhetcd rescue # only shows a plan; first try to start the members that do not answer");
+                finding_command(f, survivor && !survivor->this_host ? survivor->address : NULL, "dhetcd rescue",
+                                advise_text("only shows a plan; first try to start the members that do not answer"));
         else if (unknown)
-                finding_command(f, unknown,
-                                "journalctl -eu %s # this member's data cannot be examined, and may be intact",
-                                DH_ETCD_UNIT);
+                finding_command(f, unknown, "journalctl -eu %s", DH_ETCD_UNIT,
+                                advise_text("this member's data cannot be examined, and may be intact"));
         else if (backup)
-                finding_command(f, backup->this_host ? NULL : backup->address,
-                                "dhetcd restore %s # the newest backup; no host that answers has usable data",
-                                shell_word(backup->facts.backup.job, "BACKUP"));
+                finding_command(f, backup->this_host ? NULL : backup->address, "dhetcd restore %s",
+                                shell_word(backup->facts.backup.job, "BACKUP"),
+                                advise_text("the newest backup; no host that answers has usable data"));
         else
-                finding_command(f, NULL, "dhetcd restore FILE # no host that answers has usable data, or a backup");
+                finding_command(f, NULL, "dhetcd restore FILE",
+                                advise_text("no host that answers has usable data, or a backup"));
 }
 
 static bool is_only_stopped(const HostFacts *facts) {
@@ -92,16 +92,15 @@ void check_cluster_silent(Examiner *e) {
 
         f = finding_add(e, NULL, NULL, "%s", e->view->cluster.error ?: PLAIN("no member returns the member list"));
         if (any_has_expired(e->view))
-                finding_command(f, NULL, "dhetcd renew # the expired certificates come first");
+                finding_command(f, NULL, "dhetcd renew", advise_text("the expired certificates come first"));
         else if (view_login_is_refused(e->view))
-                finding_command(f, NULL,
-                                "cd %s && %s etcd unpackage-client # if the package has the passwords in use; "
-                                "otherwise copy client/root/password from another member",
-                                DH_SYSCONFIG_DIR, DH_CONFIG_PACKAGER);
+                finding_command(f, NULL, "cd %s && %s etcd unpackage-client", DH_SYSCONFIG_DIR, DH_CONFIG_PACKAGER,
+                                advise_text("if the package has the passwords in use; otherwise copy "
+                                            "client/root/password from another member"));
         else if (view_quorum_is_lost(e->view) && !can_be_started(e->view))
                 advise_on_lost_quorum(e->view, f);
         else
-                finding_command(f, NULL, "dhetcd cluster # shows what each member answers");
+                finding_command(f, NULL, "dhetcd cluster", advise_text("shows what each member answers"));
 }
 
 static void report_strangers(Examiner *e) {
@@ -121,11 +120,11 @@ static void report_strangers(Examiner *e) {
                                              : "the cluster of the first endpoint that answered",
                                 c->list->cluster_id);
                 if (c->id_is_own && has_address && !view_member_at(e->view, address))
-                        finding_command(f, address,
-                                        "systemctl disable --now %s # if this host's cluster is the current one",
-                                        DH_ETCD_UNIT);
+                        finding_command(f, address, "systemctl disable --now %s", DH_ETCD_UNIT,
+                                        advise_text("if this host's cluster is the current one"));
                 else
-                        finding_command(f, NULL, "dhetcd cluster # compare with the same command on each member");
+                        finding_command(f, NULL, "dhetcd cluster",
+                                        advise_text("compare with the same command on each member"));
         }
 }
 
@@ -145,7 +144,7 @@ static void report_impostors(Examiner *e) {
 
                 f = finding_add(e, member_address(m), NULL, "it answers for cluster %" PRIx64 " instead of %" PRIx64,
                                 m->status.cluster_id, expected);
-                finding_command(f, NULL, "dhetcd cluster # compare with the same command on each member");
+                finding_command(f, NULL, "dhetcd cluster", advise_text("compare with the same command on each member"));
         }
 }
 
@@ -188,11 +187,14 @@ void check_alarm(Examiner *e) {
 
         f = finding_add(e, NULL, NULL, "%s", text ?: PLAIN(e->view->cluster.alarms));
         if (!strstr(e->view->cluster.alarms, "CORRUPT"))
-                finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history, and clears the alarm");
+                finding_command(f, NULL, "dhetcd defrag --compact",
+                                advise_text("discards the keys' history, and clears the alarm"));
         else if (all_data_agrees(e->view))
-                finding_command(f, NULL, "%s alarm disarm # all voters have the same data now", DH_ETCDCTL);
+                finding_command(f, NULL, "%s alarm disarm", DH_ETCDCTL,
+                                advise_text("all voters have the same data now"));
         else
-                finding_command(f, NULL, "%s alarm list # once the cause is fixed: alarm disarm", DH_ETCDCTL);
+                finding_command(f, NULL, "%s alarm list", DH_ETCDCTL,
+                                advise_text("once the cause is fixed: alarm disarm"));
         finding_message(f, "%s", text ?: PLAIN(e->view->cluster.alarms));
 }
 
@@ -208,11 +210,11 @@ void check_removal_quorum(Examiner *e) {
                 healthy += member_works(m) && m->lag <= VOTER_LAG_MAX;
         }
         if (healthy < others / 2 + 1)
-                finding_add(e, NULL, NULL,
-                            "without %s the cluster would have %zu members, of which %zu are healthy and %zu are "
-                            "needed. Start the others first; %s",
-                            leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1,
-                            advise("see", "dhetcd cluster"));
+                finding_add(
+                        e, NULL, NULL,
+                        "without %s the cluster would have %zu members, of which %zu are healthy and %zu are needed",
+                        leaving ? member_label(leaving) : "the removed member", others, healthy, others / 2 + 1,
+                        advise_text("Start the others first"), advise("To list the members, run", "dhetcd cluster"));
 }
 
 /* ---- data ---- */
@@ -252,7 +254,8 @@ static void advise_backup_of_each(Examiner *e, Finding *f) {
                 return;
         }
 
-        finding_command(f, NULL, "%s # a backup of each side; compare the sides before you remove a member", line);
+        finding_command(f, NULL, "%s", line,
+                        advise_text("a backup of each side; compare the sides before you remove a member"));
 }
 
 void check_data(Examiner *e) {
@@ -288,8 +291,8 @@ void check_data_damaged(Examiner *e, const ViewMember *m, const HostFacts *facts
         f = finding_add(e, m->address, NULL, "etcd does not start: %s", failure ?: "?");
         if (e->view->cluster.source == LIST_OF_QUORUM && survivor)
                 finding_command(f, survivor->this_host ? NULL : survivor->address,
-                                "dhetcd replace --move-data-aside %s %s # it gets the others' data", m->address,
-                                m->address);
+                                "dhetcd replace --move-data-aside %s %s", m->address, m->address,
+                                advise_text("it gets the others' data"));
         else
                 advise_on_lost_quorum(e->view, f);
 }
@@ -335,7 +338,7 @@ static void advise_member_remove(const Examiner *e, Finding *f, const ViewMember
         if (e->view->cluster.source == LIST_OF_QUORUM)
                 finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id);
         else
-                finding_command(f, NULL, "dhetcd cluster # no member can be removed without a quorum");
+                finding_command(f, NULL, "dhetcd cluster", advise_text("no member can be removed without a quorum"));
 }
 
 void check_dead_learner(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -362,8 +365,8 @@ void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is running", m->id);
-        finding_command(f, NULL, "%s member promote %" PRIx64 " # or, if it has not caught up: member remove %" PRIx64,
-                        DH_ETCDCTL, m->id, m->id);
+        finding_command(f, NULL, "%s member promote %" PRIx64, DH_ETCDCTL, m->id,
+                        advise_text("or, if it has not caught up: member remove %" PRIx64, m->id));
 }
 
 /* A learner that the job has added and started has to answer for its clients and peers to be checked. */
@@ -387,27 +390,28 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
 
         /* A member that answers as itself is alive, and needs no replacement. */
         if (m->health == MEMBER_NO_LEADER) {
-                finding_message(f, "member %s is not healthy: it has no leader, as during an election. Try again. %s",
-                                m->address, advise("If it lasts, see", "dhetcd doctor"));
+                finding_message(f, "member %s is not healthy: it has no leader, as during an election", m->address,
+                                advise_text("Try again"), advise("If it lasts, run", "dhetcd doctor"));
                 return;
         }
         if (member_works(m)) {
-                finding_message(f, "member %s is not healthy: %s. %s", m->address, f->evidence,
-                                advise("See", "dhetcd doctor"));
+                finding_message(f, "member %s is not healthy: %s", m->address, f->evidence,
+                                advise("To diagnose the cluster, run", "dhetcd doctor"));
                 return;
         }
 
         /* The replacement of this member would be refused for the other dead one in turn. */
         if (leaving && leaving != m && !member_works(leaving)) {
-                finding_message(f, "member %s is not healthy either: %s. Only one dead member can be replaced. %s. %s",
-                                m->address, m->error ?: f->evidence, advise("See", "dhetcd doctor"),
+                finding_message(f, "member %s is not healthy either: %s. Only one dead member can be replaced",
+                                m->address, m->error ?: f->evidence,
+                                advise("To diagnose the cluster, run", "dhetcd doctor"),
                                 advise("If it is permanently lost, remove it first", "dhetcd remove %s", m->address));
                 return;
         }
 
-        finding_message(f, "member %s is not healthy: %s. %s. To put a new node in its place, use \"%s\". %s",
-                        m->address, m->error ?: f->evidence, advise("See", "dhetcd doctor"),
-                        advise(NULL, "dhetcd replace %s NEW", m->address),
+        finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence,
+                        advise("To diagnose the cluster, run", "dhetcd doctor"),
+                        advise("To put a new node in its place", "dhetcd replace %s NEW", m->address),
                         advise("If it is permanently lost", "dhetcd remove %s", m->address));
 }
 
@@ -477,10 +481,12 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                 finding_command(f, m->address, "%s && systemctl restart%s %s", command,
                                 e->view->cluster.source == LIST_OF_QUORUM ? "" : " --no-block", DH_ETCD_UNIT);
         else if (!facts && e->view->cluster.source != LIST_OF_QUORUM)
-                finding_command(f, m->address, "systemctl start %s # if that host is off, boot it first", DH_ETCD_UNIT);
+                finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT,
+                                advise_text("if that host is off, boot it first"));
         else if (!facts)
-                finding_command(f, NULL, "dhetcd remove %s # if that host is permanently lost; %s", m->address,
-                                advise("or, with a new host", "dhetcd replace %s NEW", m->address));
+                finding_command(f, NULL, "dhetcd remove %s", m->address,
+                                advise_text("if that host is permanently lost"),
+                                advise("Or, with a new host", "dhetcd replace %s NEW", m->address));
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
         else

@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "disk/add-timer.h"
 #include "disk/outbox.h"
 #include "inspect/unattended.h"
@@ -109,16 +110,16 @@ void check_backup_copies(Examiner *e) {
         if (copies > 0) {
                 f = finding_add(e, NULL, NULL, "backup %s has %u of the %u copies that Copies= asks for",
                                 shell_word(night->job, "?"), copies, wanted);
-                finding_command(f, NULL, "dhetcd backup --nightly # it says why a host gets no copy");
+                finding_command(f, NULL, "dhetcd backup --nightly", advise_text("it says why a host gets no copy"));
                 return;
         }
 
-        f = finding_add(e, NULL, NULL,
-                        "backup %s is only on %s. If the backups leave that host in another way, set Copies=0 in the "
-                        "section [backup] of its dhetcd.conf",
-                        shell_word(night ? night->job : holder->facts.backup.job, "?"), holder->address);
+        f = finding_add(e, NULL, NULL, "backup %s is only on %s",
+                        shell_word(night ? night->job : holder->facts.backup.job, "?"), holder->address,
+                        advise_text("If the backups leave that host in another way, set Copies=0 in the section "
+                                    "[backup] of its dhetcd.conf"));
         if (e->view->n_hosts > 1)
-                finding_command(f, NULL, "dhetcd backup --nightly # it says why a host gets no copy");
+                finding_command(f, NULL, "dhetcd backup --nightly", advise_text("it says why a host gets no copy"));
 }
 
 void check_keys_fell(Examiner *e) {
@@ -133,8 +134,8 @@ void check_keys_fell(Examiner *e) {
                         "the last nightly backup has %" PRId64
                         " keys, at most half as many as backup %s before it, which is kept",
                         night->keys, shell_word(night->fell_from, "?"));
-        finding_command(f, NULL, "dhetcd plan restore %s # if the keys were deleted by mistake",
-                        shell_word(night->fell_from, "JOB"));
+        finding_command(f, NULL, "dhetcd plan restore %s", shell_word(night->fell_from, "JOB"),
+                        advise_text("if the keys were deleted by mistake"));
 }
 
 void check_backup_complete(Examiner *e) {
@@ -146,7 +147,7 @@ void check_backup_complete(Examiner *e) {
 
         f = finding_add(e, NULL, NULL, "backup %s has etcd's data only, so it cannot be restored on reinstalled hosts",
                         shell_word(holder->facts.nights->last_night->job, "?"));
-        finding_command(f, NULL, "dhetcd backup --nightly # it says why the configuration is not saved");
+        finding_command(f, NULL, "dhetcd backup --nightly", advise_text("it says why the configuration is not saved"));
 }
 
 void check_second_job_host(Examiner *e) {
@@ -167,7 +168,7 @@ void check_second_job_host(Examiner *e) {
                         "no other member's host reaches all hosts by ssh; for example, %s does not reach %s. If this "
                         "host is lost, no job can replace it or restore a backup",
                         example->address, example->cannot_reach);
-        finding_command(f, example->address, "dhetcd doctor # it says what the login lacks");
+        finding_command(f, example->address, "dhetcd doctor", advise_text("it says what the login lacks"));
 }
 
 void check_notification_set(Examiner *e, const ViewHost *h) {
@@ -178,7 +179,7 @@ void check_notification_set(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL,
                         "a timer of dhetcd is enabled, but " NOTIFY_CONF " sets neither MAIL_TO= nor WEBHOOK=");
-        finding_command(f, h->address, "dhetcd doctor --test-notification # once one of them is set");
+        finding_command(f, h->address, "dhetcd doctor --test-notification", advise_text("once one of them is set"));
 }
 
 void check_notification_delivered(Examiner *e, const ViewHost *h) {
@@ -233,7 +234,8 @@ void check_schedule_missed(Examiner *e, const ViewHost *h) {
                         f = finding_add(e, h->address, node,
                                         "the addition of %s was not started on %s; job %s has the cause", node, s->date,
                                         shell_word(s->job, "?"));
-                        finding_command(f, h->address, "dhetcd unschedule %s # or schedule the addition again", node);
+                        finding_command(f, h->address, "dhetcd unschedule %s", node,
+                                        advise_text("or schedule the addition again"));
                 } else if (streq(s->state, "overdue")) {
                         f = finding_add(e, h->address, node, "the addition of %s was due on %s, and has no job", node,
                                         s->date);
@@ -287,7 +289,7 @@ void check_schedule_refused(Examiner *e, const ViewHost *h) {
                 if (h->this_host && s->refusal)
                         finding_command(finding_add(e, h->address, s->node, "%s would be refused now: %s",
                                                     s->description, s->refusal),
-                                        NULL, "dhetcd doctor # once that cause is fixed");
+                                        NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
 }
 
 void check_schedule_unknown(Examiner *e, const ViewHost *h) {
@@ -310,7 +312,8 @@ void check_schedule_leaves(Examiner *e, const ViewHost *h) {
 
                 f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s",
                                 SHORT(nodes ?: node), SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
-                finding_command(f, h->address, "dhetcd unschedule %s # and schedule it on a member that stays", node);
+                finding_command(f, h->address, "dhetcd unschedule %s", node,
+                                advise_text("and schedule it on a member that stays"));
         }
 }
 
@@ -343,7 +346,7 @@ void check_journal_persistent(Examiner *e, const ViewHost *h) {
 
         if (streq(why, "tmpfs")) {
                 f = finding_add(e, h->address, NULL, "/var/log/journal is on a file system in memory");
-                finding_command(f, h->address, "findmnt -T /var/log/journal # move it to a disk");
+                finding_command(f, h->address, "findmnt -T /var/log/journal", advise_text("move it to a disk"));
                 return;
         }
 

@@ -3,6 +3,7 @@
 /* Whether every pair of present and future voters can exchange full-sized packets, and accepts each other's
  * certificate. */
 
+#include "basic/advice.h"
 #include "basic/firewall.h"
 #include "inspect/rejection.h"
 #include "subjects.h"
@@ -54,9 +55,9 @@ void check_new_node_paths(Examiner *e, const ViewHost *h) {
                         continue;
 
                 finding_add(e, to->address, NULL,
-                            "port %u is unreachable from %s (%s), so etcd could not connect either. Open it in the "
-                            "firewalls between the two hosts. %s",
-                            port, h->address, peer->error, firewall_advise(to->address, to->facts.firewall, port));
+                            "port %u is unreachable from %s (%s), so etcd could not connect either", port, h->address,
+                            peer->error, advise_text("Open it in the firewalls between the two hosts"),
+                            firewall_advise(to->address, to->facts.firewall, port));
         }
 }
 
@@ -78,16 +79,14 @@ void check_peers(Examiner *e, const ViewHost *h) {
                 f = finding_add(e, h->address, peer->url, "its member cannot connect to the peer %s (%s)%s%s",
                                 peer->url, peer->error, rejection ? ". " : "", rejection);
                 if (rejection) {
-                        finding_command(f, h->address,
-                                        "ip route get %s # the peer certificate must have the address behind \"src\", "
-                                        "and the other member must trust its CA",
-                                        host_of_peer(e->view, peer, &port)->address);
+                        finding_command(f, h->address, "ip route get %s", host_of_peer(e->view, peer, &port)->address,
+                                        advise_text("the peer certificate must have the address behind \"src\", and "
+                                                    "the other member must trust its CA"));
                         continue;
                 }
 
-                finding_command(f, h->address,
-                                "journalctl -eu %s # check the firewalls and the MTU between the two, and the peer "
-                                "certificates and trusted-ca-file of both",
-                                DH_ETCD_UNIT);
+                finding_command(f, h->address, "journalctl -eu %s", DH_ETCD_UNIT,
+                                advise_text("check the firewalls and the MTU between the two, and the peer "
+                                            "certificates and trusted-ca-file of both"));
         }
 }

@@ -44,7 +44,7 @@ bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes) {
         return free_bytes >= 0;
 }
 
-Phrase *room_hint(const HostFacts *facts) {
+Advice *room_hint(const HostFacts *facts) {
         uint64_t bytes = room_set_aside(facts);
 
         if (bytes == 0)
@@ -52,11 +52,12 @@ Phrase *room_hint(const HostFacts *facts) {
 
         /* A stuck job's lock keeps "prune-data" out. */
         if (facts->lock.job)
-                return as_phrase(error_new(". Data that earlier jobs have set aside may be deleted by hand; %s",
-                                           advise("see", "dhetcd doctor")));
+                return advise("Data that earlier jobs have set aside may be deleted by hand. To list it, run",
+                              "dhetcd doctor");
 
-        return as_phrase(error_new(". Data that earlier jobs have set aside takes %" PRIu64 " MiB. %s", bytes / MIB,
-                                   advise("To list and delete it", "dhetcd prune-data")));
+        return advise(PURPOSE("Data that earlier jobs have set aside takes %" PRIu64 " MiB. To list and delete it",
+                              bytes / MIB),
+                      "dhetcd prune-data");
 }
 
 char *aside_to_text(const AsideFacts *folder) {
@@ -79,7 +80,7 @@ void check_set_aside(Examiner *e, const ViewHost *h) {
 
                 if (folder->bytes >= MIB || !path_is_below(folder->path, DISPLACED_DIR))
                         finding_command(finding_add(e, h->address, folder->path, "%s", text ?: folder->path), NULL,
-                                        "dhetcd prune-data # once it is no longer needed");
+                                        "dhetcd prune-data", advise_text("once it is no longer needed"));
         }
 }
 
@@ -97,7 +98,7 @@ void check_room_afterwards(Examiner *e, const ViewHost *h) {
         finding_add(e, h->address, NULL,
                     "the file system of %s has %" PRIu64
                     " MiB free, and with its WAL files the new data will grow to %" PRIu64
-                    " MiB. etcd stops when it runs out of room. %s",
+                    " MiB. etcd stops when it runs out of room",
                     facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB,
                     advise("Once the cluster works, delete the old data", "dhetcd prune-data"));
 }
@@ -119,12 +120,14 @@ void check_member_room(Examiner *e, const ViewMember *m, const HostFacts *facts)
                         " MiB for its WAL files and for its database to grow",
                         facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB);
         if (room_set_aside(facts) > 0)
-                finding_command(f, NULL, "dhetcd prune-data # lists the data that jobs have set aside, and asks");
+                finding_command(f, NULL, "dhetcd prune-data",
+                                advise_text("lists the data that jobs have set aside, and asks"));
         else
-                finding_command(f, m->address, "df -h %s # free some space%s",
-                                shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
-                                facts->state_with_data ? "; dhetcd's backups in " DHETCD_STATE_DIR " are on it too"
-                                                       : "");
+                finding_command(f, m->address, "df -h %s", shell_word(facts->data_directory.path, DH_ETCD_DATA_PARENT),
+                                advise_text("free some space%s", facts->state_with_data
+                                                                         ? "; dhetcd's backups in " DHETCD_STATE_DIR
+                                                                           " are on it too"
+                                                                         : ""));
 }
 
 void check_backup_room(Examiner *e, const ViewHost *h) {
@@ -143,18 +146,18 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
 
         if (free_bytes < needed)
                 finding_add(e, NULL, NULL,
-                            "this host: %s has %" PRIu64 " MiB free, and the backup needs %" PRIu64
-                            " MiB. Free some space on its file system; see \"%s\"%s",
-                            dir, free_bytes / MIB, needed / MIB, advise(NULL, "df -h %s", dir),
-                            with_data ? room_hint(&h->facts) : NULL);
+                            "this host: %s has %" PRIu64 " MiB free, and the backup needs %" PRIu64 " MiB", dir,
+                            free_bytes / MIB, needed / MIB, advise_text("Free some space on its file system"),
+                            advise("For details, run", "df -h %s", dir), with_data ? room_hint(&h->facts) : NULL);
         else if (with_data && has_data(&h->facts) && free_bytes < size + reserve)
                 finding_add(e, NULL, NULL,
                             "this host: %s is on the file system of etcd's data, which has %" PRIu64
                             " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
-                            " MiB that it needs for its WAL files and for its database to grow. Free some space, or "
-                            "remove the folders of old backups and keep fewer (KeepBackups= in dhetcd.conf); %s%s",
-                            dir, free_bytes / MIB, size / MIB, reserve / MIB, advise("see", "dhetcd backup --list"),
-                            room_hint(&h->facts));
+                            " MiB that it needs for its WAL files and for its database to grow",
+                            dir, free_bytes / MIB, size / MIB, reserve / MIB,
+                            advise_text("Free some space, or remove the folders of old backups and keep fewer "
+                                        "(KeepBackups= in dhetcd.conf)"),
+                            advise("To list the backups, run", "dhetcd backup --list"), room_hint(&h->facts));
 }
 
 /* A new node holds the database twice while it receives it. */
@@ -167,10 +170,11 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
 
         if (h->role == ROLE_JOINING && room_is_known(e, h, reported) && free_bytes < needed)
                 finding_add(e, h->address, NULL,
-                            "%" PRIu64 " MiB are free for etcd's data, and %" PRIu64
-                            " MiB are needed. Free some space on the file system of %s%s%s; %s",
-                            free_bytes / MIB, needed / MIB, DH_ETCD_DATA_PARENT, place.state ? "/" : "",
-                            place.state ? id : "", advise_on(h->address, "see", "df -h"));
+                            "%" PRIu64 " MiB are free for etcd's data, and %" PRIu64 " MiB are needed",
+                            free_bytes / MIB, needed / MIB,
+                            advise_text("Free some space on the file system of %s%s%s", DH_ETCD_DATA_PARENT,
+                                        place.state ? "/" : "", place.state ? id : ""),
+                            advise_on(h->address, "For details, run", "df -h"));
 }
 
 void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -183,12 +187,14 @@ void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         f = finding_add(e, m->address, NULL,
                         "the database has %" PRIu64 " MiB, and etcd refuses all writes at %" PRIu64 " MiB",
                         m->status.db_size / MIB, quota / MIB);
-        finding_command(f, NULL, "dhetcd defrag --compact # discards the keys' history; or raise quota-backend-bytes");
+        finding_command(f, NULL, "dhetcd defrag --compact",
+                        advise_text("discards the keys' history; or raise quota-backend-bytes"));
         if (f)
-                finding_message(f,
-                                "%s: %s. Shrink it with \"%s\", or raise quota-backend-bytes in %s on every member and "
-                                "restart them one at a time",
-                                m->address, f->evidence, advise(NULL, "dhetcd defrag --compact"), DH_ETCD_CONFIG);
+                finding_message(f, "%s: %s", m->address, f->evidence,
+                                advise("To shrink the database, run", "dhetcd defrag --compact"),
+                                advise_text("Alternatively, raise quota-backend-bytes in %s on every member and "
+                                            "restart them one at a time",
+                                            DH_ETCD_CONFIG));
 }
 
 void check_fragmentation(Examiner *e, const ViewMember *m, const HostFacts *facts) {

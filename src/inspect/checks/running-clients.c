@@ -2,6 +2,7 @@
 
 /* Whether Deephaven's running processes know the members. */
 
+#include "basic/advice.h"
 #include "inspect/running-clients.h"
 #include "subjects.h"
 
@@ -12,8 +13,8 @@ void check_clients_behind(Examiner *e) {
 
         for (size_t i = 0; (node = view_node(e->view, i)); i++)
                 if (node_clients_behind(e->view, node, &pool, &behind) > 0)
-                        finding_command(finding_add(e, node->host, NULL, "%s", behind.text), node->host,
-                                        "%s # at your next maintenance", behind.command);
+                        finding_command(finding_add(e, node->host, NULL, "%s", behind.text), node->host, "%s",
+                                        behind.command, advise_text("at your next maintenance"));
 }
 
 /* Returns the node that takes the place of the only voter, or NULL. No earlier restart tells a process of it. */
@@ -32,15 +33,14 @@ static void advise_on_cut_off(Examiner *e, Finding *f, const DeephavenFacts *nod
         if (!command)
                 e->out_of_memory = true;
         else if (successor && refuses)
-                finding_command(f, NULL,
-                                "dhetcd add %s # then restart them, and remove the old member; or add --force, and "
-                                "restart them afterwards",
-                                successor->address);
+                finding_command(f, NULL, "dhetcd add %s", successor->address,
+                                advise_text("then restart them, and remove the old member; or add --force, and restart "
+                                            "them afterwards"));
         else if (successor)
-                finding_command(f, node->host, "%s # after the job", command);
+                finding_command(f, node->host, "%s", command, advise_text("after the job"));
         else
-                finding_command(f, node->host, "%s%s", command,
-                                refuses ? " # or add --force, and restart them afterwards" : "");
+                finding_command(f, node->host, "%s", command,
+                                refuses ? advise_text("or add --force, and restart them afterwards") : NULL);
 }
 
 static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
@@ -121,5 +121,5 @@ void check_clients_at_risk(Examiner *e) {
         f = finding_add(e, NULL, NULL,
                         "not every node could be asked for Deephaven's processes. One that began before the remaining "
                         "members were added is cut off from etcd until it is restarted");
-        finding_command(f, NULL, DH_MONIT " status # on each node, shows the uptimes");
+        finding_command(f, NULL, DH_MONIT " status", advise_text("on each node, shows the uptimes"));
 }

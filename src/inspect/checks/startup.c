@@ -81,8 +81,8 @@ static Finding *find_in_journal(Examiner *e, const ViewHost *h, const char *text
 }
 
 void check_count_unequal(Examiner *e, const ViewHost *h) {
-        finding_command(find_in_journal(e, h, "member count is unequal"), h->address,
-                        "systemctl restart dh-etcd # once initial-cluster in %s has only the members", DH_ETCD_CONFIG);
+        finding_command(find_in_journal(e, h, "member count is unequal"), h->address, "systemctl restart dh-etcd",
+                        advise_text("once initial-cluster in %s has only the members", DH_ETCD_CONFIG));
 }
 
 void check_id_mismatch(Examiner *e, const ViewHost *h) {
@@ -100,16 +100,14 @@ void check_id_mismatch(Examiner *e, const ViewHost *h) {
 
         /* An old member has returned after a restore by hand. It cannot join a cluster that does not list it. */
         if (!m)
-                return finding_command(
-                        find_in_journal(e, h, "cluster ID mismatch"), h->address,
-                        "systemctl disable --now %s # if the cluster that does not list this host is the "
-                        "current one",
-                        DH_ETCD_UNIT);
+                return finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
+                                       "systemctl disable --now %s", DH_ETCD_UNIT,
+                                       advise_text("if the cluster that does not list this host is the current one"));
 
         /* The line may be about another host, and etcd lets no member that has once started join without its data. */
         if (m->health != MEMBER_NOT_STARTED)
-                return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL, "dhetcd cluster # %s",
-                                       advise("only if that host has another cluster's data",
+                return finding_command(find_in_journal(e, h, "cluster ID mismatch"), NULL, "dhetcd cluster",
+                                       advise("Only if that host has another cluster's data",
                                               "dhetcd replace --move-data-aside %s %s", h->address, h->address));
 
         finding_command(find_in_journal(e, h, "cluster ID mismatch"), h->address,
@@ -156,9 +154,9 @@ void check_data_owner(Examiner *e, const ViewHost *h) {
         f = finding_add(e, h->address, NULL, "%s, not to %s (%lld) and the group of DH_ADMIN_USER (%u)", wrong, user,
                         (long long) h->facts.etcd_uid, h->admin.gid);
         if (h->facts.unit.user_changed)
-                return finding_command(f, h->address,
-                                       "systemctl cat dh-etcd # etcd still runs as the former User=; change the "
-                                       "data's owner only while etcd is stopped");
+                return finding_command(f, h->address, "systemctl cat dh-etcd",
+                                       advise_text("etcd still runs as the former User=; change the data's owner only "
+                                                   "while etcd is stopped"));
 
         finding_command(f, h->address, "chown %s:%u %s; chown -R %s:%u %s", user, h->admin.gid, DH_ETCD_DATA_PARENT,
                         user, h->admin.gid, shell_word(h->facts.data_directory.path, "DATA-DIR"));
@@ -176,7 +174,7 @@ void check_unit_masked(Examiner *e, const ViewHost *h) {
         const char *file = h->facts.unit.unit_file_state ?: "";
 
         if (is_node(h) && (strncmp(file, "masked", strlen("masked")) == 0 || streq(h->facts.unit.load_state, "masked")))
-                finding_add(e, h->address, NULL, "%s is masked and cannot be started. %s", DH_ETCD_UNIT,
+                finding_add(e, h->address, NULL, "%s is masked and cannot be started", DH_ETCD_UNIT,
                             advise_on(h->address, "Run", "systemctl unmask%s %s",
                                       streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT));
 }
@@ -190,8 +188,9 @@ void check_start_blocked(Examiner *e, const ViewHost *h) {
         finding_command(
                 finding_add(
                         e, h->address, NULL,
-                        "a job that was unlocked before its end has left the start of " DH_ETCD_UNIT
-                        " blocked. Make sure that the data directory has the cluster's data before you lift the block"),
+                        "a job that was unlocked before its end has left the start of " DH_ETCD_UNIT " blocked",
+                        advise_text(
+                                "Make sure that the data directory has the cluster's data before you lift the block")),
                 h->address, "rm " START_BLOCK_PATH " && systemctl daemon-reload");
 }
 
@@ -238,12 +237,15 @@ void check_proxy(Examiner *e, const ViewHost *h) {
                 if (other == h || !is_node(other) || is_exempt(h->facts.proxy.exempt, other->address))
                         continue;
 
-                finding_add(e, h->address, NULL,
-                            "HTTPS_PROXY is set for %s, and NO_PROXY does not name %s, so etcd would connect to that "
-                            "member through the proxy. Add all members' addresses to NO_PROXY where the proxy is set "
-                            "(%s; /etc/systemd/system.conf)",
-                            DH_ETCD_UNIT, other->address,
-                            advise_on(h->address, "see", "systemctl show-environment; systemctl cat %s", DH_ETCD_UNIT));
+                finding_add(
+                        e, h->address, NULL,
+                        "HTTPS_PROXY is set for %s, and NO_PROXY does not name %s, so etcd would connect to that "
+                        "member through the proxy",
+                        DH_ETCD_UNIT, other->address,
+                        advise_text(
+                                "Add all members' addresses to NO_PROXY, in the unit or in /etc/systemd/system.conf"),
+                        advise_on(h->address, "To find where the proxy is set, run",
+                                  "systemctl show-environment; systemctl cat %s", DH_ETCD_UNIT));
                 return;
         }
 }
@@ -264,16 +266,14 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                 return;
 
         if (unit_is_active(&h->facts))
-                finding_add(e, h->address, NULL, "%s is already running. %s", DH_ETCD_UNIT,
+                finding_add(e, h->address, NULL, "%s is already running", DH_ETCD_UNIT,
                             advise_on(h->address, "To stop it, run", "systemctl stop %s", DH_ETCD_UNIT));
         else if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
         else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)
-                finding_add(e, h->address, NULL,
-                            "the data directory %s/%s is not empty, so etcd would not join (see Troubleshooting on the "
-                            "vendor's page). %s",
+                finding_add(e, h->address, NULL, "the data directory %s/%s is not empty, so etcd would not join",
                             DH_ETCD_DATA_PARENT, id,
-                            advise("Check that directory, or add the node with --move-data-aside",
+                            advise("Check that directory. To move it aside and add the node, run",
                                    "dhetcd add --move-data-aside %s", h->address));
 }
 
@@ -292,10 +292,8 @@ void check_other_etcd(Examiner *e, const ViewHost *h) {
         if (h->facts.other_etcd.running)
                 f = finding_add(e, h->address, NULL, "%s is enabled and running, and a port of etcd is in use", unit);
         else
-                f = finding_add(e, h->address, NULL,
-                                "%s is stopped, but enabled, so the next boot starts it. If it has ports of its own, "
-                                "start it now",
-                                unit);
+                f = finding_add(e, h->address, NULL, "%s is stopped, but enabled, so the next boot starts it", unit,
+                                advise_text("If it has ports of its own, start it now"));
         finding_command(f, h->address, "systemctl disable --now %s", unit);
 }
 
@@ -322,7 +320,7 @@ static uint16_t find_taken_port(const HostFacts *facts, const char *urls) {
         return 0;
 }
 
-static Phrase *advise_on_port(const ViewHost *h, uint16_t port) {
+static Advice *advise_on_port(const ViewHost *h, uint16_t port) {
         return advise_on(h->address, "To find the process, run", "ss -lptn 'sport = :%u'", port);
 }
 
@@ -342,8 +340,8 @@ static void check_copied_listeners(Examiner *e, const ViewHost *node) {
 
                 if (port != 0 && members_agree_on(e->view, key, value))
                         finding_add(e, node->address, NULL,
-                                    "port %u is already in use, and etcd needs it for the members' setting %s. %s",
-                                    port, key, advise_on_port(node, port));
+                                    "port %u is already in use, and etcd needs it for the members' setting %s", port,
+                                    key, advise_on_port(node, port));
         }
 }
 
@@ -354,7 +352,7 @@ void check_port_in_use(Examiner *e, const ViewHost *h) {
                 return;
 
         if (host_facts_listens(&h->facts, port))
-                finding_add(e, h->address, NULL, "port %u is already in use. %s", port, advise_on_port(h, port));
+                finding_add(e, h->address, NULL, "port %u is already in use", port, advise_on_port(h, port));
         else
                 check_copied_listeners(e, h);
 }
@@ -369,7 +367,7 @@ void check_next_boot(Examiner *e, const ViewHost *h) {
 
         if (h->role != ROLE_JOINING && unit_is_active(&h->facts) &&
             (streq(file, "disabled") || streq(file, "enabled-runtime")))
-                finding_add(e, h->address, NULL, "%s is running, but not enabled for the next boot. %s", DH_ETCD_UNIT,
+                finding_add(e, h->address, NULL, "%s is running, but not enabled for the next boot", DH_ETCD_UNIT,
                             advise_on(h->address, "Run", "systemctl enable %s", DH_ETCD_UNIT));
         if (h->facts.next_boot.data_in_memory)
                 finding_add(e, h->address, NULL,
@@ -381,10 +379,10 @@ void check_next_boot(Examiner *e, const ViewHost *h) {
                             "else mounts it, etcd does not find its data after the next boot",
                             SHORT(h->facts.next_boot.data_not_mounted));
         if (h->facts.next_boot.no_recovery)
-                finding_add(e, h->address, NULL,
-                            "dhetcd-recover.service is not enabled, so the next boot may not continue an interrupted "
-                            "job. %s",
-                            advise_on(h->address, "Run",
-                                      "systemctl unmask dhetcd-recover.service && systemctl enable "
-                                      "dhetcd-recover.service"));
+                finding_add(
+                        e, h->address, NULL,
+                        "dhetcd-recover.service is not enabled, so the next boot may not continue an interrupted job",
+                        advise_on(
+                                h->address, "Run",
+                                "systemctl unmask dhetcd-recover.service && systemctl enable dhetcd-recover.service"));
 }

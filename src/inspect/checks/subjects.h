@@ -63,7 +63,7 @@ MemberCheck check_member_room, check_quota, check_fragmentation;
 /* Adds a finding if a host could not tell its free space. */
 bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes);
 /* Returns the end of a message about room: what the host has set aside, and how to delete it; or NULL. */
-Phrase *room_hint(const HostFacts *facts);
+Advice *room_hint(const HostFacts *facts);
 char *aside_to_text(const AsideFacts *folder); /* its path, size, job and date; caller frees */
 
 /* startup.c */

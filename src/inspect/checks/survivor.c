@@ -52,18 +52,16 @@ static bool examine_config(Examiner *e, const ViewHost *h) {
         }
         if (address_from_url(facts->config.initial_advertise_peer_urls, address, &port) >= 0 &&
             !strv_contains(facts->addresses, address)) {
-                refuse(finding_add(
-                               e, h->address, NULL,
-                               "%s belongs to another host, or a link is down: %s is not an address of this one; %s",
-                               DH_ETCD_CONFIG, address, advise("see", "ip address")),
+                refuse(finding_add(e, h->address, NULL,
+                                   "%s belongs to another host, or a link is down: %s is not an address of this one",
+                                   DH_ETCD_CONFIG, address, advise("For details, run", "ip address")),
                        h, -EUCLEAN);
                 return false;
         }
         if (facts->config.force_new_cluster)
                 refuse(finding_add(e, h->address, NULL,
-                                   "%s already has force-new-cluster: true, so somebody has started a rescue by hand. "
-                                   "Remove that line",
-                                   DH_ETCD_CONFIG),
+                                   "%s already has force-new-cluster: true, so somebody has started a rescue by hand",
+                                   DH_ETCD_CONFIG, advise_text("Remove that line")),
                        h, -EUCLEAN);
         return true;
 }
@@ -78,7 +76,7 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
                               shell_word(facts->unit.user, "ETCD-USER"), shell_word(facts->config.wal_dir, "WAL-DIR"),
                               shell_word(facts->data_directory.path, "DATA-DIR"));
 
-        refuse(finding_add(e, h->address, NULL, "%s has wal-dir: %s, which a rollback could not restore. %s",
+        refuse(finding_add(e, h->address, NULL, "%s has wal-dir: %s, which a rollback could not restore",
                            DH_ETCD_CONFIG, facts->config.wal_dir,
                            advise_on(h->this_host ? NULL : h->address, "To keep the WAL in the data directory, run",
                                      "systemctl stop dh-etcd%s && sed -i '/^wal-dir:/d' %s%s", copy ?: "",
@@ -96,12 +94,12 @@ static void examine_data(Examiner *e, const ViewHost *h) {
                 refuse(finding_add(e, h->address, NULL, "%s", facts->data_directory.refused), h, -EACCES);
         else if (keeps_data && !host_facts_data_is_known(facts))
                 refuse(finding_add(e, h->address, NULL,
-                                   "the data directory %s of this member cannot be read, and its data may be intact. "
-                                   "Check that its file system is mounted; %s",
-                                   path, advise("see", "ls -lL %s", shell_word(path, "DATA-DIR"))),
+                                   "the data directory %s of this member cannot be read, and its data may be intact",
+                                   path, advise_text("Check that its file system is mounted"),
+                                   advise("For details, run", "ls -lL %s", shell_word(path, "DATA-DIR"))),
                        h, -EIO);
         else if (keeps_data && !streq(facts->data_directory.state, "in-use"))
-                refuse(finding_add(e, h->address, NULL, "the data directory %s of this member is %s. %s", path,
+                refuse(finding_add(e, h->address, NULL, "the data directory %s of this member is %s", path,
                                    facts->data_directory.state ?: "unknown",
                                    advise("Only a backup can help", "dhetcd rescue --from-snapshot=JOB")),
                        h, -ENOENT);
@@ -109,9 +107,9 @@ static void examine_data(Examiner *e, const ViewHost *h) {
                 refuse_wal_dir(e, h);
         else if (keeps_data && facts->data_directory.link)
                 refuse(finding_add(e, h->address, NULL,
-                                   "%s/%s is a symbolic link, whose target a rescue could not restore. Stop %s, and "
-                                   "replace the link with its target",
-                                   path, facts->data_directory.link, DH_ETCD_UNIT),
+                                   "%s/%s is a symbolic link, whose target a rescue could not restore", path,
+                                   facts->data_directory.link,
+                                   advise_text("Stop %s, and replace the link with its target", DH_ETCD_UNIT)),
                        h, -EUCLEAN);
 }
 
@@ -125,7 +123,7 @@ void check_survivor(Examiner *e, const ViewHost *h) {
                 refuse(finding_add(e, h->address, NULL, "this host is not a member: %s does not exist", DH_ETCD_UNIT),
                        h, -ENOENT);
         else if (job && e->moment == MOMENT_RESCUE && !streq(job, e->view->job.replaces))
-                refuse(finding_add(e, h->address, NULL, "job %s has locked this host. %s", job,
+                refuse(finding_add(e, h->address, NULL, "job %s has locked this host", job,
                                    advise("To end that job with the rescue", "dhetcd rescue %s", job)),
                        h, -EBUSY);
         else
@@ -162,14 +160,14 @@ void check_quorum_is_lost(Examiner *e) {
         if (v->cluster.source == LIST_NONE && !v->cluster.assumed)
                 return refuse(finding_add(e, NULL, NULL,
                                           "whether the quorum is lost could not be checked: neither etcd nor "
-                                          "initial-cluster tells who the members are; %s",
-                                          advise("see", "dhetcd doctor")),
+                                          "initial-cluster tells who the members are",
+                                          advise("To diagnose the cluster, run", "dhetcd doctor")),
                               NULL, -ENODATA);
 
-        refuse(finding_add(e, NULL, NULL, "%s: %zu of %zu members answer. A rescue would only lose data; %s",
+        refuse(finding_add(e, NULL, NULL, "%s: %zu of %zu members answer. A rescue would only lose data",
                            v->cluster.source == LIST_OF_QUORUM ? "the cluster has its quorum"
                                                                : "the quorum is not lost, and will return by itself",
-                           view_voters_alive(v), view_voters(v), advise("see", "dhetcd cluster")),
+                           view_voters_alive(v), view_voters(v), advise("To list the members, run", "dhetcd cluster")),
                NULL, -EINVAL);
 }
 
@@ -207,7 +205,7 @@ void check_room_beside_data(Examiner *e, const ViewHost *h) {
 
         if (room_is_known(e, h, facts->data_directory.free_bytes) && free_bytes < needed)
                 refuse(finding_add(e, h->address, NULL,
-                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed%s",
+                                   "the disk of %s has %" PRIu64 " MiB free, and %" PRIu64 " MiB are needed",
                                    facts->data_directory.path ?: DH_ETCD_DATA_PARENT, free_bytes / MIB, needed / MIB,
                                    room_hint(facts)),
                        h, -ENOSPC);

@@ -3,6 +3,7 @@
 /* Whether a member's trusted-ca-files verify those who connect to it. A running etcd trusts what the files had at its
  * start, so no connection shows that they have lost a CA. */
 
+#include "basic/advice.h"
 #include "basic/certificates.h"
 #include "subjects.h"
 
@@ -16,9 +17,8 @@ static Finding *report(Examiner *e, const ViewHost *h, const char *subject, cons
                                  "the trusted-ca-file of %s-transport-security does not verify the certificate of %s",
                                  port, whose);
 
-        finding_command(f, h->address,
-                        "grep trusted-ca-file %s # append the CA of that certificate before etcd restarts",
-                        DH_ETCD_CONFIG);
+        finding_command(f, h->address, "grep trusted-ca-file %s", DH_ETCD_CONFIG,
+                        advise_text("append the CA of that certificate before etcd restarts"));
         return f;
 }
 

@@ -2,6 +2,7 @@
 
 /* Whether the package and cluster.cnf name the members that exist. The vendor's installer goes by them. */
 
+#include "basic/advice.h"
 #include "deephaven/cnf/cluster-cnf.h"
 #include "subjects.h"
 
@@ -25,9 +26,8 @@ static bool is_host_of_member(const View *v, const ViewHost *h) {
 static void report_package(Examiner *e, const ViewHost *h, const char *what, const char *address) {
         Finding *f = finding_add(e, h->address, address, "the client folders in %s %s %s", DH_PACKAGE, what, address);
 
-        finding_command(f, h->address,
-                        "tar -tzf %s # do not unpack clients from it until the installer has generated a new one",
-                        DH_PACKAGE);
+        finding_command(f, h->address, "tar -tzf %s", DH_PACKAGE,
+                        advise_text("do not unpack clients from it until the installer has generated a new one"));
 }
 
 /* An endpoint with a name may stand for any member. */

@@ -2,6 +2,7 @@
 
 /* The versions of etcd on members and new nodes. */
 
+#include "basic/advice.h"
 #include "inspect/hazards.h"
 #include "subjects.h"
 
@@ -76,9 +77,8 @@ void check_patch_levels(Examiner *e) {
 
 void check_version_too_old(Examiner *e, const ViewMember *m, const HostFacts *facts) {
         if (version_of(m) && strverscmp(version_of(m), LEARNERS_SINCE) < 0)
-                finding_add(e, m->address, NULL,
-                            "it runs etcd %s, which has no learners; upgrade the members to %s or later first",
-                            version_of(m), LEARNERS_SINCE);
+                finding_add(e, m->address, NULL, "it runs etcd %s, which has no learners", version_of(m),
+                            advise_text("Upgrade the members to %s or later first", LEARNERS_SINCE));
 }
 
 /* Returns the first version of a member that stays, or of a new node, that has the trait; NULL if none has. */
@@ -94,8 +94,8 @@ static const char *find_version(const View *v, bool (*has_trait)(const char *ver
 }
 
 static void advise_upgrade(Finding *f, const char *version) {
-        finding_command(f, NULL, "etcd --version # upgrade every node to %s or later",
-                        version_first_consistent(version));
+        finding_command(f, NULL, "etcd --version",
+                        advise_text("upgrade every node to %s or later", version_first_consistent(version)));
 }
 
 void check_version_drops_writes(Examiner *e) {
@@ -165,7 +165,8 @@ static void check_untested(Examiner *e, bool minor) {
 
         finding_command(finding_add(e, host, NULL, "etcd %s is newer than %s, the newest that dhetcd is tested with",
                                     newest, known),
-                        NULL, "dhetcd --version # look for a newer release, or try this etcd in dhetcd's lab");
+                        NULL, "dhetcd --version",
+                        advise_text("look for a newer release, or try this etcd in dhetcd's lab"));
 }
 
 void check_untested_minor_version(Examiner *e) {
@@ -192,6 +193,6 @@ void check_version_hazards(Examiner *e) {
 
         version_hazards(version_of(usual), texts, /* avoided= */ NULL);
         json_array_foreach (texts, i, text)
-                finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL,
-                                "etcd --version # nothing to do now; upgrade etcd when possible");
+                finding_command(finding_add(e, NULL, NULL, "%s", json_string_value(text)), NULL, "etcd --version",
+                                advise_text("nothing to do now; upgrade etcd when possible"));
 }

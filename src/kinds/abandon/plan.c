@@ -81,15 +81,15 @@ static int refuse_without_split(const Peer *named, Error **reterr) {
         char *const *rivals = named->status.state.rivals;
 
         if (!peer_answers(named))
-                return fail(reterr, -EHOSTUNREACH, "%s is not known to be on the other side of a split (%s); %s",
+                return fail(reterr, -EHOSTUNREACH, "%s is not known to be on the other side of a split (%s)",
                             named->address,
                             named->status.damage ? PLAIN(named->status.damage) : CAUSE(named->why, named->error),
-                            advise("see", "dhetcd doctor"));
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         if (strv_length(rivals) > 0)
-                return fail(reterr, -EHOSTUNREACH, "the side that would stay does not answer. %s",
+                return fail(reterr, -EHOSTUNREACH, "the side that would stay does not answer",
                             advise_on(rivals[0], "Once it is up, run", "dhetcd abandon %s", named->address));
-        return fail(reterr, -EINVAL, "%s is not a member of either side of a split cluster; %s", named->address,
-                    advise("see", "dhetcd doctor"));
+        return fail(reterr, -EINVAL, "%s is not a member of either side of a split cluster", named->address,
+                    advise("To diagnose the cluster, run", "dhetcd doctor"));
 }
 
 /* Returns whether the peer is on the abandoned side. An unreachable host that both sides name belongs to the side that
@@ -128,13 +128,13 @@ static int check_keeper(Peer *keeper, Error **reterr) {
                 return r;
 
         if (history_state_keeps_lock(&keeper->facts.history.state, keeper->facts.lock.job))
-                return fail(reterr, -EBUSY, "%s cannot end job %s, and keeps its lock. %s", keeper->address,
+                return fail(reterr, -EBUSY, "%s cannot end job %s, and keeps its lock", keeper->address,
                             SHORT(keeper->facts.lock.job),
                             advise_on(keeper->address, "To drop the lock, run",
                                       "busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s %s",
                                       shell_word(keeper->facts.lock.job, "JOB")));
         if (keeper->facts.lock.job)
-                return fail(reterr, -EBUSY, "job %s has locked the side that stays. %s", SHORT(keeper->facts.lock.job),
+                return fail(reterr, -EBUSY, "job %s has locked the side that stays", SHORT(keeper->facts.lock.job),
                             advise_on(keeper->facts.lock.coordinator, "To end it first, run", "dhetcd recover %s",
                                       shell_word(keeper->facts.lock.job, "JOB")));
         return 0;
@@ -171,7 +171,7 @@ static int plan_to_forget(Work *w, Exchange *x, const Peer *named, Error **reter
         if (peer_answers(named) && peer_belongs_to(named, &keeper->history) && !verdict_ends_order(named->verdict))
                 return refuse_without_split(named, reterr);
         if (host->member)
-                return fail(reterr, -EINVAL, "%s is still a member. %s", named->address,
+                return fail(reterr, -EINVAL, "%s is still a member", named->address,
                             advise("If it will never return, run", "dhetcd remove %s", named->address));
 
         r = check_keeper(keeper, reterr);
@@ -371,8 +371,8 @@ static int check_stopped(const Peer *p, Error **reterr) {
 
         if (!streq(facts.unit.active_state, "inactive") || facts.lock.job || facts.history.state.behind > 0 ||
             !facts.left_by)
-                return fail(reterr, -EAGAIN, "%s has not left its side yet; %s", p->address,
-                            advise_on(p->address, "see", "journalctl -u " HISTORY_UNIT));
+                return fail(reterr, -EAGAIN, "%s has not left its side yet", p->address,
+                            advise_on(p->address, "For details, run", "journalctl -u " HISTORY_UNIT));
         return 0;
 }
 
@@ -493,7 +493,7 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
                 if (s->result < 0)
                         work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
                                    "A member of the side that stays does not serve: %s. See: dhetcd doctor",
-                                   error_text(s->why, s->result));
+                                   CAUSE(s->why, s->result));
                 free(s->why);
         }
 }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "inspect/hazards.h"
@@ -86,10 +87,12 @@ int learner_check_writes(Work *w, Error **reterr) {
                 return r;
 
         if (probe.at_learner != probe.at_leader)
-                return fail(reterr, -EUCLEAN,
-                            "the learner on %s has dropped writes while it joined (etcd#14571), and is not promoted: "
-                            "it has revision %" PRId64 " where the leader has %" PRId64
-                            ". Upgrade etcd to 3.4.22 or 3.5.6 or later, or add the node while no client writes",
-                            work_node(w)->address, probe.at_learner, probe.at_leader);
+                return fail(
+                        reterr, -EUCLEAN,
+                        "the learner on %s has dropped writes while it joined (etcd#14571), and is not promoted: it "
+                        "has revision %" PRId64 " where the leader has %" PRId64,
+                        work_node(w)->address, probe.at_learner, probe.at_leader,
+                        advise_text(
+                                "Upgrade etcd to 3.4.22 or 3.5.6 or later, or add the node while no client writes"));
         return 0;
 }

@@ -62,14 +62,13 @@ int preflight_check_network(Work *w, Error **reterr) {
                 /* Without a better address, a NAT may be giving the connection the right source. */
                 STRV_FOREACH (address, h->facts.addresses)
                         if (!why && is_seen_as(*address, own->address))
-                                why = error_new(
-                                        "%s is not on the members' network: this host reaches it from %s, which "
-                                        "its peer certificate lacks. That host's address for etcd is %s. %s",
-                                        h->address, source, *address,
-                                        advise("To keep ssh on the other one, run",
-                                               "printf '[ssh]\\nHostName=%s %s\\n' >>" CONFIG_DIR "/" CONFIG_DROPIN_DIR
-                                               "/host-names.conf",
-                                               *address, h->address));
+                                why = error_new("%s is not on the members' network: this host reaches it from %s, "
+                                                "which its peer certificate lacks. That host's address for etcd is %s",
+                                                h->address, source, *address,
+                                                advise("To keep ssh on the other one, run",
+                                                       "printf '[ssh]\\nHostName=%s %s\\n' >>" CONFIG_DIR
+                                                       "/" CONFIG_DROPIN_DIR "/host-names.conf",
+                                                       *address, h->address));
                 if (why)
                         r = fail_also(reterr, r, -EADDRNOTAVAIL, why);
         }

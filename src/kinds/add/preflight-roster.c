@@ -39,7 +39,8 @@ static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, 
         r = work_add_host(w, node, name, number, peer_url, client_url, 0, &h);
         if (r < 0)
                 return r;
-        return h->this_host ? fail(reterr, -EINVAL, "%s is this host's own address. Start the job on a member", node)
+        return h->this_host ? fail(reterr, -EINVAL, "%s is this host's own address", node,
+                                   advise_text("Start the job on a member"))
                             : 0;
 }
 
@@ -68,8 +69,9 @@ int preflight_plan_hosts(Work *w, const EtcdMembers *members, Error **reterr) {
                         return r;
         }
         if (planned != members->n)
-                return fail(reterr, -EUCLEAN, "two members have the same node number in their names; %s. %s",
-                            advise("see", "dhetcd cluster"), advise("Replace one", "dhetcd replace OLD NEW"));
+                return fail(reterr, -EUCLEAN, "two members have the same node number in their names",
+                            advise("To list the members, run", "dhetcd cluster"),
+                            advise("Replace one", "dhetcd replace OLD NEW"));
         return 0;
 }
 
@@ -89,8 +91,9 @@ static int query_awaited(Work *w, void *userdata, Error **reterr) {
         if (r < 0)
                 return r;
         if (!member_works(m))
-                return fail(reterr, -EHOSTDOWN, "'%s' is already a member of the cluster, but is not healthy (%s); %s",
-                            m->name, m->error ?: PLAIN("it has no leader"), advise("see", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "'%s' is already a member of the cluster, but is not healthy (%s)",
+                            m->name, m->error ?: PLAIN("it has no leader"),
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 
@@ -180,11 +183,10 @@ static int refuse_former_members(const Work *w, Error **reterr) {
                         const EntryHost *host = entry_find_host(&entry, *node);
 
                         if (host && (host->member || (host->left_by && !entry.back && streq(host->left_by, entry.job))))
-                                return fail(
-                                        reterr, -EINVAL,
-                                        "%s was removed from the cluster, so its timer does not add it again. %s. %s",
-                                        *node, advise("To stop the timer", "dhetcd unschedule %s", *node),
-                                        advise("To add the node anyway", "systemctl start dhetcd-add@%s", *node));
+                                return fail(reterr, -EINVAL,
+                                            "%s was removed from the cluster, so its timer does not add it again",
+                                            *node, advise("To stop the timer", "dhetcd unschedule %s", *node),
+                                            advise("To add the node anyway", "systemctl start dhetcd-add@%s", *node));
                 }
         }
         return 0;
@@ -197,13 +199,14 @@ static int plan_without_old(Work *w, View *v, Error **reterr) {
 
         r = find_present(w, v, reterr);
         if (r == -EHOSTDOWN)
-                return fail(reterr, r, "%s is not a member of the cluster (%s): %s", w->request->old,
-                            advise("the order is", "dhetcd replace OLD NEW"), CAUSE(reterr ? *reterr : NULL, r));
+                return fail(reterr, r, "%s is not a member of the cluster: %s", w->request->old,
+                            CAUSE(reterr ? *reterr : NULL, r),
+                            advise("The old member comes first", "dhetcd replace OLD NEW"));
         if (r < 0)
                 return r;
         if (!w->needless)
-                return fail(reterr, -ENOENT, "%s is not a member of the cluster; %s", w->request->old,
-                            advise(PURPOSE("to add %s", w->request->nodes[0]), "dhetcd add %s", w->request->nodes[0]));
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
+                            advise(PURPOSE("To add %s", w->request->nodes[0]), "dhetcd add %s", w->request->nodes[0]));
         return 0;
 }
 
@@ -243,9 +246,9 @@ static int plan_expired(Work *w, View *v, const EtcdMember *old, Error **reterr)
                 return plan_as_dead(w, old, "has an expired certificate");
 
         if (view_voters(v) < 3)
-                return fail(reterr, -EKEYEXPIRED, "%s has an expired certificate, and the quorum needs it. %s",
+                return fail(reterr, -EKEYEXPIRED, "%s has an expired certificate, and the quorum needs it",
                             w->request->old, advise("Run", "dhetcd renew"));
-        return fail(reterr, -EKEYEXPIRED, "%s has an expired certificate, and is the leader. %s", w->request->old,
+        return fail(reterr, -EKEYEXPIRED, "%s has an expired certificate, and is the leader", w->request->old,
                     advise_on(w->request->old, "To have another one elected, run", "systemctl stop " DH_ETCD_UNIT));
 }
 
@@ -291,7 +294,8 @@ static int plan_living(Work *w, const EtcdMembers *members, Error **reterr) {
                 if (!work_find_member(w, members->items[i].id))
                         living.items[living.n++] = members->items[i];
         if (living.n == 0)
-                return fail(reterr, -EHOSTDOWN, "the only member is dead; %s", advise("see", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "the only member is dead",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
 
         return preflight_plan_hosts(w, &living, reterr);
 }

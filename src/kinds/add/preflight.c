@@ -6,6 +6,7 @@
 #include "preflight.h"
 
 #include "add.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
@@ -22,10 +23,8 @@ static int check_parity(Work *w, Error **reterr) {
         if (final % 2 == 1)
                 return 0;
         if (w->config->require_odd || OPTIONS(w, add_options).require_odd)
-                return fail(
-                        reterr, -EINVAL,
-                        "the job would leave %zu members, and require-odd is set. Add one node more or one node fewer",
-                        final);
+                return fail(reterr, -EINVAL, "the job would leave %zu members, and require-odd is set", final,
+                            advise_text("Add one node more or one node fewer"));
         work_event(
                 w, EVENT_EVEN_MEMBERS, LOG_WARNING, NULL,
                 "The job leaves %zu members, an even number: the cluster tolerates no more failures than with %zu%s.",

@@ -36,11 +36,12 @@ static int explain_by_members(Work *w, const Host *node, int error, Error **rete
 
                 rejection = rejection_describe(h->address, journal, node->address, &node->facts, &(View){});
                 if (rejection)
-                        return fail(reterr, error,
-                                    "a member rejects the new node. %s. A peer certificate must have the "
-                                    "address from which its host connects; %s. The node's own failure: %s",
-                                    rejection, advise_on(node->address, "see", "ip route get %s", h->address),
-                                    CAUSE(reterr ? *reterr : NULL, error));
+                        return fail(reterr, error, "a member rejects the new node. %s. The node's own failure: %s",
+                                    rejection, CAUSE(reterr ? *reterr : NULL, error),
+                                    advise_on(node->address,
+                                              "A peer certificate must contain the address from which its host "
+                                              "connects. To find that address, run",
+                                              "ip route get %s", h->address));
         }
         return error;
 }
@@ -62,9 +63,9 @@ int start_check_unit(Work *w, Host *new, Error **reterr) {
         if (r < 0)
                 return r;
         if (!streq(new->facts.unit.active_state, "active"))
-                return fail(reterr, -EHOSTDOWN, "%s: %s is %s, not active. %s", new->address, DH_ETCD_UNIT,
+                return fail(reterr, -EHOSTDOWN, "%s: %s is %s, not active", new->address, DH_ETCD_UNIT,
                             new->facts.unit.active_state ?: "unknown",
-                            advise_on(new->address, "See", "journalctl -u %s", DH_ETCD_UNIT));
+                            advise_on(new->address, "For details, run", "journalctl -u %s", DH_ETCD_UNIT));
         if (!streq(new->facts.unit.unit_file_state, "enabled"))
                 return fail(reterr, -EUCLEAN, "%s: %s is not enabled, so it would not start at boot", new->address,
                             DH_ETCD_UNIT);

@@ -7,6 +7,7 @@
 #include "trust-new-ca.h"
 
 #include "add.h"
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
@@ -262,10 +263,9 @@ static int prove_trust(Work *w, Error **reterr) {
                         return r;
                 if (lacks_any(&lacking))
                         return fail(reterr, -EUCLEAN,
-                                    "%s: the trusted-ca-file of %s lacks the new CA that the job has added. Stop the "
-                                    "process that rewrites that file, and start the job again",
-                                    h->address,
-                                    lacking.peers.n > 0 ? "peer-transport-security" : "client-transport-security");
+                                    "%s: the trusted-ca-file of %s lacks the new CA that the job has added", h->address,
+                                    lacking.peers.n > 0 ? "peer-transport-security" : "client-transport-security",
+                                    advise_text("Stop the process that rewrites that file, and start the job again"));
         }
         return 0;
 }

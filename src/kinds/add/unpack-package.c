@@ -107,8 +107,8 @@ static int unpack_apply(void *world, Error **reterr) {
                 return 0;
 
         if (!source)
-                return fail(reterr, -EUCLEAN, "no member's %s can be read; %s", DH_ETCD_CONFIG,
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -EUCLEAN, "no member's %s can be read", DH_ETCD_CONFIG,
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
 
         r = host_settings(source->client, w->job, CALL_TIMEOUT, &settings, reterr);
         if (r < 0)

@@ -237,7 +237,7 @@ static int night_prune_apply(void *world, Error **reterr) {
                         return r;
                 if (r < 0)
                         work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "Old backups were not pruned: %s",
-                                   error_text(why, r));
+                                   CAUSE(why, r));
         }
         return summarize_night(w, n, reterr);
 }
@@ -388,7 +388,7 @@ static int night_copy_apply(void *world, Error **reterr) {
                         return r;
                 if (r < 0)
                         work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                                   "The backup was not copied to a host: %s", error_text(why, r));
+                                   "The backup was not copied to a host: %s", CAUSE(why, r));
                 else if (strv_append(&n->copies, h->address) < 0)
                         return -ENOMEM;
         }

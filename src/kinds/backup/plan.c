@@ -61,7 +61,7 @@ static int leave_out_silent(Work *w, Examined *x, Error **reterr) {
                 host_set_lost(h, h->member_down);
                 if (!member_answers(m))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
-                                   error_text(m->error, -EHOSTDOWN));
+                                   CAUSE(m->error, -EHOSTDOWN));
         }
         return work_set_voters(w);
 }

@@ -73,8 +73,8 @@ Error *compact_missing(Work *w) {
         if (revision == 0)
                 return NULL;
         return error_new("the compaction of the history before revision %" PRId64
-                         " cannot be undone. The job's backup has that history; %s",
-                         revision, advise("see", "dhetcd show %s", w->job));
+                         " cannot be undone. The job's backup has that history",
+                         revision, advise("For details, run", "dhetcd show %s", w->job));
 }
 
 static void compact_foresee(void *world, StepForecast *f) {

@@ -41,22 +41,21 @@ static int find_cause(const Work *w, const View *v, Error **ret) {
                         continue;
                 if (!member_works(m) && has_alarm(v, m->id)) {
                         *ret = error_new(
-                                "%s raised the alarm, and does not answer. Bring it back, or remove it from the "
-                                "cluster with \"%s\"; %s",
-                                h->address, advise(NULL, "dhetcd remove %s", h->address),
-                                advise("then run", "dhetcd defrag"));
+                                "%s raised the alarm, and does not answer", h->address,
+                                advise("Bring it back, or remove it from the cluster", "dhetcd remove %s", h->address),
+                                advise("Then run", "dhetcd defrag"));
                         return 1;
                 }
 
                 quota = member_quota(m, &h->facts);
                 if (member_works(m) && !fits_quota(m->status.db_size, quota)) {
                         *ret = error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
-                                         " MiB. %s: %s",
+                                         " MiB",
                                          h->address, m->status.db_size / MIB, quota / MIB,
-                                         OPTIONS(w, defrag_options).compact
-                                                 ? "Delete keys, or raise quota-backend-bytes; then run"
-                                                 : "Discard the keys' history too",
-                                         advise(NULL, "dhetcd defrag --compact"));
+                                         advise(OPTIONS(w, defrag_options).compact
+                                                        ? "Delete keys, or raise quota-backend-bytes; then run"
+                                                        : "Discard the keys' history too",
+                                                "dhetcd defrag --compact"));
                         return 1;
                 }
         }

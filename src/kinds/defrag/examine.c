@@ -32,12 +32,12 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
                 if (member_works(m) && m->lag <= VOTER_LAG_MAX)
                         continue;
                 if (member_answers(m))
-                        return fail(reterr, -EHOSTDOWN, "member %s does not keep up with the leader; %s", h->address,
-                                    advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EHOSTDOWN, "member %s does not keep up with the leader", h->address,
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
                 if (h->this_host)
-                        return fail(reterr, -EHOSTDOWN,
-                                    "this host's member does not answer: %s. Run the command on another member, or %s",
-                                    m->error, advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EHOSTDOWN, "this host's member does not answer: %s", m->error,
+                                    advise_text("Run the command on another member"),
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
                 host_set_lost(h, true);
                 h->spared = true;
         }
@@ -63,16 +63,16 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
         if (h->this_host && h->facts.state_with_data)
                 needed += m->status.db_size; /* the backup */
         if (free_bytes < 0)
-                return fail(reterr, -ENODATA, "%s: the free disk space could not be checked; %s", h->address,
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -ENODATA, "%s: the free disk space could not be checked", h->address,
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         if ((uint64_t) free_bytes >= needed)
                 return 0;
 
         return fail(reterr, -ENOSPC,
                     "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
-                    " MiB are needed to defragment a copy of the database. Free some space on that host; %s%s",
-                    h->address, free_bytes / (int64_t) MIB, needed / MIB,
-                    advise("see", "df -h %s", h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT),
+                    " MiB are needed to defragment a copy of the database",
+                    h->address, free_bytes / (int64_t) MIB, needed / MIB, advise_text("Free some space on that host"),
+                    advise("For details, run", "df -h %s", h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT),
                     room_hint(&h->facts));
 }
 
@@ -121,11 +121,10 @@ static int check_quorum(Work *w, Error **reterr) {
         if (!dead || !restart_stops_writes(voters, alive))
                 return 0;
 
-        return fail(
-                reterr, -EHOSTDOWN,
-                "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped. %s. %s",
-                dead->address, alive, advise("To bring it back, see", "dhetcd doctor"),
-                advise("If it is permanently lost", "dhetcd remove %s", dead->address));
+        return fail(reterr, -EHOSTDOWN,
+                    "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped",
+                    dead->address, alive, advise("To bring it back, run", "dhetcd doctor"),
+                    advise("If it is permanently lost", "dhetcd remove %s", dead->address));
 }
 
 static int check_hosts(Work *w, Examined *x, Error **reterr) {
@@ -140,7 +139,7 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
                 return chosen;
         if (chosen == 0 && !x->view.cluster.alarms) {
                 w->needless = LITTLE_GAIN;
-                return note_summary(w, reterr, "nothing was changed, because " LITTLE_GAIN ". %s",
+                return note_summary(w, reterr, "nothing was changed, because " LITTLE_GAIN,
                                     advise("To discard the keys' history first", "dhetcd defrag --compact"));
         }
 
@@ -163,7 +162,7 @@ static int check_rejoining(Work *w, Examined *x, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 if (work_members(w) > 1 && member_has_expired(&h->facts, 0))
                         return fail(reterr, -EKEYEXPIRED,
-                                    "%s has an expired certificate, so a member that is stopped could not rejoin. %s",
+                                    "%s has an expired certificate, so a member that is stopped could not rejoin",
                                     h->address, advise("Run", "dhetcd renew"));
 
         r = checks_run(&x->view, MOMENT_MAINTENANCE, /* baseline= */ NULL, &findings);
@@ -172,8 +171,8 @@ static int check_rejoining(Work *w, Examined *x, Error **reterr) {
 
         for (const Finding *f = findings.first; f; f = f->next)
                 if (streq(f->check->id, "trust-missing") || streq(f->check->id, "peer-unreachable"))
-                        return fail(reterr, f->error, "%s: %s. A member that is stopped might not serve again; %s",
-                                    f->host, f->evidence, advise("see", "dhetcd doctor"));
+                        return fail(reterr, f->error, "%s: %s. A member that is stopped might not serve again", f->host,
+                                    f->evidence, advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 

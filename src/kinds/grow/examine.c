@@ -90,7 +90,8 @@ static int examine_cluster(Work *w, Error **reterr) {
 
                 forget_examination(w);
         }
-        return fail(reterr, -EBUSY, "other jobs keep locking the hosts; %s", advise("see", "dhetcd list"));
+        return fail(reterr, -EBUSY, "other jobs keep locking the hosts",
+                    advise("To list the jobs, run", "dhetcd list"));
 }
 
 static bool nodes_are_members(Work *w) {
@@ -119,8 +120,8 @@ static int examine_installer(Work *w, Error **reterr) {
                 return 0;
         if (w->request->by_timer && installation_is_unfinished(&run))
                 return fail(reterr, -EUCLEAN,
-                            "Deephaven's installation is unfinished, and a timer does not run the installer again. %s",
-                            advise("For the commands that finish it, see", "dhetcd doctor"));
+                            "Deephaven's installation is unfinished, and a timer does not run the installer again",
+                            advise("For the commands that finish it, run", "dhetcd doctor"));
         return install_examine(w, reterr);
 }
 

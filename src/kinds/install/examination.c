@@ -81,9 +81,9 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
                         continue;
                 r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
-                        return fail(reterr, r, "%s/" CNF_FILE ": %s: %s", i->dir, CAUSE(why, r),
-                                    advise(NULL, "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir),
-                                           address));
+                        return fail(reterr, r, "%s/" CNF_FILE ": %s", i->dir, CAUSE(why, r),
+                                    advise("To add the node under a name of your choice, run",
+                                           "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir), address));
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,
                                     CAUSE(why, r));
@@ -109,10 +109,9 @@ static int check_java(Work *w, const Installer *i, Error **reterr) {
         if (end.status != PROGRAM_NOT_FOUND && end.status != PROGRAM_NOT_EXECUTABLE)
                 return 0;
 
-        return fail(reterr, -ENOENT,
-                    "the installer's jar needs java, which a login of %s does not find. Install it, or name its folder "
-                    "as Environment=PATH=FOLDER:$PATH in the section [scripts] of dhetcd.conf",
-                    i->user);
+        return fail(reterr, -ENOENT, "the installer's jar needs java, which a login of %s does not find", i->user,
+                    advise_text("Install it, or name its folder as Environment=PATH=FOLDER:$PATH in the section "
+                                "[scripts] of dhetcd.conf"));
 }
 
 /* Lists the nodes that cluster.cnf will have when the installer runs. */
@@ -223,7 +222,8 @@ static int list_future_members(Work *w, char ***ret, Error **reterr) {
 
         r = member_addresses(w, ret);
         if (r < 0)
-                return fail(reterr, r, "the member list cannot be read; %s", advise("see", "dhetcd doctor"));
+                return fail(reterr, r, "the member list cannot be read",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
 
         STRV_FOREACH (node, w->request->named)
                 if (strv_append_once(ret, *node) < 0)
@@ -238,8 +238,7 @@ static int refuse_cnf(const Installer *i, const char *fault, const char *verb, c
                 return -ENOMEM;
 
         return fail(reterr, -EUCLEAN,
-                    "the installer's last run could not pass " INSTALLER_EXPECTED ", because %s/" CNF_FILE
-                    " %s: %s. %s",
+                    "the installer's last run could not pass " INSTALLER_EXPECTED ", because %s/" CNF_FILE " %s: %s",
                     i->dir, fault, list, advise("To correct the file, run", "%s", command));
 }
 

@@ -6,6 +6,7 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -135,9 +136,10 @@ static int inspect_closed_folder(const char *dir, bool need_jar, const char *den
 
         if (owner == 0)
                 return fail(reterr, -EACCES,
-                            "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown. "
-                            "Let every account search the folders above it (chmod o+x), or copy it to a local disk",
-                            denial);
+                            "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown",
+                            denial,
+                            advise_text("Let every account search the folders above it (chmod o+x), or copy it to a "
+                                        "local disk"));
 
         installer_done(ret);
         return look_as_owner(dir, need_jar, owner, ret, reterr);

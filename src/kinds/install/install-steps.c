@@ -40,10 +40,10 @@ static bool ended_at_question(const ProgramEnd *end) {
 }
 
 static int fail_at_question(const Work *w, const Error *failure, Error **reterr) {
-        return fail(reterr, -EREMOTEIO,
-                    "%s after a question that nobody has answered. Add the line \"Answer=QUESTION => ANSWER\" to the "
-                    "section [scripts] of /etc/dhetcd/dhetcd.conf. %s",
-                    failure, advise("The question", "dhetcd show %s", w->job));
+        return fail(reterr, -EREMOTEIO, "%s after an unanswered question", failure,
+                    advise_text("Add the line \"Answer=QUESTION => ANSWER\" to the section [scripts] of "
+                                "/etc/dhetcd/dhetcd.conf"),
+                    advise("To see the question, run", "dhetcd show %s", w->job));
 }
 
 /* Runs a program that may change the folder, and so inspects that again. */
@@ -96,8 +96,8 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
         if (r < 0)
                 return r;
         if (still_missing)
-                return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " still lacks %s; %s", i->dir, *still_missing,
-                            advise("see", "dhetcd cnf show --installer-dir=%s", SHELL_QUOTED(i->dir)));
+                return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " still lacks %s", i->dir, *still_missing,
+                            advise("For details, run", "dhetcd cnf show --installer-dir=%s", SHELL_QUOTED(i->dir)));
         return 0;
 }
 
@@ -147,7 +147,7 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
         /* The shell exits with 126 or 127 if it cannot run a program, and with a higher status if a signal has killed
          * one. Neither is the installer's check of etcd. */
         if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
-                return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s. %s", CAUSE(failure, r),
+                return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s", CAUSE(failure, r),
                             end->status > PROGRAM_NOT_FOUND ? "was killed" : "was not found, or is not executable",
                             advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job));
 
@@ -476,9 +476,11 @@ const Step step_install = {
 };
 
 static int left(const Work *w, int error, const Error *cause, Error **reterr) {
-        return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s. %s",
+        return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s",
                     first_run_is_left_out(w) && NOTES(w, engine_notes).installer_began_usec == 0 ? "run" : "finish",
-                    cause, advise("Run it", "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
+                    cause,
+                    advise("Run the installer, which may stop Deephaven", "dhetcd install --installer-dir=%s",
+                           SHELL_QUOTED(installer_dir(w))));
 }
 
 Error *install_again_missing(Work *w) {
@@ -534,10 +536,9 @@ static int install_again_apply(void *world, Error **reterr) {
 
         r = run_all(w, /* expects= */ false, &why);
         if (r < 0)
-                return fail(reterr, r, "the nodes are members, and the installer's last run failed: %s. %s",
-                            CAUSE(why, r),
-                            advise("When that is fixed, run", "dhetcd install --installer-dir=%s",
-                                   SHELL_QUOTED(installer_dir(w))));
+                return fail(reterr, r, "the nodes are members, but the last installer run failed: %s", CAUSE(why, r),
+                            advise("Fix the cause, then run the installer again, which may stop Deephaven",
+                                   "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
         return 0;
 }
 

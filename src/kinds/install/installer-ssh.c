@@ -69,20 +69,21 @@ static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) 
                 return -ENOMEM;
 
         if (ssh_says(end, "Host key verification failed"))
-                return fail(reterr, -EKEYREJECTED, "%s. %s", what,
+                return fail(reterr, -EKEYREJECTED, "%s", what,
                             advise("To check and accept that host's key, run", "sudo -u %s ssh %s@%s true", owner,
                                    l->user, l->host));
 
         if (ssh_says(end, "Permission denied") && !program_ssh_agent(l->work, l->installer))
-                return fail(reterr, -EACCES,
-                            "%s. It has no ssh agent, unless the command is typed in a login of %s. For a schedule, "
-                            "that account needs a key without a pass phrase, or an agent that keeps running, named as "
-                            "Environment=SSH_AUTH_SOCK=PATH in the section [scripts] of dhetcd.conf. %s",
-                            what, owner,
-                            advise("To authorize such a key, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user,
-                                   l->host));
+                return fail(
+                        reterr, -EACCES, "%s", what,
+                        advise_text("The installer has no ssh agent, unless %s starts the job from a login. For a unit "
+                                    "or a schedule, that user needs a key without a pass phrase, or a permanent agent, "
+                                    "set as Environment=SSH_AUTH_SOCK=PATH in the section [scripts] of dhetcd.conf",
+                                    owner),
+                        advise("To authorize such a key, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user,
+                               l->host));
 
-        return fail(reterr, -EHOSTUNREACH, "%s. %s", what,
+        return fail(reterr, -EHOSTUNREACH, "%s", what,
                     advise("To try it, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host));
 }
 
@@ -102,10 +103,11 @@ static int explain_sudo(const Login *l, const ProgramEnd *end, Error **reterr) {
                 return 0;
         }
 
-        return fail(reterr, -EPERM,
-                    "the installer's sudo fails for %s on %s: %s. Nobody can type a password there, so that user needs "
-                    "NOPASSWD. %s",
-                    l->user, l->host, last_words(l, "sudo", end), advise_on(l->host, "See", "sudo -l -U %s", l->user));
+        return fail(reterr, -EPERM, "the installer's sudo fails for %s on %s: %s", l->user, l->host,
+                    last_words(l, "sudo", end),
+                    advise_on(l->host,
+                              "The installer runs unattended, so that user needs NOPASSWD. To list the sudo rules, run",
+                              "sudo -l -U %s", l->user));
 }
 
 static int try_login(const Login *l, Error **reterr) {
@@ -163,13 +165,18 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
         }
 
         if (result < 0)
-                return fail(reterr, result, "%s. If the installer logs in differently, %sadd --no-ssh-check",
-                            CAUSE(failures, result), names_user ? "" : "set DH_SSH_USER in cluster.cnf, or ");
+                return fail(
+                        reterr, result, "%s", CAUSE(failures, result),
+                        names_user
+                                ? NULL
+                                : advise_text(
+                                          "If the installer logs in as another user, set DH_SSH_USER in cluster.cnf"),
+                        advise_text("If the installer does not use this login, skip the check with the option "
+                                    "--no-ssh-check of the dhetcd command. The units always check it"));
 
         if (of_this_host)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
-                           "It is unknown whether the installer logs in to its own host. If it does, %s",
-                           of_this_host->text);
+                           "It is unknown whether the installer logs in to its own host. If it does, %s", of_this_host);
         return 0;
 }
 

@@ -86,22 +86,22 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
                 return -ENOMEM;
 
         if (cnf_replaces_dead_member(w, s))
-                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the member %s, which does not answer. %s", hosts,
+                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the member %s, which does not answer", hosts,
                             advise("If the new node is to take its place, replace it, then run the installer again",
                                    "dhetcd replace %s %s", hosts, s->others[0]));
         if (s->missing)
-                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the members %s. %s", hosts,
+                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the members %s", hosts,
                             advise("Add them to it, then run the installer again", "%s", command));
         if (s->removed)
-                return fail(reterr, -EREMOTEIO, "cluster.cnf still has the removed members %s. %s", hosts,
+                return fail(reterr, -EREMOTEIO, "cluster.cnf still has the removed members %s", hosts,
                             advise("Remove them from it, then run the installer again", "%s", command));
 
-        return fail(reterr, -EREMOTEIO, "these etcd nodes of cluster.cnf are not members: %s. %s. %s", hosts,
+        return fail(reterr, -EREMOTEIO, "these etcd nodes of cluster.cnf are not members: %s", hosts,
                     advise("If they have left the cluster, run", "%s", command),
                     advise("If they are new, add them, then run the installer again", "dhetcd add %s", hosts));
 }
 
-static Phrase *advise_output(const Work *w) {
+static Advice *advise_output(const Work *w) {
         return advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
@@ -130,13 +130,13 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
                 if (r == -ECANCELED)
                         return r;
                 if (r < 0)
-                        return fail(reterr, r, "%s, and %s. %s", failure, CAUSE(why, r), advise_output(w));
+                        return fail(reterr, r, "%s, and %s", failure, CAUSE(why, r), advise_output(w));
                 return 0;
         }
 
         if (!differs || status.unresolved)
-                return fail(reterr, -EREMOTEIO, "%s. %s. %s", failure, advise_output(w),
-                            advise("If the error is about etcd, see", "dhetcd doctor"));
+                return fail(reterr, -EREMOTEIO, "%s", failure, advise_output(w),
+                            advise("If the error is about etcd, run", "dhetcd doctor"));
 
         r = explain_difference(w, i, &status, &why);
         return fail(reterr, r, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, CAUSE(why, r));

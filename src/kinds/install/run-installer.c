@@ -296,8 +296,7 @@ static void release_leftovers(const Run *r) {
         k = unit_release_leftovers(r->bus, r->unit, &why);
         if (k < 0)
                 work_event(r->w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
-                           "Processes that the installer has started may be stopped with its unit: %s",
-                           error_text(why, k));
+                           "Processes that the installer has started may be stopped with its unit: %s", CAUSE(why, k));
 }
 
 /* `job` is the result of systemd's job for the unit. */

@@ -78,11 +78,11 @@ int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) {
                 return r;
 
         if (!may_downgrade(w))
-                return fail(reterr, -EUCLEAN, "%s. %s", CAUSE(why, -EUCLEAN),
+                return fail(reterr, -EUCLEAN, "%s", CAUSE(why, -EUCLEAN),
                             advise("To use the installer of the current version from now on",
                                    "dhetcd setup --installer-dir=DIR"));
         if (!was_known)
-                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Warning: %s", error_text(why, -EUCLEAN));
+                work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Warning: %s", CAUSE(why, -EUCLEAN));
         return 0;
 }
 
@@ -101,9 +101,9 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
                 return r;
 
         return fail(reterr, -EUCLEAN,
-                    "the installer would change Deephaven from %s to %s, which nobody has announced. %s", installed,
+                    "the installer would change Deephaven from %s to %s, but no upgrade was requested", installed,
                     wanted,
-                    advise("To install that version with the new nodes, run", "dhetcd grow --installer-dir=%s %s",
+                    advise("To upgrade Deephaven while adding the nodes, run", "dhetcd grow --installer-dir=%s %s",
                            SHELL_QUOTED(i->dir), nodes));
 }
 

@@ -67,7 +67,7 @@ static void undo_and_report(Work *w, const InstallNotes *notes) {
         if (r < 0) {
                 work_event(w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
                            "The job's edit of %s/" CNF_FILE " could not be undone: %s", installer_dir(w),
-                           error_text(why, r));
+                           CAUSE(why, r));
                 return;
         }
 

@@ -58,8 +58,8 @@ static int find_hosts(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (job && !job_id_is_valid(job))
-                return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID; %s", SHORT(job),
-                            advise("see", "dhetcd plan prune-data"));
+                return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID", SHORT(job),
+                            advise("For details, run", "dhetcd plan prune-data"));
 
         r = job ? add_nodes_of_job(w, job) : 0;
         if (r < 0)
@@ -101,8 +101,9 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
 
                 /* The operator must not confirm a list to which that job is about to add its folders. */
                 if (!w->transaction && h->facts.lock.job)
-                        return fail(reterr, -EBUSY, "job %s has locked %s, and may still set data aside; %s",
-                                    SHORT(h->facts.lock.job), h->address, advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EBUSY, "job %s has locked %s, and may still set data aside",
+                                    SHORT(h->facts.lock.job), h->address,
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
 
                 r = list_folders(w, h, &paths, &bytes);
                 if (r < 0)

@@ -69,7 +69,7 @@ static int add_problem(Work *w, const char *host, const Error *why, bool preflig
                         return 0;
 
         work_event(w, EVENT_REHEARSAL_PROBLEM, LOG_ERR, work_find_host(w, host), "Problem %zu: %s",
-                   notes.n_problems + 1, problem.text);
+                   notes.n_problems + 1, why);
         return NOTE_APPEND(w, rehearse_notes, problems, &problem, why, reterr);
 }
 
@@ -98,7 +98,7 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
                 if (!finding_refuses(f, moment)) {
                         if (preflight || !f->known)
                                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, work_find_host(w, f->host), "%s",
-                                           message->text);
+                                           message);
                         continue;
                 }
                 if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
@@ -146,9 +146,9 @@ static int summarize(Work *w, Trial first_untried, Error **reterr) {
         if (n == 1)
                 return fail(reterr, -EUCLEAN, "the addition would %s: %s", verdict, first);
 
-        return fail(reterr, -EUCLEAN, "the addition would %s with %zu problems; \"%s\" lists them. The first: %s%s%s",
-                    verdict, n, advise(NULL, "journalctl -p err DHETCD_JOB=%s", w->job), first, refused ? ". " : "",
-                    refused ? advise("For problems of the members, see", "dhetcd doctor") : NULL);
+        return fail(reterr, -EUCLEAN, "the addition would %s with %zu problems. The first: %s", verdict, n, first,
+                    advise("To list all problems, run", "journalctl -p err DHETCD_JOB=%s", w->job),
+                    refused ? advise("To diagnose the cluster, run", "dhetcd doctor") : NULL);
 }
 
 int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {

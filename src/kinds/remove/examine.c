@@ -32,17 +32,17 @@ static int plan_members(Work *w, Examined *x, Error **reterr) {
                 int r;
 
                 if (target && work_old_member(w))
-                        return fail(reterr, -ENOTUNIQ, "two members have the address %s. %s, %s", w->request->old,
-                                    advise("Remove the wrong one by its ID", "etcdctl.sh member list"),
-                                    advise(NULL, "etcdctl.sh member remove ID"));
+                        return fail(reterr, -ENOTUNIQ, "two members have the address %s", w->request->old,
+                                    advise("Find the ID of the wrong one", "etcdctl.sh member list"),
+                                    advise("Then remove it", "etcdctl.sh member remove ID"));
 
                 r = target ? choose_old_member(w, m) : choose_member(w, m, reterr);
                 if (r < 0)
                         return r;
         }
         if (!work_old_member(w))
-                return fail(reterr, -ENOENT, "%s is not a member of the cluster; %s", w->request->old,
-                            advise("see", "dhetcd cluster"));
+                return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
+                            advise("To list the members, run", "dhetcd cluster"));
         if (members->n == 1)
                 return fail(reterr, -EINVAL, "%s is the only member, and cannot be removed", w->request->old);
         return 0;
@@ -73,7 +73,7 @@ static int leave_out_silent_hosts(Work *w, const View *v, Error **reterr) {
 
                 h->reach = REACH_LOST;
                 work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
-                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error->text);
+                           "%s does not answer, so nothing is changed on it: %s", h->address, host->error);
         }
         return 0;
 }

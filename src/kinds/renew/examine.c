@@ -171,9 +171,9 @@ static int check_all_work(const Work *w, const View *v, Error **reterr) {
 
                 if (!member_works(m) || m->lag > VOTER_LAG_MAX)
                         return fail(reterr, -EHOSTDOWN,
-                                    "member %s is not healthy (%s), and a renewal needs every member. %s. %s",
-                                    h->address, m->error ?: PLAIN("it does not keep up with the leader"),
-                                    advise("See", "dhetcd doctor"),
+                                    "member %s is not healthy (%s), and a renewal needs every member", h->address,
+                                    m->error ?: PLAIN("it does not keep up with the leader"),
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"),
                                     advise("If it is permanently lost", "dhetcd remove %s", h->address));
         }
         return 0;
@@ -188,19 +188,19 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
         if (expired && OPTIONS(w, renew_options).pauses)
                 return fail(reterr, -EKEYEXPIRED,
                             "a member's certificate has expired, or will within minutes, so the members cannot be "
-                            "restarted one at a time for a first phase. %s",
-                            advise("See", "dhetcd plan renew"));
+                            "restarted one at a time for a first phase",
+                            advise("For details, run", "dhetcd plan renew"));
 
         r = first_phase_find(w, &history, reterr);
         if (r < 0)
                 return r;
         if (r == 0 && OPTIONS(w, renew_options).resumes)
-                return fail(reterr, -ENOENT, "no first phase of a renewal was done for the current members. %s",
+                return fail(reterr, -ENOENT, "no first phase of a renewal was done for the current members",
                             advise("To begin one", "dhetcd renew"));
         if (r == 0)
                 return w->request->force ? NOTE(w, renew_notes, forced, true, reterr) : 0;
         if (!OPTIONS(w, renew_options).resumes && !expired)
-                return fail(reterr, -EALREADY, "job %s has done the first phase of a renewal. %s. %s",
+                return fail(reterr, -EALREADY, "job %s has done the first phase of a renewal",
                             history.last.unfinished->job,
                             advise("Once all clients have the new files", "dhetcd renew --continue"),
                             advise("To start over instead", "dhetcd renew --start-over"));
@@ -260,7 +260,7 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
 
         FOREACH_VIEW_HOST (h, &x->view)
                 if (h->error)
-                        return fail(reterr, h->error_code, "a renewal needs the host of every member: %s. %s", h->error,
+                        return fail(reterr, h->error_code, "a renewal needs the host of every member: %s", h->error,
                                     advise("If it is permanently lost", "dhetcd remove %s", h->address));
 
         if (expired)

@@ -39,7 +39,7 @@ int first_phase_find(const Work *w, History *ret, Error **reterr) {
 
         if (OPTIONS(w, renew_options).resumes && !first_phase_is_kept_here(&ret->last))
                 return fail(
-                        reterr, -ENOENT, "this host lacks the package of the first phase. %s. %s",
+                        reterr, -ENOENT, "this host lacks the package of the first phase",
                         advise_on(SHORT(ret->last.unfinished->host ?: "a member"), "Run", "dhetcd renew --continue"),
                         advise("If that host is permanently lost", "dhetcd renew --start-over"));
         return 1;

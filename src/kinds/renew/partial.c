@@ -3,6 +3,7 @@
 /* A rescue and a restore need valid certificates, and a removal needs a quorum. So expired certificates must be
  * renewable without the members that those verbs are for. */
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "engine/cluster/quorum.h"
@@ -16,13 +17,13 @@ static int refuse_for(const Work *w, const ViewHost *host, Error **reterr) {
         _cleanup_free_ char *failure = start_failure_of(&host->facts);
 
         if (host->error)
-                return fail(reterr, -EHOSTUNREACH, "a renewal needs the host of every member: %s. %s", host->error,
+                return fail(reterr, -EHOSTUNREACH, "a renewal needs the host of every member: %s", host->error,
                             advise_option(w->request, NULL, "partial", "If it is permanently lost"));
         if (!host_facts_data_is_known(&host->facts))
-                return fail(reterr, -EIO, "the data of %s cannot be examined. %s", host->address,
+                return fail(reterr, -EIO, "the data of %s cannot be examined", host->address,
                             advise_option(w->request, NULL, "partial", "To renew the certificates first"));
 
-        return fail(reterr, -EUCLEAN, "%s is listed as a member, but has no usable data (%s). %s", host->address,
+        return fail(reterr, -EUCLEAN, "%s is listed as a member, but has no usable data (%s)", host->address,
                     failure ?: "its data directory is empty",
                     advise_option(w->request, NULL, "partial", "To renew the certificates first"));
 }
@@ -57,7 +58,7 @@ int partial_choose_members(Work *w, View *v, Error **reterr) {
                         continue;
 
                 if (h->this_host)
-                        return fail(reterr, -EUCLEAN, "this host's member has no usable data. %s",
+                        return fail(reterr, -EUCLEAN, "this host's member has no usable data",
                                     advise_option(w->request, usable ? usable->address : NULL, "partial",
                                                   usable ? "Run" : "Run on another member"));
                 if (host->error && quorum_peer_answers(w, h->peer_url))

@@ -142,7 +142,7 @@ int renewal_finish_host(Work *w, Host *h, Error **reterr) {
 static int end_first_phase(Work *w, const char *why, Error **reterr) {
         return note_summary(w, reterr,
                             "only the first phase of the renewal is done: the members still have their old "
-                            "certificates, and trust the new ones too; %s. %s",
+                            "certificates, and trust the new ones too; %s",
                             why, advise("Then run", "dhetcd renew --continue"));
 }
 
@@ -177,9 +177,9 @@ static int summarize(Work *w, Error **reterr) {
         if (gmtime_r(&seconds, &tm))
                 (void) strftime(date, sizeof(date), "%F", &tm);
         if (OPTIONS(w, renew_options).partial)
-                return note_summary(w, reterr, "the members that took part have new certificates, valid until %s.%s %s",
-                                    date, NOTES(w, renew_notes).no_quorum ? " The cluster still has no quorum." : "",
-                                    advise("See", "dhetcd doctor"));
+                return note_summary(w, reterr, "the members that took part have new certificates, valid until %s%s",
+                                    date, NOTES(w, renew_notes).no_quorum ? ". The cluster still has no quorum" : "",
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
         return note_summary(w, reterr, "every member has new certificates, valid until %s", date);
 }
 

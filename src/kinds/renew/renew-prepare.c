@@ -5,6 +5,7 @@
 
 #include <time.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "deephaven/package.h"
@@ -94,8 +95,8 @@ static int check_losses(Work *w, char *const *losses, Error **reterr) {
                 return -ENOMEM;
 
         if (!OPTIONS(w, renew_options).drops_names && !NOTES(w, renew_notes).resumed)
-                return fail(reterr, -EKEYREJECTED, "the new certificates lack names or uses of the old ones. %s. %s",
-                            text, advise_option(w->request, NULL, "drop-names", "If nothing depends on them"));
+                return fail(reterr, -EKEYREJECTED, "the new certificates lack names or uses of the old ones. %s", text,
+                            advise_option(w->request, NULL, "drop-names", "If nothing depends on them"));
 
         work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, NULL, "These names or uses are dropped. %s", text);
         return 0;
@@ -148,9 +149,9 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
         if (!NOTES(w, renew_notes).forced &&
             X509_NAME_cmp(X509_get_issuer_name(old->items[0]), X509_get_issuer_name(new->items[0])) != 0)
                 return fail(reterr, -EPERM,
-                            "%s: the issuer of its %s certificate is '%s', and that of the new one is '%s'. If the "
-                            "present one comes from your own CA, get its successor there. %s",
-                            h->address, port, issuer_of(old, present), issuer_of(new, generated),
+                            "%s: the issuer of its %s certificate is '%s', and that of the new one is '%s'", h->address,
+                            port, issuer_of(old, present), issuer_of(new, generated),
+                            advise_text("If the present one comes from your own CA, get its successor there"),
                             advise_option(w->request, NULL, "force",
                                           "If config_generator.sh names each CA anew, or to replace it anyway"));
         if (X509_cmp(old->items[0], new->items[0]) == 0 || (after <= before && after < now_real() + NOTICE_USEC))

@@ -42,9 +42,9 @@ static bool needs_own_data(const Work *w, const Host *h) {
 static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         if (fault != TRIAL_DAMAGED)
                 return NULL;
-        return error_new("Its data is damaged, which its journal does not show yet. %s. %s",
+        return error_new("Its data is damaged, which its journal does not show yet",
                          advise_on(h->address, "Run", "systemctl start --no-block dh-etcd"),
-                         advise("Then see", "dhetcd doctor"));
+                         advise("Then run", "dhetcd doctor"));
 }
 
 static int renew_try_apply(void *world, Error **reterr) {

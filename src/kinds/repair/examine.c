@@ -58,8 +58,9 @@ static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
                 return r;
 
         if (v->cluster.source != LIST_OF_QUORUM)
-                return fail(reterr, -EHOSTDOWN, "nothing can be fixed without the cluster's member list (%s); %s",
-                            v->cluster.error ?: PLAIN("no quorum"), advise("see", "dhetcd doctor"));
+                return fail(reterr, -EHOSTDOWN, "nothing can be fixed without the cluster's member list (%s)",
+                            v->cluster.error ?: PLAIN("no quorum"),
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 
@@ -92,8 +93,8 @@ static int name_cluster(Work *w, Examined *x, Error **reterr) {
 
 static int require_repairs(Work *w, Examined *x, Error **reterr) {
         if (NOTES(w, repair_notes).n_repairs == 0)
-                return fail(reterr, -ENODATA, "nothing was found that is safe to fix; %s",
-                            advise("see", "dhetcd doctor"));
+                return fail(reterr, -ENODATA, "nothing was found that is safe to fix",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
         return 0;
 }
 

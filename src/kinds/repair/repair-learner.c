@@ -37,8 +37,8 @@ static int repair_learner_apply(void *world, Error **reterr) {
         if (!m)
                 return 0;
         if (!m->learner || *m->name != '\0')
-                return fail(reterr, -EBUSY, "member %" PRIx64 " has started in the meantime; %s", id,
-                            advise("see", "dhetcd cluster"));
+                return fail(reterr, -EBUSY, "member %" PRIx64 " has started in the meantime", id,
+                            advise("To list the members, run", "dhetcd cluster"));
         r = cluster_change(w, NULL, remove_from, &id, reterr);
         return r == -ENOENT ? 0 : r;
 }

@@ -35,7 +35,7 @@ static int remove_dead_check(void *world, Error **reterr) {
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
                (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
         if (runs && !old_member_has_expired(w))
-                return fail(reterr, -EEXIST, "%s was dead, but is running again. %s", old->address,
+                return fail(reterr, -EEXIST, "%s was dead, but is running again", old->address,
                             advise("To replace it anyway", "dhetcd replace %s %s", old->address, w->request->nodes[0]));
         return 1;
 }
@@ -121,7 +121,7 @@ static bool replace_removed_dead(Work *w) {
 static Error *replace_missing(Work *w) {
         if (!replace_removed_dead(w))
                 return NULL;
-        return error_new("the dead member %s was removed from the cluster, but no new one was added. %s",
+        return error_new("the dead member %s was removed from the cluster, but no new one was added",
                          work_old_member(w)->address, advise("Add one", "dhetcd add NODE"));
 }
 

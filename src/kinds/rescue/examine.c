@@ -179,7 +179,7 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
         if (!OPTIONS(w, rescue_options).confirmed) {
                 member_announce_dependents(w);
                 left_out_announce(w);
-                return fail(reterr, -ECANCELED, "this was only the plan. %s",
+                return fail(reterr, -ECANCELED, "this was only the plan",
                             advise("To carry it out, and accept the losses that it lists", "%s",
                                    command ?: "dhetcd rescue --yes-i-lose-quorum"));
         }

@@ -16,7 +16,7 @@ static bool is_survivor(const Work *w, const Host *h) {
 }
 
 static Error *advise_on_damage(const HostFacts *facts) {
-        return error_new("This member's data is damaged. %s",
+        return error_new("This member's data is damaged",
                          advise("Rescue another member, or restore a backup", "dhetcd restore %s",
                                 shell_word(facts->backup.job, "FILE")));
 }
@@ -26,7 +26,7 @@ static Error *advise_on_quota(const Work *w) {
 
         if (OPTIONS(w, rescue_options).compact || !command)
                 return error_new("Raise quota-backend-bytes in " DH_ETCD_CONFIG);
-        return error_new("%s", advise("To discard the history of all keys too", "%s", command));
+        return error_new("", advise("To discard the history of all keys too", "%s", command));
 }
 
 static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
@@ -36,8 +36,7 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                 return NULL;
 
         if (member_has_expired(&facts, 0) || root_client_has_expired(&facts, 0))
-                return error_new("A certificate has expired. %s",
-                                 advise("Get new ones first", "dhetcd renew --partial"));
+                return error_new("A certificate has expired", advise("Get new ones first", "dhetcd renew --partial"));
         if (restore_backup(w))
                 return restore_trial(w, NULL).advice(w, h, fault);
         if (fault == TRIAL_DAMAGED)

@@ -31,10 +31,10 @@ static int assume_members_of_backup(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (!restore_backup(w)->has_manifest || !restore_backup(w)->package || !restore_backup(w)->manifest.cluster_id)
-                return fail(reterr, -ENOENT,
-                            "this host has no etcd configuration, and %s contains none. Use an archive from \"%s\", or "
-                            "let the installer create a cluster and restore into that",
-                            restore_backup(w)->path, advise(NULL, "dhetcd backup --export"));
+                return fail(reterr, -ENOENT, "this host has no etcd configuration, and %s contains none",
+                            restore_backup(w)->path,
+                            advise("Use an archive made by this command", "dhetcd backup --export"),
+                            advise_text("Alternatively, let the installer create a cluster and restore into that"));
 
         state_of(w)->members_of_backup = true;
         view_cluster_done(&x->view.cluster);
@@ -163,12 +163,12 @@ static int leave_named_out(Work *w, View *v, Error **reterr) {
                 Host *h = work_find_host(w, address);
 
                 if (!m || !h || h->this_host)
-                        return fail(reterr, -EINVAL, "--leave-out: '%s' is not the address of another member; %s",
-                                    SHORT(address), advise("see", "dhetcd cluster"));
+                        return fail(reterr, -EINVAL, "--leave-out: '%s' is not the address of another member",
+                                    SHORT(address), advise("To list the members, run", "dhetcd cluster"));
                 if (!host_is_member(h))
                         continue;
                 if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
-                        return fail(reterr, -EBUSY, "%s cannot be left out while its etcd runs. %s", address,
+                        return fail(reterr, -EBUSY, "%s cannot be left out while its etcd runs", address,
                                     advise_on(address, "Run", "systemctl disable --now " DH_ETCD_UNIT));
 
                 restore_say(w, "Left out: %s, as requested. It is removed from the clients' endpoints.", address);
@@ -222,12 +222,14 @@ static int find_cluster_id(Work *w, Error **reterr) {
                                     "%s has an etcd configuration, and this host has none. Run the restore there",
                                     h->address);
                 if (id && !streq(id, h->facts.cluster_id))
-                        return fail(reterr, -EUCLEAN, "%s is configured for cluster %s, and other members for %s; %s",
-                                    h->address, h->facts.cluster_id ?: "?", id, advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EUCLEAN, "%s is configured for cluster %s, and other members for %s",
+                                    h->address, h->facts.cluster_id ?: "?", id,
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
                 if (!streq(h->facts.config.initial_advertise_peer_urls, h->peer_url) ||
                     !streq(h->facts.config.name, h->name))
-                        return fail(reterr, -EUCLEAN, "%s: %s does not belong to the member %s at %s; %s", h->address,
-                                    DH_ETCD_CONFIG, h->name, h->peer_url, advise("see", "dhetcd doctor"));
+                        return fail(reterr, -EUCLEAN, "%s: %s does not belong to the member %s at %s", h->address,
+                                    DH_ETCD_CONFIG, h->name, h->peer_url,
+                                    advise("To diagnose the cluster, run", "dhetcd doctor"));
                 id = h->facts.cluster_id;
         }
 
@@ -288,7 +290,7 @@ static int check_locks(Work *w, Error **reterr) {
 
                 if (job && !streq(job, w->request->ends_job) && !other_job_yields(w, &h->facts))
                         return fail(
-                                reterr, -EBUSY, "%s is locked by job %s of %s. %s. %s", h->address, job,
+                                reterr, -EBUSY, "%s is locked by job %s of %s", h->address, job,
                                 h->facts.lock.coordinator ?: "?",
                                 advise_on(h->facts.lock.coordinator,
                                           "If that job is stuck, copy an exported backup to its host if that has none, "
@@ -318,8 +320,8 @@ static int examine_hosts(Work *w, Examined *x, Error **reterr) {
                 return fail(
                         reterr, -EHOSTUNREACH,
                         "%zu of %zu members do not answer. If they are only unreachable from this host, they would "
-                        "continue as a second cluster. Bring them back if you can. %s",
-                        silent, voters,
+                        "continue as a second cluster",
+                        silent, voters, advise_text("Bring them back if you can"),
                         advise_option(w->request, NULL, "others-are-off", "If you are sure that they are off, run"));
 
         r = leave_named_out(w, v, reterr);

@@ -7,6 +7,7 @@
 #include <stdarg.h>
 #include <systemd/sd-id128.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "engine/command-line.h"
@@ -140,7 +141,7 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
         r = proof_run(w, b, OPTIONS(w, restore_options).backup, own, &mending, &why);
         (void) unlink(path);
         if (r == -ENOKEY)
-                return fail(reterr, r, "%s. %s", CAUSE(why, r),
+                return fail(reterr, r, "%s", CAUSE(why, r),
                             advise_option(w->request, NULL, "without-authentication",
                                           "To let everybody read and write without a password"));
         if (r < 0)

@@ -65,7 +65,7 @@ static int restore_save_apply(void *world, Error **reterr) {
         if (r < 0)
                 work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "The current data is kept only in the members' data directories, not as a backup: %s",
-                           error_text(why, r));
+                           CAUSE(why, r));
         return 0;
 }
 

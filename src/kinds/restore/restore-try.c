@@ -20,8 +20,8 @@ char *restore_command_without(const Work *w, const Host *h) {
 }
 
 static Error *advise_quota(const Work *w, const Host *h) {
-        return error_new("Raise the quota; %s",
-                         advise_on(h->address, "run",
+        return error_new("",
+                         advise_on(h->address, "To raise the quota, run",
                                    "sed -i -e '$a quota-backend-bytes: %" PRIu64 "' -e '/^quota-backend-bytes:/d' %s",
                                    2 * restore_backup(w)->bytes, DH_ETCD_CONFIG));
 }
@@ -39,7 +39,7 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                 return NULL;
 
         command = restore_command_without(w, h);
-        return command ? error_new("%s", advise("To restore without this member", "%s", command)) : NULL;
+        return command ? error_new("", advise("To restore without this member", "%s", command)) : NULL;
 }
 
 Trial restore_trial(const Work *w, const char *staged_by) {
@@ -72,8 +72,8 @@ static int check_pair(const Work *w, const Host *h, const Host *peer, Error **re
 
         return fail(reterr, -EKEYREJECTED,
                     "%s: its trusted-ca-file does not verify the peer certificate of %s, so the two could not form a "
-                    "cluster. %s. %s",
-                    h->address, peer->address, advise("See", "dhetcd doctor"),
+                    "cluster",
+                    h->address, peer->address, advise("To diagnose the cluster, run", "dhetcd doctor"),
                     advise_option(w->request, NULL, "force", "If the other members are enough"));
 }
 

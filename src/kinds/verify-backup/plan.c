@@ -87,8 +87,8 @@ static int prove_apply(void *world, Error **reterr) {
 
                 newest = stored_backups_newest(&stored, backup_is_good);
                 if (!newest)
-                        return fail(reterr, -ENOENT, "this host has no good backup; %s",
-                                    advise("create one", "dhetcd backup"));
+                        return fail(reterr, -ENOENT, "this host has no good backup",
+                                    advise("Create one", "dhetcd backup"));
                 name = newest->about.job;
         }
 

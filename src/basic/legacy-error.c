@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "explanation.h"
+#include "legacy-error.h"
 
 #include <assert.h>
 
-#include "basic/string-util.h"
+#include "string-util.h"
 
+#define TEXT_SIZE_MAX (64U * 1024U)
 #define SEPARATOR_SIZE 2U /* ". " or "; " */
 
 typedef struct Clause {
@@ -140,13 +141,57 @@ static int add_unmentioned(const Error *error, Pool **pool, NextCommands *all) {
         return 0;
 }
 
-int error_explain(const Error *error, Pool **pool, Explanation *ret) {
+static int set_reasons(Error *error, Pool **pool, char *const *causes) {
+        if (!causes)
+                return -ENOMEM;
+
+        error->reasons = pool_calloc(pool, strv_length(causes), sizeof(Reason));
+        if (!error->reasons)
+                return -ENOMEM;
+
+        error->n_reasons = 0;
+        STRV_FOREACH (cause, causes)
+                error->reasons[error->n_reasons++] = (Reason){ *cause, error->host };
+        return 0;
+}
+
+static int set_hints(Error *error, Pool **pool, NextCommands *clauses) {
+        /* A command inside a cause, or inside the clause of another command, has no text of its own. It still needs a
+         * hint, so that it stays in `next` when the error is wrapped. */
+        FOREACH_ITEM (item, &error->next, items) {
+                int r = next_commands_add(clauses, pool, (NextCommand){ item->command, item->host, "" });
+                if (r < 0)
+                        return r;
+        }
+
+        error->hints = pool_calloc(pool, clauses->n_items, sizeof(Hint));
+        if (!error->hints)
+                return -ENOMEM;
+
+        FOREACH_ITEM (clause, clauses, items)
+                error->hints[error->n_hints++] = (Hint){
+                        .text = clause->text, .command = clause->command, .host = clause->host, .verbatim = true
+                };
+        return 0;
+}
+
+/* No release wrote more than this, and the time to divide a text grows with the product of these sizes. */
+static bool is_plausible(const Error *error) {
+        return strlen(error->text) <= TEXT_SIZE_MAX && error->next.n_items <= NEXT_COMMANDS_MAX &&
+               strv_length(error->joined) < REASONS_MAX;
+}
+
+int legacy_error_split(Error *error, Pool **pool) {
         _cleanup_strv_ char **causes = NULL;
         _cleanup_free_ char *cause = NULL;
         NextCommands next = {};
         int r;
 
         assert(error);
+
+        error->n_hints = 0;
+        if (!is_plausible(error))
+                return set_reasons(error, pool, (char *[]){ (char *) error->text, NULL });
 
         cause = calloc(1, strlen(error->text) + 1);
         if (!cause)
@@ -181,17 +226,9 @@ int error_explain(const Error *error, Pool **pool, Explanation *ret) {
         if (r < 0)
                 return r;
 
-        *ret = (Explanation){ .causes = pool_take_strv(pool, TAKE_PTR(causes)), .next = next };
-        return ret->causes ? 0 : -ENOMEM;
-}
+        r = set_reasons(error, pool, pool_take_strv(pool, TAKE_PTR(causes)));
+        if (r < 0)
+                return r;
 
-const char *error_cause(const Error *error, Pool **pool) {
-        Explanation e;
-
-        if (error_explain(error, pool, &e) < 0)
-                return error->text;
-        if (!e.causes[1])
-                return e.causes[0];
-
-        return pool_format(pool, "%s (and %zu more)", e.causes[0], strv_length(e.causes) - 1) ?: error->text;
+        return set_hints(error, pool, &next);
 }
