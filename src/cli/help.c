@@ -71,9 +71,8 @@ static void print_options(const char *heading, const char *verb) {
 }
 
 static void print_introduction(void) {
-        printf("Usage: dhetcd VERB [OPTION...] [ARGUMENT...]\n\n"
-               "Adds nodes to the etcd cluster of a Deephaven installation. A job succeeds or\n"
-               "is rolled back, also after a crash of any process or host.\n");
+        printf("Usage: dhetcd VERB [OPTION...] [ARGUMENT...]\n\nAdds nodes to the etcd cluster of a Deephaven "
+               "installation. A job succeeds or\nis rolled back, even if a process or host crashes.\n");
 }
 
 void help_overview(const Verb *verbs) {

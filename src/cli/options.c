@@ -32,15 +32,16 @@ static const Option own_options[] = {
           .request = "wait", .kinds = KINDS_WITH_OPTION },
         { "until", "", "HH:MM", "Roll back unless all nodes are promoted by this time", .text = &args.until,
           .kinds = KINDS_WITH_OPTION },
-        { "no-block", "rollback recover doctor", NULL, "Do not wait for the job to end; print its ID",
+        { "no-block", "rollback recover doctor", NULL, "Print the job ID and do not wait for the job to finish",
           .clear = &args.block, .kinds = KINDS_ALL },
-        { "on", "schedule", "DATE", "The date, in the format of systemd.time(7): \"Sat 02:00\"", .text = &args.on },
-        { "retry", "schedule", NULL, "Try again at each such date until the addition succeeds", .set = &args.retry,
+        { "on", "schedule", "DATE", "When to run, in the format of systemd.time(7): \"Sat 02:00\"", .text = &args.on },
+        { "retry", "schedule", NULL, "Retry at each matching time until the addition succeeds", .set = &args.retry,
           .request = "retry" },
         { "rehearse", "schedule", NULL, "Rehearse the addition first; schedule it only if that succeeds",
           .set = &args.rehearse },
-        { "no-check", "schedule", NULL, "Skip the checks now; they still run at the date", .clear = &args.check },
-        { "force", "rollback", NULL, "Proceed despite the refusals that name this option", .set = &args.force,
+        { "no-check", "schedule", NULL, "Skip the checks now; they still run at the scheduled time",
+          .clear = &args.check },
+        { "force", "rollback", NULL, "Override the checks whose message suggests this option", .set = &args.force,
           .request = "force", .kinds = KINDS_WITH_OPTION },
         { "all", "recover setup", NULL, "Recover all unfinished jobs; with setup --remove: revoke all keys",
           .set = &args.all },
@@ -49,21 +50,20 @@ static const Option own_options[] = {
           .offer = offer_nodes },
         { "from-snapshot", "rescue", "JOB|FILE", "Restore a backup instead of using this member's data",
           .text = &args.from_snapshot, .offer = offer_snapshots },
-        { "export", "backup", "FILE", "Write a new backup, or a job's, as one archive; \"-\": to standard output",
+        { "export", "backup", "FILE", "Export a new or existing backup as an archive; \"-\" is standard output",
           .text = &args.export, .offer = offer_files },
-        { "nightly", "backup", NULL, "Do the night's work now: save, verify, copy to other hosts, prune",
+        { "nightly", "backup", NULL, "Run the nightly backup now: save, verify, copy to other hosts, prune",
           .set = &args.nightly },
         { "test-notification", "doctor", NULL, "Only send a test message to the recipients in notify.conf",
           .set = &args.test_notification },
         { "verify", "backup", NULL, "Test a backup (default: the newest) in a throwaway etcd", .set = &args.verify },
-        { "brief", "show", NULL, "Omit the changed files, and the steps of a job that has succeeded",
-          .set = &args.brief },
+        { "brief", "show", NULL, "Show only the summary, without steps and changed files", .set = &args.brief },
         { "fix", "doctor", NULL, "Fix what is safe to fix, as one job", .set = &args.fix },
         { "yes", "setup trust rollback", NULL, "Do not ask for confirmation", .set = &args.yes,
           .kinds = KINDS_CONFIRMED },
         { "package", "setup", "FILE", "Install this .deb or .rpm where dhetcd is missing or older",
           .text = &args.package, .offer = offer_files },
-        { "mail", "setup", "ADDRESS", "Have every host send its notifications to this address", .text = &args.mail },
+        { "mail", "setup", "ADDRESS", "Send the notifications of every host to this address", .text = &args.mail },
         { "nights", "setup", NULL, "Enable the nightly backup and the hourly doctor on every host",
           .set = &args.nights },
         { "list", "trust backup", NULL, "List the known host keys, or the backups", .set = &args.list },
@@ -71,13 +71,13 @@ static const Option own_options[] = {
           .text = &args.fingerprint },
         { "remove", "setup trust", NULL, "Revoke the access of a host (setup), or forget its host keys (trust)",
           .set = &args.remove },
-        { "installer-dir", "cnf setup", "DIR", "The folder of the installer", .text = &args.installer_dir,
+        { "installer-dir", "cnf setup", "DIR", "The directory of the Deephaven installer", .text = &args.installer_dir,
           .offer = offer_folders, .kinds = KINDS_WITH_OPTION },
         { "file", "cnf", "FILE", "Use this file instead of /etc/sysconfig/deephaven/cluster.cnf", .text = &args.file,
           .offer = offer_files },
         { "role", "cnf", "ROLE[=false]", "With add: a role of the new nodes besides ETCD, such as QUERY",
           .parse = parse_role, .offer = offer_roles },
-        { "host-key", "cnf", "KEY", "With add: DH_NODE_n_KEY names a node's host", .text = &args.host_key },
+        { "host-key", "cnf", "KEY", "With add: store the host name in DH_NODE_n_KEY", .text = &args.host_key },
         { "all-roles", "cnf", NULL, "With remove: remove the node, not only its role ETCD", .set = &args.all_roles },
         { "dry-run", "cnf", NULL, "With add, remove: only show what would be changed", .set = &args.dry_run },
         { "json", NULL, "MODE", "Print JSON: \"pretty\", \"short\" or \"off\"", .parse = parse_json_mode,
@@ -106,7 +106,7 @@ static const struct {
         { "trust", "list", "List the known host keys" },
         { "recover", "all", "Recover all unfinished jobs" },
         { "setup", "all", "With --remove: revoke all keys" },
-        { "setup", "installer-dir", "Have dhetcd-add@ run the installer in this folder of this host" },
+        { "setup", "installer-dir", "Make dhetcd-add@ run the installer in this local directory" },
         { "setup", "remove", "Revoke the access of a host" },
         { "trust", "remove", "Forget the host keys of a host" },
 };
@@ -285,7 +285,7 @@ int option_next(int argc, char **argv, const Option **ret) {
 static const char *hint_for_letter(int letter) {
         if (letter == 'o' || letter == 'w' || letter == 'j')
                 return JSON_HINT;
-        return letter == 'y' ? ". Did you mean '--yes'?" : "; see: dhetcd VERB --help";
+        return letter == 'y' ? ". Did you mean '--yes'?" : ". To list the options, run: dhetcd VERB --help";
 }
 
 static void report_unknown_option(const char *word) {
@@ -318,7 +318,7 @@ static void report_unknown_option(const char *word) {
         else if (nearest.best)
                 fprintf(stderr, ". Did you mean '--%s'?\n", nearest.best);
         else
-                fputs("; see: dhetcd VERB --help\n", stderr);
+                fputs(". To list the options, run: dhetcd VERB --help\n", stderr);
 }
 
 /* Explains the word that getopt has just refused. */

@@ -89,11 +89,10 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
                 say_note("Last rehearsed: %s, on %s", when ?: "?", SHORT(rehearsal->host),
                          advise_on(rehearsal->host, "For the result, run", "dhetcd show %s", job));
         else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
-                fprintf(stderr,
-                        "Last rehearsed: %s, a partial rehearsal that has not started every new node (job %s).\n",
-                        when ?: "?", job);
+                fprintf(stderr, "Last rehearsed: %s, passed, but only as a partial rehearsal (job %s).\n", when ?: "?",
+                        job);
         else if (streq(rehearsal->state, "succeeded"))
-                fprintf(stderr, "Last rehearsed: %s, with success (job %s).\n", when ?: "?", job);
+                fprintf(stderr, "Last rehearsed: %s, passed (job %s).\n", when ?: "?", job);
         else
                 say_note("Last rehearsed: %s, failed", when ?: "?", advise("For details, run", "dhetcd show %s", job));
 }

@@ -97,7 +97,7 @@ char *job_describe_warning(const JobView *view) {
         if (!etcd || streq(etcd->state, ETCD_UNKNOWN))
                 return TAKE_PTR(services);
 
-        return format("Deephaven's etcd %s%s%s", streq(etcd->state, ETCD_DOWN) ? "does not serve" : "has a member down",
+        return format("Deephaven's etcd %s%s%s", streq(etcd->state, ETCD_DOWN) ? "is down" : "has a member down",
                       services ? "; " : "", services ?: "");
 }
 
@@ -106,7 +106,7 @@ char *job_describe_warning(const JobView *view) {
 static int add_service(JobView *view, const char *label, const ProcessNote *process) {
         const char *command = process->command ?: DH_MONIT " summary";
 
-        return job_view_add_command(view, label, command, "%s on %s (%s). There, run: %s", process->name ?: "?",
+        return job_view_add_command(view, label, command, "%s on %s (%s). On that host, run: %s", process->name ?: "?",
                                     process->host, process->status ?: "?", command);
 }
 
@@ -167,10 +167,10 @@ static int add_doubt(JobView *view) {
 
         list = strv_join(names, ", ");
         command = hosts.items->command ?: DH_MONIT " summary";
-        return job_view_add_command(view, "Deephaven", command,
-                                    "the installer may have stopped it on %s, where its state is unknown (%s). There, "
-                                    "see: %s",
-                                    list ?: "?", reason_once(view, hosts.items), command);
+        return job_view_add_command(
+                view, "Deephaven", command,
+                "the installer may have stopped it on %s, where its state is unknown (%s). To check, run there: %s",
+                list ?: "?", reason_once(view, hosts.items), command);
 }
 
 int account_add_warnings(JobView *view) {
@@ -182,16 +182,18 @@ int account_add_warnings(JobView *view) {
         for (size_t i = 0; i < LEADING; i++)
                 RET_GATHER(r, add_services(view, i));
         if (view->deephaven && view->deephaven->not_started)
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job has not started %s, because %s.",
+                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
                                                 view->deephaven->n_started > 0 ? "every service" : "them",
                                                 view->deephaven->not_started));
         RET_GATHER(r, add_doubt(view));
 
+        const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
+
         if (view->installer_overdue)
-                RET_GATHER(r, job_view_add_line(view, "Installer",
-                                                "the job waits for it, and reports again. If you end it, you have to "
-                                                "start the processes: dhetcd cancel %s",
-                                                view->record.order.job));
+                RET_GATHER(r, job_view_add_command(view, "Installer", cancel,
+                                                   "the job waits for it, and will report again. If you cancel it, you "
+                                                   "have to start Deephaven yourself: %s",
+                                                   cancel));
         return r;
 }
 
@@ -212,7 +214,7 @@ static int add_running(JobView *view) {
                         view, "Deephaven", "running again%s; %u of its %u running processes %s down before the job",
                         scope, note->recovered, note->recovered + note->running, note->recovered == 1 ? "was" : "were");
         if (streq(note->state, DEEPHAVEN_UNKNOWN))
-                return job_view_add_line(view, "Deephaven", "whether its processes run is unknown without monit");
+                return job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
         if (note->running == 0)
                 return job_view_add_line(view, "Deephaven",
                                          "monit listed none of its processes as running before the job%s",
@@ -232,13 +234,12 @@ static int add_downtime(JobView *view) {
         if (from == 0)
                 return 0;
         if (until == from)
-                return job_view_add_line(view, "Downtime", "none; the installer has stopped no process");
+                return job_view_add_line(view, "Downtime", "none; the installer did not stop any process");
         if (until < from)
-                return job_view_add_line(view, "Downtime", "not over; the installer began at %s", began ?: "?");
+                return job_view_add_line(view, "Downtime", "ongoing; the installer started at %s", began ?: "?");
 
         span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        return job_view_add_line(view, "Downtime",
-                                 "Deephaven was down for at most %s, from the installer's start at %s%s", span,
+        return job_view_add_line(view, "Downtime", "Deephaven was down for at most %s, starting at %s%s", span,
                                  began ?: "?", view->deephaven->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
@@ -271,8 +272,8 @@ static int add_unchecked_hosts(JobView *view) {
         FOREACH_ITEM (host, note, unchecked) {
                 if (host->command)
                         RET_GATHER(r, job_view_add_command(view, "Not checked", host->command,
-                                                           "the processes on %s (%s). There, see: %s", host->host,
-                                                           reason_once(view, host), host->command));
+                                                           "the processes on %s (%s). To check, run there: %s",
+                                                           host->host, reason_once(view, host), host->command));
                 else if (!streq(note->state, DEEPHAVEN_UNKNOWN))
                         RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s)", host->host,
                                                         host->status ?: "?"));
@@ -290,18 +291,19 @@ int account_add_installation(JobView *view) {
 
         r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
         if (!streq(view->record.state, "succeeded"))
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL,
-                                                "First fix the cause. Then %s may stop Deephaven again:",
-                                                unfinished->give_up ? "choose one of these two, each of which"
-                                                                    : "run this command, which"));
+                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "%s %s may stop Deephaven again:",
+                                                view->record.cancel ? "Run" : "Fix the cause, then run",
+                                                unfinished->give_up ? "one of these commands. Either"
+                                                                    : "this command, which"));
         RET_GATHER(r,
                    job_view_add_command(view, "To finish it", unfinished->finish, "%s%s", where, unfinished->finish));
         if (unfinished->give_up)
                 RET_GATHER(r, job_view_add_command(view, "To give it up", unfinished->give_up, "%s%s", where,
                                                    unfinished->give_up));
         if (view->first_backup)
-                RET_GATHER(r, job_view_add_line(view, "Backup", "%s has etcd's data from before the installer",
-                                                view->first_backup));
+                RET_GATHER(r,
+                           job_view_add_line(view, "Backup", "%s contains the etcd data from before the installer ran",
+                                             view->first_backup));
         return r;
 }
 

@@ -127,7 +127,7 @@ static const struct {
 static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
         if (state != JOB_ROLLED_BACK || !etcd)
                 return states[state].consequence;
-        return "etcd has its former members and files, but not every member is known to serve";
+        return "the members and files were restored, but not every member is confirmed to be serving";
 }
 
 char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd) {
@@ -166,7 +166,7 @@ static int add_headline(JobView *view) {
                 return -ENOMEM;
 
         if (json_is_true(json_object_get(view->record.order.options, "missed")))
-                view->headline = pool_format(&view->pool, "Job %s missed its date (%s)", id, request);
+                view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
         else if (view->failed_step)
                 view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,
                                              view->failed_step, request);
@@ -243,13 +243,12 @@ static int add_pause(JobView *view, const RestartNote *restart) {
         _cleanup_free_ char *from = time_of_day_to_string(restart->from_usec);
 
         if (restart->until_usec < restart->from_usec)
-                return job_view_add_line(view, "Writes paused",
-                                         "etcd took no writes from %s, in step %s; the end is unknown", from ?: "?",
-                                         restart->step ?: "?");
+                return job_view_add_line(view, "Writes paused", "from %s, in step %s; it is unknown when they resumed",
+                                         from ?: "?", restart->step ?: "?");
 
-        return job_view_add_line(
-                view, "Writes paused", "no writes for at most %.1f s from %s, while etcd on %s restarted",
-                (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?", restart->host ?: "?");
+        return job_view_add_line(view, "Writes paused", "at most %.1f s, starting at %s, while etcd on %s restarted",
+                                 (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?",
+                                 restart->host ?: "?");
 }
 
 /* Returns whether the installer has restarted all of Deephaven since the job's last change of the client files. */
@@ -363,7 +362,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
         FOREACH_ITEM (task, view, remains)
-                RET_GATHER(r, add_task(view, "Stays behind", task));
+                RET_GATHER(r, add_task(view, "Left behind", task));
         if (went_wrong(view))
                 RET_GATHER(r, add_explanation(view));
         if (view->unfinished_installation)

@@ -159,8 +159,8 @@ static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **p
         return 0;
 }
 
-#define LOST_LEASE "A dispatcher of Deephaven that loses its lease ends all its workers"
-#define LOST_WATCH "A Java client that reconnects loses a watch whose last event etcd has compacted"
+#define LOST_LEASE "A Deephaven dispatcher that loses its lease terminates its workers"
+#define LOST_WATCH "A reconnecting Java client loses a watch if etcd has compacted the last event that it saw"
 
 void forecast_warn_of_removal(Work *w) {
         if (w->renews_without_token) {
@@ -176,8 +176,8 @@ void forecast_warn_of_removal(Work *w) {
 
 void forecast_warn_of_leases(Work *w, bool pause) {
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                   "A restart of etcd can cost a running client its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
-                   pause ? "that runs out before the client has reconnected" : "the client knows no other member",
+                   "When etcd restarts, a running client can lose its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
+                   pause ? "the lease expires before the client reconnects" : "the client knows no other member",
                    w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
 }
 

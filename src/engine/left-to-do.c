@@ -126,19 +126,19 @@ static void leave_edit(const Work *w, Site *s, char *const *others) {
         if (!nodes)
                 return;
 
-        tasks_add(&s->left, "grow", strdup("Fix the cause, and try again"),
+        tasks_add(&s->left, "grow", strdup("To add the nodes, start the job again; its installer may stop Deephaven"),
                   format("dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(s->dir), nodes));
 
         jar = installer_jar_command(s->dir);
         remove = cnf_command("remove", s->dir, others);
         if (others && remove)
                 tasks_add(&s->left, "cnf-remove",
-                          strdup("The installer's next run by hand will fail, because its cluster.cnf has the new "
-                                 "nodes. To give them up"),
+                          strdup("A manual run of the installer will fail, because its cluster.cnf lists the new "
+                                 "nodes. To remove them from the file"),
                           format("%s%s%s", remove, jar ? " && " : "", jar ?: ""));
         else if (installer_find(s->dir, &i, NULL) >= 0 && i.jar)
                 tasks_add(&s->left, "cnf-check",
-                          strdup("The installer's next run by hand will fail until its jar has run again"),
+                          strdup("A manual run of the installer will fail until its scripts are regenerated"),
                           TAKE_PTR(jar));
 }
 
@@ -175,11 +175,10 @@ static void leave_cnf(Work *w, Site *s, const CnfStatus *cnf) {
 
         hosts = strv_join(others, " ");
         if (hosts && s->job.installer_awaits_nodes)
-                tasks_add(&s->left, "add",
-                          strdup("Add the new nodes of cluster.cnf to the cluster, best after \"dhetcd rehearse\""),
+                tasks_add(&s->left, "add", strdup("Rehearse, then add the new nodes of cluster.cnf to the cluster"),
                           format("dhetcd add %s", hosts));
         else if (s->job.edited_cnf)
-                leave_surplus(s, others, ", but only if you give the new nodes up");
+                leave_surplus(s, others, ", but only if you no longer want to add them");
         else
                 leave_surplus(s, others, ", unless you add them to the cluster first");
 }
@@ -202,9 +201,9 @@ static char *commands_of_request(const Work *w) {
 
 static void leave_unknown_cnf(const Work *w, Site *s) {
         tasks_add(&s->left, "cnf-check",
-                  format("%s. On the host that has the installer, make the members the etcd nodes of cluster.cnf, and "
-                         "run "
-                         "the installer, which updates the clients of other hosts",
+                  format("%s. On the host that has the installer, list the current members as the etcd nodes in "
+                         "cluster.cnf. Then run the installer, which updates the clients of other hosts and may stop "
+                         "Deephaven",
                          s->members ? "This host has no readable " CNF_INSTALLED : "The member list could not be read"),
                   commands_of_request(w));
 }
@@ -229,15 +228,17 @@ static void leave_installer(Site *s, const char *outside) {
         _cleanup_free_ char *why = NULL;
 
         if (outside)
-                why = format(
-                        "Until then the clients on %s, which this job has not updated, have the old list of members",
-                        outside);
+                why = format("Until then, the clients on %s use the old list of members, because this job did not "
+                             "update them",
+                             outside);
         if (s->dir)
-                tasks_add(&s->left, "installer", format("Run the installer%s", where(s)),
+                tasks_add(&s->left, "installer", format("Run the installer%s; this may stop Deephaven", where(s)),
                           format("dhetcd install --installer-dir=%s", SHELL_QUOTED(s->dir)));
         else
                 tasks_add(&s->left, "installer",
-                          strdup("Copy " CNF_INSTALLED " to the installer's folder, and run the installer"), NULL);
+                          strdup("Copy " CNF_INSTALLED
+                                 " to the installer directory, and run the installer; this may stop Deephaven"),
+                          NULL);
         if (why)
                 tasks_add(&s->left, "clients", TAKE_PTR(why), NULL);
 }
@@ -247,14 +248,14 @@ static void leave_differences(Work *w, Site *s) {
 
         if (missing)
                 tasks_add(&s->left, "nodes-lack",
-                          format("All old members share files or keys of config.yaml that a new node does not; copy "
+                          format("A new node lacks files or config.yaml settings that all existing members have. Copy "
                                  "those that it needs: %s",
                                  missing),
                           NULL);
         if (extra)
                 tasks_add(&s->left, "members-lack",
-                          format("A new node has files or keys of config.yaml that the old members lack, since the "
-                                 "package is not unpacked there; copy those that they need: %s",
+                          format("A new node has files or config.yaml settings that the existing members lack. Copy "
+                                 "those that they need: %s",
                                  extra),
                           NULL);
 }
@@ -273,7 +274,7 @@ static void leave_restarts(const Work *w, Site *s) {
 
         if (list)
                 tasks_add(&s->left, "restart",
-                          format("These processes began before their client files changed. Restart %s at your next "
+                          format("Some processes started before their client files changed. Restart %s at your next "
                                  "maintenance, so that they see the new list of members: %s%s",
                                  all_are_deephavens(note) ? "them" : "those that use etcd", list,
                                  known ? "" : ". This list may be incomplete"),
@@ -294,8 +295,8 @@ static void leave_restart_on(Site *s, const DeephavenFacts *host) {
                         return;
 
         if (names && s->left.n < TASKS_MAX - LATER_TASKS)
-                tasks_add_on(&s->left, host->host, "restart", format("Restart the vendor's services on %s", host->host),
-                             restart_command(host, names));
+                tasks_add_on(&s->left, host->host, "restart",
+                             format("Restart the Deephaven services on %s", host->host), restart_command(host, names));
 }
 
 static void leave_restart_of_all(const Work *w, Site *s) {

@@ -47,7 +47,7 @@ static const char *why_not_given(const char *key, const char *value, const Host 
         if (streq(key, "wal-dir"))
                 return "a rollback, a rescue and a restore move only the data directory";
         if (streq(key, "data-dir") && !path_is_below(value, DH_ETCD_DATA_PARENT))
-                return "the vendor's scripts choose and create that directory";
+                return "the Deephaven scripts choose and create that directory";
         if (strncmp(key, "listen-", strlen("listen-")) == 0 && !urls)
                 return "it may not fit another host";
         if (streq(key, "advertise-client-urls") && (strchr(value, ',') || !strstr(value, "${address}")))

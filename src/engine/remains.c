@@ -51,7 +51,7 @@ static void add_kept_file(const Host *h, const char *path, Tasks *remains) {
 
         if (origin)
                 return add_remainder(remains, "displaced",
-                                     format("%s on %s changed while a vendor's script ran, and was rolled back. The "
+                                     format("%s on %s changed while a Deephaven script ran, and was rolled back. The "
                                             "changed file is kept as %s",
                                             origin, h->address, path),
                                      /* command= */ NULL);
@@ -72,11 +72,11 @@ static void add_kept_files(Work *w, Tasks *remains) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 STRV_FOREACH (path, h->kept_files) {
                         if (left > 1 && remains->n + 1 == TASKS_MAX)
-                                return add_remainder(
-                                        remains, "file",
-                                        format("%zu more files were displaced or not rolled back. On each host, see",
-                                               left),
-                                        format("journalctl -p warning DHETCD_JOB=%s", w->job));
+                                return add_remainder(remains, "file",
+                                                     format("%zu more files were kept as copies or not rolled back. To "
+                                                            "list them, run on each host",
+                                                            left),
+                                                     format("journalctl -p warning DHETCD_JOB=%s", w->job));
 
                         add_kept_file(h, *path, remains);
                         left--;
@@ -105,8 +105,8 @@ void remains_note(Work *w) {
                 add_data_of_host(w, h, &remains);
                 if (may_be_out_of_date(w, h))
                         add_remainder(&remains, "host",
-                                      format("The job has gone on without %s, so that host may be out of date. Once it "
-                                             "is back, see",
+                                      format("The job continued without %s, so that host may be out of date. Once it "
+                                             "is back, run",
                                              h->address),
                                       strdup("dhetcd doctor"));
         }

@@ -94,13 +94,15 @@ static char *describe_phase(const Work *w, const TxnReport *report) {
                 return TAKE_PTR(title);
         case TXN_PHASE_DONE:
                 span_to_string(now_boot() - w->reporter.step_begun, span);
-                return format("%s took %s", title ?: report->step->name, span);
+                return format("%s: done (%s)", title ?: report->step->name, span);
         case TXN_PHASE_UNDO:
                 return strdup("rolling back the whole job");
         case TXN_PHASE_UNDONE:
                 if (report->step->abandon)
-                        return strdup("the job is rolled back, but the changes of this step stay");
-                return strdup("undone");
+                        return strdup(job_has_run_installer(w)
+                                              ? "changes made by the Deephaven installer were not rolled back"
+                                              : "the job was rolled back, except for the changes of this step");
+                return strdup("the rollback is complete");
         case TXN_PHASE_UNDO_FAILED:
                 return format("the rollback failed, and is retried%s%s", colon, why ?: "");
         case TXN_PHASE_RETRY:

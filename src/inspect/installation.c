@@ -94,11 +94,11 @@ static int list_newcomers(const InstallerRun *run, const InspectedHosts *hosts, 
 static char *describe_run(const InstallerRun *run, Pool **pool) {
         if (run->job && run->upgrade)
                 return pool_format(pool,
-                                   "the installer of job %s has not run to its end. Its next run completes the upgrade "
-                                   "to %s, also if the new nodes are given up",
+                                   "the installer of job %s did not finish. Its next run completes the upgrade to %s, "
+                                   "even without the new nodes",
                                    run->job, SHORT(run->upgrade));
         if (run->job)
-                return pool_format(pool, "the installer of job %s has not run to its end", run->job);
+                return pool_format(pool, "the installer of job %s did not finish", run->job);
         return pool_format(pool, "the " CNF_FILE " in %s was generated, but has not been installed", SHORT(run->dir));
 }
 

@@ -98,7 +98,7 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
         processes = strv_join(names, ", ");
         members = strv_join(lacked, ", ");
         *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, names), pool_texts(pool, lacked) };
-        ret->text = pool_format(pool, "%s began before the addition of %s, and cannot fail over there",
+        ret->text = pool_format(pool, "%s started before the addition of %s, and cannot fail over there",
                                 processes ?: "?", members ?: "?");
         ret->command = pool_take(pool, restart_command(node, names));
         return ret->processes && ret->unknown_members && ret->text && ret->command ? 1 : -ENOMEM;

@@ -118,11 +118,11 @@ const char *view_node_lacks(const View *v, const ViewHost *h) {
         if (!host_has_deephaven(&h->facts))
                 return "has no Deephaven yet";
         if (h->survey.etcd.no_program || h->survey.etcd.no_account)
-                return h->survey.etcd.no_program ? "has no etcd yet" : "has no account for etcd yet";
+                return h->survey.etcd.no_program ? "has no etcd yet" : "has no user for etcd yet";
 
         /* An installer that upgrades may switch the members only in its last run. */
         if (of_members && own && !streq(own, of_members) && !(v->job.after_installer && v->job.may_upgrade))
-                return "has another version of Deephaven than the members";
+                return "has a different Deephaven version from the members";
         return NULL;
 }
 

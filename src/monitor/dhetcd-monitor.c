@@ -110,7 +110,8 @@ static int report_failure(sd_bus *bus, const char *unit, const char *cause, Erro
         if (overdue_failure_is_known(unit))
                 return 0;
 
-        text = format("%s has failed%s%s\n\nSee: journalctl -e -u '%s'\n", unit, *cause ? ": " : "", cause, unit);
+        text = format("%s has failed%s%s\n\nFor details, run: journalctl -e -u '%s'\n", unit, *cause ? ": " : "", cause,
+                      unit);
         if (!text)
                 return -ENOMEM;
         return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);

@@ -84,7 +84,7 @@ static char *describe_news(const Notification *news, size_t remaining) {
                 write_finding(out, f, /* is_new= */ true);
         FOREACH_ITEM (f, news, gone)
                 write_finding(out, f, /* is_new= */ false);
-        fprintf(out, "\nOpen findings: %zu; see: dhetcd doctor\n", remaining);
+        fprintf(out, "\nOpen findings: %zu. To list them, run: dhetcd doctor\n", remaining);
 
         if (fclose(out) != 0)
                 return NULL;

@@ -69,7 +69,7 @@ char *requester_to_string(const Requester *requester) {
         if (requester->user && requester->unit)
                 return format("%s through %s", requester->user, requester->unit);
         if (requester->unit)
-                return format("%s (no person is known)", requester->unit);
+                return format("%s (user unknown)", requester->unit);
         return copy_or_null(requester->user);
 }
 

@@ -42,7 +42,7 @@ static int join_group(Action *a, Error **reterr) {
         int r;
 
         if (!user)
-                return fail(reterr, -ESRCH, "the account %s, which dhetcd is to log in as, does not exist", account);
+                return fail(reterr, -ESRCH, "the user %s, which dhetcd uses for ssh, does not exist", account);
 
         if (!is_in_login_group(user)) {
                 r = action_change(a, "add %s to the group " LOGIN_ACCOUNT, account);
@@ -117,7 +117,7 @@ static int note_accepted(Action *a, char *const *addresses) {
                 return -ENOMEM;
         if (are_all_peers(a, addresses))
                 return action_change(a, SETUP_CHANGE_ACCEPT, a->request.account);
-        return action_change(a, "accept the key of %s for the account %s", words, a->request.account);
+        return action_change(a, "authorize the key of %s for the user %s", words, a->request.account);
 }
 
 static int authorize_peers(Action *a, Error **reterr) {

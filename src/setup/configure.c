@@ -128,7 +128,7 @@ static int store_installer_dir(Action *a, Error **reterr) {
 
         r = installer_check_dir(dir, &why);
         if (r == -EACCES)
-                r = action_note(a, "Root cannot enter %s, so only a rehearsal checks that folder", dir);
+                r = action_note(a, "Root cannot enter %s, so only a rehearsal can check that directory", dir);
         if (r < 0)
                 return fail(reterr, r, "the installer's folder cannot be used: %s", CAUSE(why, r));
 
@@ -149,7 +149,7 @@ static int store_installer_dir(Action *a, Error **reterr) {
                 return fail(reterr, -EINVAL, "Directory= in [install] would be '%s' in spite of " INSTALLER_DROPIN_PATH,
                             future->install_directory ?: "", advise("For details, run", "dhetcd config"));
 
-        r = action_change(a, "let whoever may start dhetcd-add@ run the installer in %s", dir);
+        r = action_change(a, "allow anyone who can start dhetcd-add@ to run the installer in %s", dir);
         if (r <= 0)
                 return r;
 
@@ -175,7 +175,8 @@ static int store_recipients(Action *a, Error **reterr) {
                 return 0;
 
         if (mail && !has_sendmail()) {
-                r = action_note(a, "It has no sendmail, so its mail waits until a mail server is installed there");
+                r = action_note(a,
+                                "It has no sendmail, so its mail stays queued until a mail server is installed there");
                 if (r < 0)
                         return r;
         }
@@ -194,7 +195,7 @@ static int store_recipients(Action *a, Error **reterr) {
         if (mail)
                 r = action_change(a, SETUP_CHANGE_MAIL, mail);
         else
-                r = action_change(a, "copy the recipients of notifications to " NOTIFY_CONF);
+                r = action_change(a, "copy the notification recipients to " NOTIFY_CONF);
         if (r <= 0)
                 return r;
 

@@ -106,7 +106,7 @@ static int end_connections(Action *a, const Revoked *v, Error **reterr) {
         if (r == 0)
                 return 0;
 
-        r = action_change(a, "end the open ssh connections of %s", v->address);
+        r = action_change(a, "close the open ssh connections of %s", v->address);
         if (r <= 0)
                 return r;
 
@@ -114,7 +114,7 @@ static int end_connections(Action *a, const Revoked *v, Error **reterr) {
         if (r < 0)
                 return fail(reterr, r, "its open ssh connections cannot be ended: %s", strerror(-r));
 
-        log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){}, "The open ssh connections of %s were ended",
+        log_event(EVENT_HOST_CHANGED, LOG_NOTICE, &(EventContext){}, "The open ssh connections of %s were closed",
                   v->address);
         return 0;
 }

@@ -80,8 +80,7 @@ int package_file_read(const char *path, PackageFile *ret, Error **reterr) {
 
         r = query(ret, &said);
         if (r == -ENOENT)
-                return fail(reterr, r, "%s is a .%s package, and this host has no program that reads one", path,
-                            ret->type);
+                return fail(reterr, r, "%s is a .%s package, which this host cannot read", path, ret->type);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be examined: %s", path, strerror(-r));
         if (r > 0)

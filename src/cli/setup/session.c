@@ -396,7 +396,7 @@ static int take_login(Login *login, Attempt *a, Session *s) {
 
         /* Nobody has checked this key, so the operator decides whether the host gets his password. */
         if (a->takes_new_keys && strstr(s->messages, "Permanently added")) {
-                fprintf(stderr, "%s: Warning: your ssh did not know its host key, and has accepted it unchecked.\n",
+                fprintf(stderr, "%s: Warning: your ssh configuration accepted this host's key without verifying it.\n",
                         a->address);
                 forget_password(login);
         }
@@ -601,8 +601,8 @@ static int explain_login(const Login *login, const char *destination, Session *s
                 return explain_elsewhere(destination, s, reterr);
         if (error == -EKEYREVOKED)
                 return fail(reterr, error,
-                            "ssh warns that a host key has changed or is revoked, so the host gets no password and no "
-                            "key. Somebody may be intercepting the connection",
+                            "ssh reports that a host key has changed or is revoked, so no password or key was sent. "
+                            "Somebody may be intercepting the connection",
                             advise(purpose, "ssh %s true", destination));
         if (error == -ENOKEY && !asks_for_password(line))
                 return fail(reterr, error, "sudo asks %s; %s", quote(NULL, "sudo", SHORT(line)),
@@ -622,8 +622,7 @@ static int explain_login(const Login *login, const char *destination, Session *s
                                     ? advise_text("Under sudo, setup tries root's keys too")
                                     : NULL,
                             advise(purpose, "ssh %s true", destination));
-        return fail(reterr, error, "the login cannot become root, for which it needs sudo: %s",
-                    output_quote("sudo", s->output));
+        return fail(reterr, error, "the login user cannot become root with sudo: %s", output_quote("sudo", s->output));
 }
 
 /* Somebody who has become root by sudo may mean root's own keys. They do not overrule his doubt about the host. */
@@ -699,7 +698,7 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
         if (r == -ETIMEDOUT)
                 return fail(reterr, r, "timed out after %u s", seconds);
         if (r == -ECONNRESET)
-                return fail(reterr, r, "the login has ended: %s", quote_ssh(s));
+                return fail(reterr, r, "the ssh session was closed: %s", quote_ssh(s));
         if (r < 0)
                 return fail(reterr, r, "the login failed: %s", strerror(-r));
 

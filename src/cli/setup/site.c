@@ -220,8 +220,8 @@ static int resolve_typed(const Site *site, char *const *typed, char ***ret) {
 
                 if (!address_canonical(name, address)) {
                         if (!address_canonical(*resolved++, address) || address_check(address) < 0)
-                                return site_report(NULL, PLAIN(PURPOSE("%s has no address that a node can have", name)),
-                                                   0);
+                                return site_report(
+                                        NULL, PLAIN(PURPOSE("%s does not resolve to a usable node address", name)), 0);
                         if (!args.quiet)
                                 fprintf(stderr, "%s is %s.\n", name, address);
                 }

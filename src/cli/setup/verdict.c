@@ -63,7 +63,7 @@ static int ask_for_plan(const Site *site, const NextJob *j, json_t **ret, Error 
 
         *ret = json_loads(strchrnul(output, '{'), JSON_DISABLE_EOF_CHECK, NULL);
         if (!*ret)
-                return fail(reterr, -EBADMSG, "it ended with status %d, and without a plan", r);
+                return fail(reterr, -EBADMSG, "it exited with status %d and printed no plan", r);
         return r;
 }
 
@@ -75,11 +75,11 @@ static void print_forecast(const NextJob *j, const PlanAnswer *plan) {
 
         printf("The %s would take about %u s, ", j->old ? "replacement" : "addition", plan->forecast->seconds);
         if (outage > 0)
-                printf("up to %u s of them without writes to etcd.\n", outage);
+                printf("and writes to etcd would pause for up to %u s.\n", outage);
         else
                 puts("and no outage is expected.");
         if (!j->old)
-                puts("The vendor's installer may stop Deephaven; that outage is not included.");
+                puts("The Deephaven installer may stop Deephaven; that outage is not included.");
         printf("Afterwards: %u voting members.\n", plan->forecast->members_after);
         fflush(stdout);
 }
@@ -102,21 +102,21 @@ static void print_next_command(const NextJob *j) {
 
         if (j->old)
                 fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",
-                        j->bare ? ", once the vendor's installer has put Deephaven there" : "", j->sudo, j->words);
+                        j->bare ? ", once Deephaven is installed on the new node" : "", j->sudo, j->words);
         else if (j->bare || installer)
                 fprintf(stderr,
-                        "Rehearse, and then schedule the vendor's installer and the addition:\n"
-                        "  %sdhetcd rehearse --installer-dir=%s %s\n"
-                        "  %sdhetcd schedule --installer-dir=%s %s " EXAMPLE_DATE "\n",
+                        "Rehearse, and then schedule the addition with the installer, which may stop Deephaven:\n  "
+                        "%sdhetcd rehearse --installer-dir=%s %s\n  %sdhetcd schedule --installer-dir=%s "
+                        "%s " EXAMPLE_DATE "\n",
                         j->sudo, installer ?: PLACEHOLDER, j->words, j->sudo, installer ?: PLACEHOLDER, j->words);
         else
                 fprintf(stderr,
-                        "To schedule it (with --installer-dir=, the vendor's installer runs too), run:\n"
-                        "  %sdhetcd schedule %s " EXAMPLE_DATE "\n",
+                        "To schedule it (add --installer-dir= to run the Deephaven installer too), run:\n  %sdhetcd "
+                        "schedule %s " EXAMPLE_DATE "\n",
                         j->sudo, j->words);
 
         if (configured && !j->old) {
-                fprintf(stderr, "Or start them now:\n  %ssystemctl start", j->sudo);
+                fprintf(stderr, "Or add the nodes now:\n  %ssystemctl start", j->sudo);
                 STRV_FOREACH (node, j->nodes)
                         fprintf(stderr, " dhetcd-add@%s", *node);
                 fputc('\n', stderr);
@@ -132,7 +132,7 @@ static int report_bare(const NextJob *j) {
         if (args.quiet)
                 return EXIT_DONE;
 
-        fprintf(stderr, "%s is not on %s yet, so there is no plan.\n", j->missing, bare);
+        fprintf(stderr, "%s is not installed on %s yet.\n", j->missing, bare);
         print_next_command(j);
         return EXIT_DONE;
 }

@@ -246,8 +246,8 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
                 cause = format("setup needs the file %s/" SSHD_USUAL_KEYS
                                ", but its sshd has \"AuthorizedKeysFile %s\"",
                                way->home, SHORT(sshd->key_files));
-        why = cause ? format("%s. Add these lines to its sshd_config, before any other Match or else at the end, and "
-                             "reload sshd:",
+        why = cause ? format("%s. Add these lines to its sshd_config, before the first Match block or at the end of "
+                             "the file, and reload sshd:",
                              cause)
                     : NULL;
         (void) site_report(h, why ? PLAIN(why) : NULL, -ENOMEM);

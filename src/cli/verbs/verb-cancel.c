@@ -65,8 +65,9 @@ static int print_canceled(const char *id, const JobEntry *job) {
                 print_clean(stdout, job->text);
                 putchar('\n');
         } else
-                printf("Job %s is being canceled. It is rolled back, or completed if it has passed its point of no "
-                       "return. Changes by the installer stay. To follow it: dhetcd watch %s\n",
+                printf("Job %s is being canceled. It will be rolled back, or completed if it has passed its point of "
+                       "no return. Changes made by the Deephaven installer are not undone. To follow it: dhetcd watch "
+                       "%s\n",
                        id, id);
         return EXIT_DONE;
 }
@@ -109,8 +110,8 @@ int verb_rollback(int argc, char **argv) {
                 return print_canceled(argv[1], job);
         if (k == EXIT_DONE && job) {
                 nodes = strv_join(job->nodes, ", ");
-                what = format("%s will be removed from the etcd cluster again, and the etcd configuration that job %s "
-                              "changed is restored on every host.%s",
+                what = format("%s will be removed from the etcd cluster, and the etcd configuration that job %s "
+                              "changed will be restored on every host.%s",
                               nodes ?: "Its nodes", argv[1],
                               streq(job->kind, "grow") ? " The edit of cluster.cnf and the changes made by the "
                                                          "Deephaven installer are not undone."

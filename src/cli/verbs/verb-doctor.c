@@ -75,30 +75,34 @@ static size_t count(const DoctorAnswer *answer, bool fixable) {
         return n;
 }
 
-static size_t count_unchecked(const DoctorAnswer *answer, bool with_notes) {
-        size_t n = 0;
+/* Appends "N things" to a list that is separated by commas, unless N is 0. */
+static void print_count(size_t n, const char *singular, const char *plural, bool *any) {
+        if (n == 0)
+                return;
 
-        FOREACH_ITEM (f, answer, findings)
-                n += streq(f->id, "not-checked") && (with_notes || !is_note(f));
-        return n;
+        printf("%s%zu %s", *any ? ", " : "", n, n == 1 ? singular : plural);
+        *any = true;
 }
 
 static void print_findings_summary(const DoctorAnswer *answer) {
-        size_t unchecked = count_unchecked(answer, /* with_notes= */ true);
-        size_t n = count(answer, false) - count_unchecked(answer, /* with_notes= */ false);
-        size_t fixable = count(answer, true), down = 0;
+        size_t errors = 0, warnings = 0, skipped = 0, down = 0, fixable = count(answer, true);
+        bool any = false;
 
         FOREACH_ITEM (f, answer, findings)
-                down += is_note(f) && streq(f->id, "deephaven-down");
+                if (streq(f->id, "not-checked"))
+                        skipped++;
+                else if (streq(f->severity, "error"))
+                        errors++;
+                else if (!is_note(f))
+                        warnings++;
+                else if (streq(f->id, "deephaven-down"))
+                        down++;
 
-        if (n == 0 && unchecked == 0 && down == 0)
-                puts("Nothing is wrong.");
-        if (n > 0)
-                printf("%zu thing%s wrong.\n", n, n == 1 ? " is" : "s are");
-        if (down > 0)
-                printf("%zu of Deephaven's processes %s stopped or still starting.\n", down, down == 1 ? "is" : "are");
-        if (unchecked > 0)
-                printf("%zu thing%s could not be checked.\n", unchecked, unchecked == 1 ? "" : "s");
+        print_count(errors, "error", "errors", &any);
+        print_count(warnings, "warning", "warnings", &any);
+        print_count(down, "Deephaven process stopped or starting", "Deephaven processes stopped or starting", &any);
+        print_count(skipped, "check skipped", "checks skipped", &any);
+        puts(any ? "." : "No problems found.");
         if (fixable > 0)
                 printf("\"dhetcd doctor --fix\" fixes %zu of them in one job, which is rolled back if it fails.\n",
                        fixable);
@@ -132,7 +136,7 @@ static void print_backup_age(const NewestBackup *backup) {
         if (args.json != JSON_OFF || !args.legend)
                 return;
         if (made == 0) {
-                puts("No examined host has a backup; create one: dhetcd backup");
+                puts("No backup was found. To create one, run: dhetcd backup");
                 return;
         }
 
@@ -268,6 +272,6 @@ int verb_doctor(int argc, char **argv) {
         if (json_object_get(json, "backup")) /* dhetcdd 1.0.0 does not look for backups */
                 print_backup_age(answer.backup);
         if (answer.figures && !answer.figures->timers && args.json == JSON_OFF && args.legend)
-                puts("No timer makes backups or runs the doctor; see: man dhetcd-monitor");
+                puts("The backup and doctor timers are not enabled; see dhetcd-monitor(8).");
         return show_findings(&answer, json);
 }

@@ -43,7 +43,7 @@ static json_t *restarts_to_cell(const ForecastStep *s) {
         if (n == 0)
                 return json_string("none");
         if (s->perhaps)
-                return json_sprintf("perhaps %zu", n);
+                return json_sprintf("up to %zu", n);
         return n == 1 ? json_string(s->restarts[0]) : json_sprintf("%zu members", n);
 }
 
@@ -90,18 +90,17 @@ static void print_totals(const Forecast *forecast) {
         unsigned outage = forecast->outage_seconds;
         unsigned most = outage_at_most(forecast);
 
-        printf("\nAbout %u s in total; ", forecast->seconds);
+        printf("\nEstimated duration: %u s. ", forecast->seconds);
         if (outage > 0 && most > outage)
-                printf("the cluster takes no writes for at most %u s, or %u s if the generator creates a new CA.\n",
-                       outage, most);
+                printf("Writes pause for up to %u s, or %u s if the generator creates a new CA.\n", outage, most);
         else if (outage > 0)
-                printf("the cluster takes no writes for at most %u s.\n", outage);
+                printf("Writes pause for up to %u s.\n", outage);
         else if (most > 0)
-                printf("if the generator creates a new CA, the cluster takes no writes for at most %u s.\n", most);
+                printf("Writes pause for up to %u s if the generator creates a new CA.\n", most);
         else
-                puts("no outage is expected.");
+                puts("No etcd outage is expected.");
         if (args.installer_dir)
-                puts("The installer may stop Deephaven; that outage is not included.");
+                puts("The installer's run time and Deephaven's downtime are not included.");
         printf("Afterwards: %u voting members.\n", forecast->members_after);
 }
 
@@ -132,7 +131,7 @@ static void print_hazards(const PlanAnswer *v) {
 static void print_command(const char *kind, const PlanAnswer *v) {
         _cleanup_free_ char *nodes = strv_join(v->nodes, " "), *given = strv_join(args.request, " ");
 
-        printf("Nothing was changed. To do it: dhetcd %s", kind);
+        printf("Nothing was changed. To start the job, run: dhetcd %s", kind);
         if (args.installer_dir)
                 printf(" --installer-dir=%s", SHELL_QUOTED(args.installer_dir));
         if (args.request)
@@ -179,7 +178,7 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
                 return k;
         if (refused && args.json == JSON_OFF) {
                 fflush(stdout);
-                fputs("dhetcd: Preflight failed; nothing was changed.\n", stderr);
+                fputs("dhetcd: The job would be refused. Nothing was changed.\n", stderr);
                 print_explanation("Cause", v->problem);
         }
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;

@@ -179,9 +179,10 @@ static void announce_version(void) {
         if (args.json != JSON_OFF || args.quiet)
                 return;
         if (version)
-                printf("The installer brings Deephaven %s.\n", version);
+                printf("The installer will install Deephaven %s.\n", version);
         else
-                puts("The installer's version is unknown. The run is refused if its cluster.cnf names a new one.");
+                puts("The installer's version is unknown. The job will be refused if its cluster.cnf specifies a new "
+                     "version.");
 }
 
 /* A scheduled run refuses an older installer, unless it was already older when the operator scheduled it. */
@@ -205,7 +206,7 @@ int verb_schedule(int argc, char **argv) {
         if (argc == 1 && !args.on && !args.installer_dir)
                 return list_schedules();
         if (argc == 1 || !args.on) {
-                fprintf(stderr, "dhetcd: schedule needs nodes and a date: dhetcd schedule NODE… --on 'Sat 02:00'\n");
+                fprintf(stderr, "dhetcd: schedule needs nodes and a time: dhetcd schedule NODE… --on 'Sat 02:00'\n");
                 return EXIT_USAGE;
         }
 
@@ -228,7 +229,7 @@ int verb_schedule(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if (args.rehearse && now_real() >= dates[0]) {
-                fprintf(stderr, "dhetcd: The date has passed during the checks; nothing was scheduled\n");
+                fprintf(stderr, "dhetcd: The scheduled time passed while the checks ran; nothing was scheduled\n");
                 return EXIT_FAILED;
         }
 
@@ -271,7 +272,8 @@ static void print_remarks(const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
         if (args.legend && entry->timer && !entry->fault)
-                printf("%s has its date from systemd: it has no window, and dhetcd does not catch up on it.\n",
+                printf("%s was configured with systemctl: it has no maintenance window, and dhetcd does not repeat a "
+                       "missed run.\n",
                        entry->timer);
         if (!args.legend || address_check(node) < 0)
                 return;
@@ -282,7 +284,7 @@ static void print_remarks(const ScheduleEntry *entry) {
                 putchar('\n');
         }
         if (entry->last && entry->last->missed && job_id_is_valid(entry->last->job))
-                printf("The schedule of %s for %s was missed; see: dhetcd show %s\n", node,
+                printf("The schedule of %s for %s was missed. For details, run: dhetcd show %s\n", node,
                        SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
 }
 
@@ -485,8 +487,8 @@ static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char 
                         error_new("No job was started, because %s still has a missed schedule", node,
                                   advise("Remove it before you set another time", "dhetcd unschedule %s", node)));
 
-        printf("The date %s already has job %s; nothing was started.\n", SCHEDULE_DATE(entry->last->date_usec),
-               entry->last->job);
+        printf("The run scheduled for %s already has job %s; nothing was started.\n",
+               SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
         return remove_if_started(bus, node);
 }
 

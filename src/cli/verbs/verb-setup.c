@@ -35,8 +35,7 @@ static int stop(Pass pass) {
         if (pass == PASS_PLAN)
                 fputs(UNCHANGED, stderr);
         else
-                fputs("The setup is incomplete. Once the cause is fixed, the same command goes on from here.\n",
-                      stderr);
+                fputs("The setup is incomplete. Fix the cause, and run the same command again to continue.\n", stderr);
         return EXIT_FAILED;
 }
 
@@ -57,7 +56,7 @@ static bool has_new_node(Site *site) {
 static void leave_out(Site *site, SiteHost *h, const Error *why, int error) {
         h->dead = h->member && !h->answers && !h->named && !args.remove && has_new_node(site);
         if (h->dead)
-                print_line(h, "This member answers neither by etcd nor to your login, and is left out.");
+                print_line(h, "This member is unreachable through both etcd and your ssh login, and is left out.");
         else
                 (void) site_report(h, why, error);
 }
@@ -138,7 +137,7 @@ static int plan_installation(const Site *site, SiteHost *h) {
         if (args.mail)
                 RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_MAIL, args.mail)));
         else if (site->common.notify)
-                RET_GATHER(r, plan_change(h, "copy the recipients of notifications, unless it has its own"));
+                RET_GATHER(r, plan_change(h, "copy the notification recipients, unless it has its own"));
         STRV_FOREACH (timer, site_timers(site, h))
                 RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, *timer)));
         return r;
@@ -230,7 +229,7 @@ static int confirm_plan(Site *site, const char *question, bool *ret_changes) {
                 int r;
 
                 if (!h->session && !h->dead)
-                        print_line(h, "It is left out, and keeps its present keys and settings.");
+                        print_line(h, "It is left out, and keeps its current keys and settings.");
 
                 r = h->session ? plan_host(site, h, &why) : 0;
                 if (r < 0)
@@ -249,7 +248,7 @@ static int confirm_plan(Site *site, const char *question, bool *ret_changes) {
         if (k != EXIT_DONE)
                 return k;
 
-        terminal_on_interrupt(INTERRUPTED "The setup is incomplete; the same command goes on from here.\n");
+        terminal_on_interrupt(INTERRUPTED "The setup is incomplete. Run the same command again to continue.\n");
         return EXIT_DONE;
 }
 
@@ -387,7 +386,7 @@ static int check_complete(Site *site) {
                 else if (!h->session && (h->member || args.remove))
                         k = site_report(h, PLAIN("it was left out, because the login failed"), 0);
                 else if (!h->session)
-                        say_note("%s: An earlier setup has prepared this node", h->address,
+                        say_note("%s: This node was prepared by an earlier setup", h->address,
                                  advise("If it will not be added, revoke its key", "dhetcd setup --remove %s",
                                         h->address));
         }
@@ -430,8 +429,8 @@ static int set_up(Site *site) {
                 return k;
 
         if (!args.quiet)
-                fputs(changes ? "The hosts are set up, and log in to each other.\n"
-                              : "The hosts are already set up, and log in to each other.\n",
+                fputs(changes ? "Setup is complete. The hosts can log in to each other.\n"
+                              : "The hosts are already set up, and can log in to each other.\n",
                       stderr);
 
         terminal_on_interrupt(INTERRUPTED "The setup is complete.\n");
@@ -459,7 +458,7 @@ static int set_installer_dir(Site *site) {
         if (!args.quiet || !args.yes)
                 print_changes(site);
 
-        k = confirm("The installer runs as the owner of its folder, and may stop Deephaven.");
+        k = confirm("The installer runs as the owner of its directory, and may stop Deephaven.");
         if (k != EXIT_DONE)
                 return k;
 
@@ -468,7 +467,7 @@ static int set_installer_dir(Site *site) {
                 return k;
 
         if (!args.quiet)
-                fputs("The installer's folder is set.\n", stderr);
+                fputs("The installer directory is set.\n", stderr);
         return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
 }
 
@@ -512,7 +511,7 @@ static int revoke_keys(Site *site) {
         bool changes;
         int k;
 
-        k = confirm_plan(site, "Only another \"dhetcd setup\" gives the access back.", &changes);
+        k = confirm_plan(site, "To restore the access, you have to run \"dhetcd setup\" again.", &changes);
         if (k != EXIT_DONE)
                 return k;
 
@@ -521,7 +520,8 @@ static int revoke_keys(Site *site) {
                 return k;
 
         if (!args.quiet)
-                fputs(changes ? "The access is revoked.\n" : "No host has such a key of setup; nothing was changed.\n",
+                fputs(changes ? "The access is revoked.\n"
+                              : "No host has a matching key installed by setup; nothing was changed.\n",
                       stderr);
         return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
 }
@@ -599,7 +599,7 @@ int verb_setup(int argc, char **argv) {
         if (r < 0)
                 return client_fail(r);
         if (operator_is_denied_a_shell(&site.login.operator))
-                return site_report(NULL, PLAIN("setup needs root's login, or an account whose sudo allows /bin/sh"),
+                return site_report(NULL, PLAIN("setup needs a root login, or a user whose sudo rules allow /bin/sh"),
                                    -EPERM);
 
         site.login.remedy = find_remedy(&site.login.operator);

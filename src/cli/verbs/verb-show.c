@@ -73,7 +73,7 @@ static void print_snapshots(const JobView *job) {
         if (!s)
                 return;
 
-        puts("\nSnapshots of the configuration, each named after the step that followed it:");
+        puts("\nSnapshots of the configuration (one before each step that changed the host):");
         STRV_FOREACH (address, s->hosts) {
                 _cleanup_free_ char *host = job_host(job, *address);
 
@@ -140,7 +140,7 @@ static void print_brief(const char *id, const JobView *job) {
         if (!job->headline || !args.legend)
                 print_state(id, job);
         if (args.legend && asks_for_commands(job))
-                print_field(NULL, "Commands", "type those below in a root shell (sudo -i)", NULL);
+                print_field(NULL, "Commands", "run those below in a root shell (sudo -i)", NULL);
 
         job_brief_fields(job, print_field, NULL);
         if (args.legend)

@@ -89,7 +89,7 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
         if (miss == MISS_TIMER_OFF)
                 return format("%s is stopped or masked", timer);
         if (miss == MISS_TIMER_MOVED)
-                return format("%s did not elapse at that date", timer);
+                return format("%s did not fire at that time", timer);
         if (booted && due->window_end > 0)
                 return format("this host was booted at %s, and the maintenance window ended at %s",
                               SCHEDULE_DATE(state->boot_usec), SCHEDULE_DATE(due->window_end));
@@ -97,14 +97,15 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
                 return format("this host was booted at %s, and a schedule without --until is not started late",
                               SCHEDULE_DATE(state->boot_usec));
         if (due->window_end > 0)
-                return format("its maintenance window has ended, at %s", SCHEDULE_DATE(due->window_end));
-        return strdup("that date has passed, and a schedule without --until is not started late");
+                return format("its maintenance window ended at %s", SCHEDULE_DATE(due->window_end));
+        return strdup("that time has passed, and a schedule without --until is not started late");
 }
 
 static Advice *advise_addition(const Schedule *schedule, const char *nodes) {
         const char *dir = json_get_string(schedule->options, "installer-dir");
-        const char *purpose = schedule_retries(schedule) ? "The schedule stays for its next date. To add the nodes now"
-                                                         : "Schedule it again, or add the nodes now";
+        const char *purpose = schedule_retries(schedule)
+                                      ? "The schedule will run again at its next time. To add the nodes now"
+                                      : "Schedule it again, or add the nodes now";
 
         if (!dir)
                 return advise(purpose, "dhetcd add %s", nodes);
@@ -258,7 +259,7 @@ int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *uni
         /* The schedule may have been made anew while its service waited. */
         r = schedule_due(entry, now, /* asked= */ true, &due);
         if (r <= 0 && streq(unit, service))
-                return fail(reterr, -EINVAL, "No date of the schedule of %s is due", entry->schedule.nodes[0]);
+                return fail(reterr, -EINVAL, "The schedule of %s is not due", entry->schedule.nodes[0]);
         if (r <= 0)
                 return enqueue(s, &entry->schedule, NULL, unit, ret, reterr);
 

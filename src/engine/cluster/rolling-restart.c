@@ -122,10 +122,10 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
         if (r < 0)
                 return r;
         if (restart_stops_writes(voters.listed, voters.alive))
-                work_progress_of(w, h, &(Progress){ .phase = "outage" },
-                                 "the cluster takes no writes while %s restarts: the quorum is %zu of %zu, and needs "
-                                 "every running voter",
-                                 h->address, voters.listed / 2 + 1, voters.listed);
+                work_progress_of(
+                        w, h, &(Progress){ .phase = "outage" },
+                        "writes pause while %s restarts, because the quorum (%zu of %zu) needs every running voter",
+                        h->address, voters.listed / 2 + 1, voters.listed);
 
         begun = now_boot();
         if (!stop_and_start && can_elect_itself(w, h, &voters)) {

@@ -66,7 +66,7 @@ static int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret
                         return -ENOMEM;
 
                 ret->items[ret->n] = (ProcessHost){ .address = address, .wanted = true };
-                ret->facts[ret->n] = (DeephavenFacts){ .host = address, .silent = true, .error = "it was not asked" };
+                ret->facts[ret->n] = (DeephavenFacts){ .host = address, .silent = true, .error = "it was not queried" };
                 r = open_process_host(w, ret->items + ret->n);
                 if (r < 0)
                         return r;

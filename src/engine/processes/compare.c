@@ -129,7 +129,7 @@ void processes_compare_looks(const DeephavenFacts *first, DeephavenFacts *second
                 if (!then || then->pid == 0 || then->pid == process->pid || (process->pid == 0 && process->running))
                         continue;
 
-                process_set_ended(process, "it has ended soon after its start");
+                process_set_ended(process, "it exited soon after it started");
                 process->starting = false;
         }
 }
@@ -349,7 +349,8 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
 
         FOREACH_ITEM (process, before, processes)
                 if (!process_is_alive(process) || !process->active)
-                        return "monit does not answer there, and a start of all would start more than ran before";
+                        return "monit does not answer there, and starting everything would start more than was running "
+                               "before";
         return now->monit_down && !before->by_login ? NULL : "monit does not answer there";
 }
 

@@ -190,7 +190,8 @@ static int choose_on_host(Conclusion *c, size_t index, ProcessRank rank) {
         list = all ? strdup("monit and all of Deephaven's processes") : strv_join(names, ", ");
         if (names)
                 work_event(c->work, EVENT_PROCESSES_STARTED, LOG_NOTICE, work_find_host(c->work, host->address),
-                           "Starting %s on %s, which ran before the installer", list ?: "?", host->address);
+                           "Starting %s on %s, to restore the state from before the installer", list ?: "?",
+                           host->address);
         return 0;
 }
 
@@ -219,7 +220,7 @@ static int put_back_or_await(Conclusion *c, TxnState state) {
         int r;
 
         if (c->answers.installer_ran && (state == TXN_SUCCEEDED || !w->plan->may_start_processes))
-                c->not_started = strdup("it starts processes only after an addition that was rolled back");
+                c->not_started = strdup("services are started automatically only after an addition was rolled back");
         if (!c->answers.installer_ran || c->not_started || !w->plan->may_start_processes(w, state, &c->not_started) ||
             !versions_are_as_before(&c->answers, &c->not_started))
                 return await_processes(c, RANK_OTHERS);
@@ -309,11 +310,11 @@ static int note_conclusion(Conclusion *c, bool is_final) {
 
         for (const ProcessNote *p = note.down; is_final && p < note.down + note.n_down; p++)
                 work_event(w, EVENT_PROCESS_MISSING, streq(p->condition, SERVICE_AS_BEFORE) ? LOG_INFO : LOG_WARNING,
-                           work_find_host(w, p->host), "%s on %s should be running, and is not known to be OK: %s",
-                           p->name, p->host, p->status ?: "?");
+                           work_find_host(w, p->host), "%s on %s is not confirmed to be running (%s)", p->name, p->host,
+                           p->status ?: "?");
         if (is_final && note.n_unasked > 0)
                 work_event(w, EVENT_PROCESS_MISSING, LOG_WARNING, NULL,
-                           "The installer has run, and not every node could be asked whether Deephaven runs");
+                           "After the installer ran, the state of Deephaven could not be checked on every node");
         return NOTE(w, job_notes, deephaven, &note, NULL);
 }
 

@@ -90,9 +90,9 @@ static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) 
         if (!removals)
                 return -ENOMEM;
 
-        return fail(reterr, -EUCLEAN, "with the files that the rollback would bring back, the checks fail: %s%s",
-                    effects, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
-                    advise("To shrink the cluster and keep the present files, run", "dhetcd remove %s", removals));
+        return fail(reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
+                    later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
+                    advise("To shrink the cluster and keep the current files, run", "dhetcd remove %s", removals));
 }
 
 /* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */
@@ -185,7 +185,7 @@ static int check_revertible(Work *w, bool force, Error **reterr) {
         /* This comes last, so that --force is advised only where it would be accepted. */
         if (changes && !force)
                 return fail(reterr, -EUCLEAN, "%s%s", changes, later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
-                            advise("To roll back all the same, and leave the changed files as they are",
+                            advise("To roll back anyway, and leave the changed files as they are",
                                    "dhetcd rollback --force %s", w->job));
 
         forecast_learn(w, &v);

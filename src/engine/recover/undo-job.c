@@ -25,7 +25,7 @@ int undo_host(Work *w, Host *h, Error **reterr) {
 
         h->hold = HOLD_UNDONE;
         if (r > 0 && !h->this_host) /* this host has logged it itself */
-                work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "%s is as it was before the job", h->address);
+                work_event(w, EVENT_HOST_RESTORED, LOG_NOTICE, h, "Restored the configuration of %s", h->address);
         return 0;
 }
 

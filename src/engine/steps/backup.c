@@ -219,7 +219,7 @@ static int save_as(Work *w, const char *id, const char *reason, Saving *s, Error
         }
 
         work_progress_of(w, s->source, &(Progress){},
-                         "%" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
+                         "saved %" PRIu64 " KiB from %s in %s, revision %" PRId64 " or later, SHA-256 %.16s…",
                          s->snapshot.bytes >> 10, s->source->address, s->path, s->before.revision, s->snapshot.sha256);
         return 0;
 }
@@ -262,7 +262,7 @@ static void backup_foresee(void *world, StepForecast *f) {
 
 const Step step_backup = {
         .name = "backup",
-        .title = "Saving a backup of etcd's data",
+        .title = "Backing up the etcd data",
         .asks = CHANGES_THIS_HOST,
         .foresee = backup_foresee,
         .apply = backup_apply,
@@ -288,7 +288,7 @@ static int first_backup_apply(void *world, Error **reterr) {
 
 const Step step_first_backup = {
         .name = "first-backup",
-        .title = "Saving a backup of etcd's data from before the installer",
+        .title = "Backing up the etcd data before the installer runs",
         .asks = CHANGES_THIS_HOST,
         .refuses = true,
         .foresee = backup_foresee,

@@ -119,9 +119,9 @@ static void finish_foresee(void *world, StepForecast *f) {
 
 const Step step_finish = {
         .name = "finish",
-        .title = "Updating the list of members on every host and its clients",
+        .title = "Updating the member list in every host's configuration",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
-        .undoes = "only by \"dhetcd rollback\": every host gets its old files back",
+        .undoes = "only by \"dhetcd rollback\", which restores the files of every host",
         .foresee = finish_foresee,
         .apply = finish_apply,
 };

@@ -17,7 +17,7 @@
 #define STEP_EXAMINE(...) (&(const Step){ .asks = CHANGES_ALL, .refuses = true, .apply = examine_apply, __VA_ARGS__ })
 
 #define STEP_LOCK(...)                                                                                                 \
-        (&(const Step){ .title = "Locking every host for this job, and saving its configuration",                      \
+        (&(const Step){ .title = "Locking the hosts and taking the first snapshots",                                   \
                         .asks = CHANGES_ALL,                                                                           \
                         .undoes = "every host is restored to its first snapshot, and unlocked",                        \
                         .refuses = true,                                                                               \

@@ -98,7 +98,7 @@ static int unlock_apply(void *world, Error **reterr) {
 
 const Step step_unlock = {
         .name = "unlock",
-        .title = "Unlocking every host",
+        .title = "Unlocking the hosts",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS | CHANGES_NEW,
         .check = unlock_check,
         .apply = unlock_apply,

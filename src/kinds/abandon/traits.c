@@ -15,7 +15,7 @@ const JobKind kind_abandon = {
         .confirm = "In a split, the members on that side are stopped, and their data is moved aside. What was written "
                    "only there is no longer served.",
         .synopsis = "abandon NODE",
-        .help = "Give up one side of a split, or a host that is gone",
-        .examples = { { "Show the plan, ask, and stop that side", "dhetcd abandon 10.128.1.149" },
+        .help = "Give up one side of a split cluster, or a lost host",
+        .examples = { { "Stop that side, after showing the plan and asking", "dhetcd abandon 10.128.1.149" },
                       { "Without a question", "dhetcd abandon --yes 10.128.1.149" } },
 };

@@ -93,7 +93,9 @@ static int add_learner_apply(void *world, Error **reterr) {
                 if (!etcd_error_is_transient(r) || now_boot() >= deadline)
                         return fail_with(reterr, r, why);
                 if (pause >= POLL_INTERVAL / 2) {
-                        work_progress(w, "waiting: etcd adds no member until all voters have been connected for 5 s");
+                        work_progress(
+                                w,
+                                "waiting: etcd accepts a new member only after all voters have been connected for 5 s");
                         relay_scripts(w);
                 }
                 r = work_sleep(w, pause);
@@ -151,7 +153,8 @@ static int add_early_check(void *world, Error **reterr) {
 
 static void add_early_foresee(void *world, StepForecast *f) {
         f->skipped = work_members(world) < EARLY_VOTERS_MIN;
-        f->why = f->skipped ? TOO_FEW_VOTERS : "only with a new CA: after the restarts, etcd would delay this by 5 s";
+        f->why = f->skipped ? TOO_FEW_VOTERS
+                            : "only if the CA is new; adding the learner after the restarts would take 5 s longer";
 }
 
 const Step step_add_early = {

@@ -36,7 +36,7 @@ int remove_late_nodes(Work *w, Error **reterr) _must_check_;
 
 /* clang-format off */
 #define STEP_PREFLIGHT \
-        STEP_EXAMINE(.name = "preflight", .title = "Checking the cluster and every host", .foresee = preflight_foresee)
+        STEP_EXAMINE(.name = "preflight", .title = "Checking the cluster and hosts", .foresee = preflight_foresee)
 #define STEP_VERIFY_ADDITION STEP_VERIFY(.name = "verify", .title = "Verifying members and data")
 
 #define ADDITION_STEPS                                                                  \

@@ -97,9 +97,9 @@ static int compare_with_members(Work *w, Meter *meters, size_t n) {
         if (measured > 0)
                 compared = format(", and the members %.1f ms", (double) members / USEC_PER_MSEC);
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, meters->host,
-                   "%s: its etcd is slow: by its own metrics it needs %" PRIu64
-                   " ms for a sync of its WAL (the median of %zu)%s. etcd's guidance is %u ms, and writes that need "
-                   "this node's vote wait for its disk",
+                   "%s: its etcd is slow: its metrics report %" PRIu64
+                   " ms for a WAL sync (the median of %zu)%s. etcd recommends at most %u ms, and writes that need this "
+                   "node's vote wait for its disk",
                    meters->host->address, learner / USEC_PER_MSEC, meters->n, compared ?: "",
                    (unsigned) (SYNC_GUIDANCE_USEC / USEC_PER_MSEC));
         return 0;

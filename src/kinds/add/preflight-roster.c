@@ -130,7 +130,7 @@ static int drop_present(Work *w, const EtcdMembers *members, Error **reterr) {
         if (!list)
                 return -ENOMEM;
 
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "Already in the cluster, and so not added again: %s", list);
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "Skipping nodes that are already members: %s", list);
         r = NOTE(w, job_notes, already_members, present, reterr);
         if (r < 0)
                 return r;

@@ -72,7 +72,7 @@ int promote_wait(Work *w, Error **reterr) {
         if (connected >= WAIT_USEC)
                 return 0;
 
-        work_progress(w, "waiting while %s has no vote: etcd adds the next node only 5 s after %s has connected",
+        work_progress(w, "waiting before promoting %s: etcd accepts the next node only 5 s after %s has connected",
                       node->address, last == node ? "this one" : last->address);
         return work_sleep(w, WAIT_USEC - connected);
 }

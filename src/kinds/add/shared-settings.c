@@ -66,6 +66,6 @@ int settings_announce(Work *w, Error **reterr) {
         list = strv_join(lines, ", ");
         if (!list)
                 return -ENOMEM;
-        work_event(w, EVENT_JOB_NOTE, LOG_INFO, source, "The new node gets these settings from the members: %s", list);
+        work_event(w, EVENT_JOB_NOTE, LOG_INFO, source, "Settings copied from the members to the new nodes: %s", list);
         return 0;
 }

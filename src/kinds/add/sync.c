@@ -34,10 +34,12 @@ static void report_sync_progress(Work *w, Pace *pace, uint64_t index, uint64_t l
         progress.rate = rate;
         if (rate > 0 && leader_index > index)
                 work_progress_of(w, work_node(w), &progress,
-                                 "index %" PRIu64 " of %" PRIu64 ", %" PRIu64 " entries/s, about %" PRIu64 " s left",
+                                 "applied raft index %" PRIu64 " of %" PRIu64 ", %" PRIu64 " entries/s, about %" PRIu64
+                                 " s left",
                                  index, leader_index, rate, (leader_index - index) / rate);
         else
-                work_progress_of(w, work_node(w), &progress, "index %" PRIu64 " of %" PRIu64, index, leader_index);
+                work_progress_of(w, work_node(w), &progress, "applied raft index %" PRIu64 " of %" PRIu64, index,
+                                 leader_index);
 }
 
 static int wait_for_sync(Work *w, Error **reterr) {
@@ -103,7 +105,7 @@ static void sync_foresee(void *world, StepForecast *f) {
 
 const Step step_sync = {
         .name = "sync",
-        .title = "Waiting until the learner has the leader's data",
+        .title = "Waiting for the learner to catch up with the leader",
         .asks = CHANGES_NEW,
         .foresee = sync_foresee,
         .each_node = true,

@@ -285,7 +285,7 @@ static int trust_new_ca_apply(void *world, Error **reterr) {
         if (!lacks_any(&lacking))
                 return lacking.unproven.n > 0 ? restart_if_refused(w, reterr) : 0;
 
-        work_progress(w, "the new nodes unpack the package before any member restarts");
+        work_progress(w, "unpacking the package on the new nodes before any member restarts");
         r = unpack_early(w, reterr);
         if (r < 0)
                 return r;
@@ -298,7 +298,7 @@ static int trust_new_ca_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        work_progress(w, "the CA is new: members are restarted one at a time so that they trust both");
+        work_progress(w, "the CA is new, so the members are restarted one at a time to load it");
         return restart_members(w, reterr);
 }
 
@@ -310,9 +310,9 @@ static void trust_new_ca_foresee(void *world, StepForecast *f) {
 
 const Step step_trust_new_ca = {
         .name = "trust-new-ca",
-        .title = "Making the members trust the new CA in addition to the present one",
+        .title = "Making the members trust the new CA as well",
         .changes = CHANGES_MEMBERS,
-        .undoes = "the members get their old files back, without a restart",
+        .undoes = "the members' files are restored, without a restart",
         .foresee = trust_new_ca_foresee,
         .check = trust_new_ca_check,
         .apply = trust_new_ca_apply,

@@ -152,7 +152,7 @@ const Step step_unpack = {
         .changes = CHANGES_NEW,
         .asks = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .scripts = scripts,
-        .undoes = "the new nodes get their old files back",
+        .undoes = "the files of the new nodes are restored",
         .foresee = unpack_foresee,
         .apply = unpack_apply,
 };

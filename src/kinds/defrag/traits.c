@@ -20,5 +20,5 @@ const JobKind kind_defrag = {
         .synopsis = "defrag",
         .help = "Shrink the members' databases, one member at a time",
         .examples = { { "Show what each member would gain", "dhetcd plan defrag" },
-                      { "Discard the history too, without a question", "dhetcd defrag --compact --yes" } },
+                      { "Also discard the key history, without asking", "dhetcd defrag --compact --yes" } },
 };

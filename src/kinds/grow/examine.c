@@ -158,7 +158,7 @@ static int grow_examine_apply(void *world, Error **reterr) {
 
 const Step step_examine = {
         .name = "examine",
-        .title = "Checking the installer, the cluster and every host",
+        .title = "Checking the installer, cluster and hosts",
         .asks = CHANGES_ALL,
         .refuses = true,
         .foresee = preflight_foresee,

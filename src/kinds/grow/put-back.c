@@ -25,15 +25,15 @@ bool grow_may_start_processes(Work *w, TxnState state, char **ret_why) {
         const EtcdMembers *before = w->state;
 
         if (!before || w->stop_fd < 0 || work_is_interrupted(w))
-                return refuse_start(ret_why, "it was interrupted");
+                return refuse_start(ret_why, "the job was interrupted");
         if (state != TXN_ROLLED_BACK)
-                return refuse_start(ret_why, work_is_stopped(w) ? "it was canceled" : "the installer has failed");
+                return refuse_start(ret_why, work_is_stopped(w) ? "the job was canceled" : "the installer has failed");
         if (NOTES(w, engine_notes).given_up)
                 return refuse_start(ret_why, "its rollback is incomplete");
 
         if (NOTES(w, job_notes).etcd_trouble || cluster_list_members(w, &members) < 0)
-                return refuse_start(ret_why, "not every member of etcd serves");
+                return refuse_start(ret_why, "not every etcd member is serving");
         if (!are_same_members(before, members))
-                return refuse_start(ret_why, "etcd's members are not those from before the job");
+                return refuse_start(ret_why, "the etcd member list differs from before the job");
         return true;
 }

@@ -21,7 +21,7 @@ const JobKind kind_grow = {
         .job_did = "installed, and added to the etcd cluster",
         .already = "installed; already in the etcd cluster, so no member was added",
         .synopsis = "grow NODE...",
-        .help = "Add the nodes, with the vendor's installer",
+        .help = "Add nodes and run the Deephaven installer",
         .examples = { { "Install and add two hosts", "dhetcd grow --installer-dir=/opt/installer dh2 dh3" },
                       { "The same, with a time limit",
                         "dhetcd grow --installer-dir=/opt/installer --until=05:00 dh2 dh3" } },

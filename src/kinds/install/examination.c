@@ -168,7 +168,7 @@ static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *f
                 if (!has_node(future, node))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                                    "%s/" CNF_FILE " lacks the node %s (%s) of " CNF_INSTALLED
-                                   ". The installer will leave that node with its old list of members",
+                                   ", so the installer will not update the member list on that node",
                                    i->dir, name, node->addresses ? node->addresses[0] : "unresolved");
         }
 }
@@ -259,7 +259,7 @@ static int check_cnf_fits(Work *w, const Installer *i, char *const *members, Err
         if (lacking)
                 return refuse_cnf(i, "lacks these members", "add", lacking, reterr);
         if (cnf.removed || cnf.others)
-                return refuse_cnf(i, "has etcd nodes that are neither members nor named", "remove",
+                return refuse_cnf(i, "lists etcd nodes that are neither members nor part of this job", "remove",
                                   cnf.removed ?: cnf.others, reterr);
         return 0;
 }

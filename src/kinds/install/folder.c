@@ -84,7 +84,7 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         /* A sandbox would change what the installer's own unit sees. */
         const TransientUnit u = {
                 .name = unit,
-                .description = "Checking the folder of the Deephaven installer",
+                .description = "Checking the Deephaven installer directory",
                 .type = "oneshot",
                 .argv = (const char *const[]){ worker, "folder", dir, need_jar ? "jar" : "-", NULL },
                 .start_timeout = LOOK_TIMEOUT,

@@ -149,7 +149,7 @@ static int run_and_judge_script(Work *w, const Program *script, bool expects, Pr
         if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
                 return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s", CAUSE(failure, r),
                             end->status > PROGRAM_NOT_FOUND ? "was killed" : "was not found, or is not executable",
-                            advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job));
+                            advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job));
 
         r = installer_judge(w, script->installer, failure, expects, reterr);
         if (is_left_to_next_step(w, r))
@@ -211,8 +211,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
 
         work_progress(
                 w,
-                "a failure is expected here: the installer has stopped with exit status %d, and the new nodes have "
-                "Deephaven, as the vendor's page expects while they are not yet members",
+                "the first installer run failed, as expected (exit status %d). Deephaven is installed on the new nodes",
                 end.status);
         return 0;
 }
@@ -336,9 +335,10 @@ static int abandon(void *world, Error **reterr) {
 }
 
 #define NODES_ARE_READY "every new node is ready, so the installer runs only after the addition"
-#define INSTALLER_IS_NOT_COUNTED "the installer's time is not known, and is not counted; no rollback undoes its changes"
-#define NOT_BY_TIMER "a timer runs no installer for members"
-#define RUNS_NEXT "that is part of the next step"
+#define INSTALLER_IS_NOT_COUNTED                                                                                       \
+        "the installer's duration is unknown and not counted; a rollback does not undo its changes"
+#define NOT_BY_TIMER "a timer does not run the installer for nodes that are already members"
+#define RUNS_NEXT "cluster.cnf is edited in the next step"
 
 static bool first_run_is_left_out(const Work *w) {
         return NOTES(w, engine_notes).first_run_left_out;
@@ -379,7 +379,7 @@ static void prepare_foresee(void *world, StepForecast *f) {
 
 const Step step_prepare_installer = {
         .name = "prepare-installer",
-        .title = "Adding the nodes to cluster.cnf, and running the installer's jar",
+        .title = "Adding the nodes to cluster.cnf and generating the installer",
         .foresee = prepare_foresee,
         .check = prepare_check,
         .apply = prepare_apply,

@@ -62,7 +62,7 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
 
 static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
-        _cleanup_free_ Error *what = error_new("the installer's ssh from the account %s to %s@%s fails: %s", owner,
+        _cleanup_free_ Error *what = error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner,
                                                l->user, l->host, last_words(l, "ssh", end));
 
         if (!what)
@@ -132,7 +132,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
         unsigned n_failures = 0;
         int result = 0;
 
-        work_progress(w, "trying the installer's ssh and sudo on %zu node%s", nodes->n, nodes->n == 1 ? "" : "s");
+        work_progress(w, "testing the installer's ssh and sudo on %zu node%s", nodes->n, nodes->n == 1 ? "" : "s");
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
                 _cleanup_free_ Error *why = NULL;
                 Login login;

@@ -44,20 +44,22 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
         if (now.lock.job || now.unit.blocked)
                 return (Obstacle){ NOT_STARTED "another job has locked its host", "dhetcd doctor" };
         if (!is_as_before(before, &now))
-                return (Obstacle){ NOT_STARTED
-                                   "its configuration or its data has changed, so a start could found another cluster",
-                                   "cat " DH_ETCD_CONFIG " # if that and its data-dir are right: " START };
+                return (Obstacle){
+                        NOT_STARTED
+                        "its configuration or its data has changed, so starting it could create a separate cluster",
+                        "cat " DH_ETCD_CONFIG " # if that and its data-dir are right: " START
+                };
         if (!member_works(member) || host_survey(host->client, /* job= */ NULL, &request, &installed, NULL) < 0 ||
             !installed.etcd.version || !version_same_minor(member->status.version, installed.etcd.version))
-                return (Obstacle){ NOT_STARTED "its program is not known to be the same minor version of etcd, and "
-                                               "another one may convert its data for good",
+                return (Obstacle){ NOT_STARTED "its binary is not known to be the same minor version of etcd, and "
+                                               "another version may convert its data irreversibly",
                                    "systemctl cat " DH_ETCD_UNIT
                                    " # if its program has the version that you want: " START };
         if (work_is_interrupted(w) || (work_is_stopped(w) && end->status < 0))
                 return (Obstacle){ NOT_STARTED "the job was canceled", START };
 
         work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, NULL,
-                   "Starting " DH_ETCD_UNIT " on %s, which ran before the installer", host->address);
+                   "Starting " DH_ETCD_UNIT " on %s, which was running before the installer ran", host->address);
         if (host_start_processes(host->client, w->job, &(StartProcessesRequest){ .member = true }, NULL) < 0)
                 return (Obstacle){ NOT_STARTED "its host has refused that", "dhetcd doctor" };
         return (Obstacle){};

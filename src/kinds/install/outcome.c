@@ -91,10 +91,12 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
                                    "dhetcd replace %s %s", hosts, s->others[0]));
         if (s->missing)
                 return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the members %s", hosts,
-                            advise("Add them to it, then run the installer again", "%s", command));
+                            advise("Add them to it, then run the installer again, which may stop Deephaven", "%s",
+                                   command));
         if (s->removed)
                 return fail(reterr, -EREMOTEIO, "cluster.cnf still has the removed members %s", hosts,
-                            advise("Remove them from it, then run the installer again", "%s", command));
+                            advise("Remove them from it, then run the installer again, which may stop Deephaven", "%s",
+                                   command));
 
         return fail(reterr, -EREMOTEIO, "these etcd nodes of cluster.cnf are not members: %s", hosts,
                     advise("If they have left the cluster, run", "%s", command),
@@ -102,7 +104,7 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
 }
 
 static Advice *advise_output(const Work *w) {
-        return advise("Read the installer's output", "journalctl -e DHETCD_JOB=%s", w->job);
+        return advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
 int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) {

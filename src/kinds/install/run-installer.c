@@ -342,8 +342,8 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                 return r;
         run.bus = bus;
         if (!run.is_check)
-                work_progress_of(w, NULL, &(Progress){ .phase = "progress" }, "running \"%s\" in %s as %s%s",
-                                 p->argv[0], p->installer->dir, p->installer->user,
+                work_progress_of(w, NULL, &(Progress){ .phase = "progress" }, "running %s in %s as %s%s", p->argv[0],
+                                 p->installer->dir, p->installer->user,
                                  program_ssh_agent(w, p->installer) ? ", with the caller's ssh agent" : "");
         r = start_installer_unit(&run, p, sd_bus_get_event(bus), &result, &why);
         run.canceled = run.canceled || r == -ECANCELED; /* an operator has run "systemctl stop" */

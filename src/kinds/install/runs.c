@@ -31,18 +31,17 @@ static bool keeps_version(const Installer *i, char **ret_text) {
                             *upgrade = installer_upgrade(i);
 
         if (!wanted)
-                *ret_text = strdup("Whether it brings another version is unknown, since " CNF_FILE
+                *ret_text = strdup("It is unknown whether it changes the Deephaven version, because " CNF_FILE
                                    " has no literal DH_VERSION");
         else if (!installed)
-                *ret_text = format("It installs version %s; whether that is another version is unknown", wanted);
+                *ret_text = format("It installs version %s; the currently installed version is unknown", wanted);
         else if (!streq(wanted, installed))
-                *ret_text = format(
-                        "It brings another version, %s in place of %s, so the job starts no process after a rollback",
-                        wanted, installed);
+                *ret_text = format("It installs version %s in place of %s, so Deephaven is not started automatically "
+                                   "after a rollback",
+                                   wanted, installed);
         else
-                *ret_text =
-                        format(upgrade ? "It completes the upgrade to %s" : "It installs the present version again, %s",
-                               wanted);
+                *ret_text = format(upgrade ? "It completes the upgrade to %s" : "It reinstalls the current version, %s",
+                                   wanted);
         return installed && streq(wanted, installed) && !upgrade;
 }
 
@@ -119,7 +118,7 @@ static char *explain_first_run(const Work *w) {
         }
         if (reasons)
                 return strv_join(reasons, ", and ") ?: strdup("?");
-        return w->may_upgrade ? strdup("it may bring another version of Deephaven") : NULL;
+        return w->may_upgrade ? strdup("it may install another version of Deephaven") : NULL;
 }
 
 int runs_decide(Work *w, const Installer *i, Error **reterr) {
@@ -134,19 +133,18 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         w->may_upgrade = !keeps_version(i, &version);
         reason = explain_first_run(w);
         if (!adds)
-                runs = strdup("The installer runs once, because the nodes are members already");
+                runs = strdup("The installer runs once, because the nodes are already members");
         else if (reason)
                 runs = format("The installer runs twice, before and after the addition, because %s", reason);
         else
-                runs = strdup(
-                        "The installer runs once, after the last promotion, because every new node is ready. Until "
-                        "then the job stops none of Deephaven's processes, even if a member has to restart");
+                runs = strdup("The installer runs once, after the nodes have joined, because every new node is ready");
         if (!runs || !version)
                 return -ENOMEM;
 
         work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : LOG_NOTICE, NULL,
-                   "%s. The installer may stop Deephaven on every node, until its last run has ended. %s", runs,
-                   version);
+                   "%s. Deephaven may be down on every node from the installer's first start until its last run has "
+                   "finished. %s",
+                   runs, version);
         r = NOTE(w, engine_notes, installs, installer_version(i), reterr);
         if (r < 0)
                 return r;

@@ -5,7 +5,7 @@
 
 static const JobOption options[] = {
         INSTALLER_OPTIONS(/* is_required= */ true),
-        JOB_VALUE("expect", "etcd-setup-check", "Count the installer's expected failure as a success",
+        JOB_VALUE("expect", "etcd-setup-check", "Treat the installer's expected failure as a success",
                   .values = { "etcd-setup-check", "success" }),
         {},
 };
@@ -20,8 +20,8 @@ const JobKind kind_install = {
         .noun = "run of the Deephaven installer on node",
         .job_did = "the installer has run",
         .synopsis = "install",
-        .help = "Run the installer in --installer-dir=",
-        .examples = { { "Before an addition",
+        .help = "Run the Deephaven installer, which may stop Deephaven",
+        .examples = { { "Run the installer before an addition",
                         "dhetcd install --installer-dir=/opt/installer --expect=etcd-setup-check" },
                       { "After it", "dhetcd install --installer-dir=/opt/installer" } },
 };

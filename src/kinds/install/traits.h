@@ -6,5 +6,5 @@
         { "installer-dir", 's', .required = (is_required) },                            \
         { "ssh-agent", 's' }, /* the caller's SSH_AUTH_SOCK */                          \
         { "downgrade", 'b' }, /* whether the installer may be an older version */       \
-        JOB_FLAG("no-ssh-check", "Do not try the installer's ssh and sudo beforehand")
+        JOB_FLAG("no-ssh-check", "Do not test the installer's ssh and sudo beforehand")
 /* clang-format on */

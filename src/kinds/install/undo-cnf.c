@@ -55,7 +55,7 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         if (r < 0)
                 return r;
         if (i.jar)
-                return fail(reterr, -EUCLEAN, "the jar has not generated the scripts again");
+                return fail(reterr, -EUCLEAN, "the jar did not regenerate the scripts");
         return 0;
 }
 
@@ -71,7 +71,7 @@ static void undo_and_report(Work *w, const InstallNotes *notes) {
                 return;
         }
 
-        work_progress(w, "the job's edit of %s/" CNF_FILE " is undone", installer_dir(w));
+        work_progress(w, "restored %s/" CNF_FILE " to its content before the job", installer_dir(w));
         (void) (NOTE(w, install_notes, undone_step, step_prepare_installer.name, NULL) < 0);
 }
 

@@ -13,5 +13,6 @@ const JobKind kind_prune_data = {
         .confirm = "These folders are deleted for good.",
         .synopsis = "prune-data",
         .help = "List and delete the data that jobs have set aside",
-        .examples = { { "List it", "dhetcd plan prune-data" }, { "List it, ask, and delete it", "dhetcd prune-data" } },
+        .examples = { { "List it", "dhetcd plan prune-data" },
+                      { "Delete the data, after confirmation", "dhetcd prune-data" } },
 };

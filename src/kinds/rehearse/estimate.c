@@ -65,13 +65,13 @@ int estimate_check_transfer(Work *w, Error **reterr) {
         char span[32];
 
         if (usec == 0) {
-                problems_log_untried(w, "the speed of the link, so the transfer of etcd's data is not in the estimate");
+                problems_log_untried(w, "the network speed, so the estimate does not include the data transfer");
                 return 0;
         }
 
         span_to_string(usec, span);
-        work_progress(w, "the link carries %.1f MiB/s, so each new node needs about %s for etcd's %.1f MiB", rate / MIB,
-                      span, size / MIB);
+        work_progress(w, "measured %.1f MiB/s, so each new node needs about %s to receive %.1f MiB of etcd data",
+                      rate / MIB, span, size / MIB);
         if (usec <= w->config->sync_timeout_usec + w->config->step_timeout_usec)
                 return 0;
 

@@ -55,7 +55,7 @@ static int choose_port(Work *w, View *v, Error **reterr) {
         if (r < 0 || port == DH_ETCD_CLIENT_PORT)
                 return r;
 
-        work_progress(w, "the scratch cluster will serve on port %u, where no client looks for etcd", port);
+        work_progress(w, "the scratch cluster will listen on port %u, which no client uses", port);
         r = view_gather_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
         if (r < 0)
                 return r;
@@ -124,7 +124,7 @@ static int examine_all(Work *w, Error **reterr) {
                 return r;
 
         if (w->may_upgrade)
-                problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may bring");
+                problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may install");
         return install_warn_of_monit(w, reterr);
 }
 
@@ -201,9 +201,9 @@ static bool skips_scratch_cluster(const View *v, const ViewHost *h) {
 
 static void log_untried(Work *w, const View *v) {
         if (v->scratch->members_refuse_clients)
-                problems_log_untried(w,
-                                     "the new nodes' client certificates at the members, which accept them only after "
-                                     "their restart");
+                problems_log_untried(
+                        w,
+                        "whether the members accept the new nodes' client certificates, which requires their restart");
 
         FOREACH_VIEW_HOST (h, v) {
                 _cleanup_free_ char *what = NULL;
@@ -249,12 +249,12 @@ static int check_gate(Work *w, const ViewScratch *scratch, Error **reterr) {
 static bool announce_ca(Work *w, const Lacking *lacking) {
         if (lacking->peers.n > 0 || lacking->users.n > 0) {
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                           "The generator's CA is new to the running members, so the addition restarts them");
+                           "config_generator.sh creates a new CA, so the addition has to restart the members");
                 return true;
         }
         if (lacking->incomplete) {
-                problems_log_untried(w, "whether the CA is new, which this package shows only on a ready node. The "
-                                        "estimate assumes that it is");
+                problems_log_untried(
+                        w, "whether the CA is new, which requires a ready node; the estimate assumes that it is");
                 return true;
         }
 
@@ -312,7 +312,7 @@ static int roll_back_apply(void *world, Error **reterr) {
 
 static const Step step_rehearse_preflight = {
         .name = "preflight",
-        .title = "Checking the cluster and every host",
+        .title = "Checking the cluster and hosts",
         .asks = CHANGES_ALL,
         .refuses = true,
         .apply = preflight_apply,
@@ -320,7 +320,7 @@ static const Step step_rehearse_preflight = {
 
 static const Step step_rehearse_generate = {
         .name = "generate",
-        .title = "Generating the configuration package for all nodes, on copies",
+        .title = "Generating a test copy of the configuration package",
         .changes = CHANGES_THIS_HOST,
         .scripts = (const char *const[]){ "generate", NULL },
         .apply = generate_apply,
@@ -328,7 +328,7 @@ static const Step step_rehearse_generate = {
 
 static const Step step_rehearse_unpack = {
         .name = "unpack",
-        .title = "Unpacking the package, without replacing any client folder",
+        .title = "Unpacking the package, without changing client directories",
         .changes = CHANGES_NEW,
         .asks = CHANGES_ALL,
         .scripts = (const char *const[]){ "unpackage-server", "unpackage-client", NULL },
@@ -348,7 +348,7 @@ static int configure_apply(void *world, Error **reterr) {
 
 static const Step step_rehearse_configure = {
         .name = "scratch",
-        .title = "Configuring the new nodes as an empty cluster of their own",
+        .title = "Configuring the new nodes as a separate, empty cluster",
         .changes = CHANGES_NEW,
         .check = check_a_node_is_ready,
         .apply = configure_apply,
@@ -365,14 +365,14 @@ static const Step step_rehearse_start = {
 
 static const Step step_rehearse_gate = {
         .name = "gate",
-        .title = "Checking clients, peers and settings as the addition would leave them",
+        .title = "Checking clients, peers and settings with the new files",
         .asks = CHANGES_ALL,
         .apply = gate_apply,
 };
 
 static const Step step_rehearse_roll_back = {
         .name = "roll-back",
-        .title = "Undoing the rehearsal's changes, as planned",
+        .title = "Undoing the rehearsal's changes",
         .asks = CHANGES_ALL,
         .apply = roll_back_apply,
 };

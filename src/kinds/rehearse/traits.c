@@ -17,7 +17,7 @@ const JobKind kind_rehearse = {
         .job_did = "rehearsed",
         .already = ADDITION_ALREADY,
         .synopsis = "rehearse NODE...",
-        .help = "Try an addition, without changing the cluster",
-        .examples = { { "Try the addition of two nodes", "dhetcd rehearse 10.128.1.150 10.128.1.151" },
-                      { "Try a host that was a member before", "dhetcd rehearse --move-data-aside dh2" } },
+        .help = "Test an addition without changing the cluster",
+        .examples = { { "Test the addition of two nodes", "dhetcd rehearse 10.128.1.150 10.128.1.151" },
+                      { "Test a host that was a member before", "dhetcd rehearse --move-data-aside dh2" } },
 };

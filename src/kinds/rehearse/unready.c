@@ -28,8 +28,7 @@ int unready_mark_nodes(Work *w, const View *v, Error **reterr) {
                 if (!h || !is_unready(v, h))
                         continue;
 
-                what = format("the scripts on %s, the start of its etcd and TLS connections to it, because it %s",
-                              h->address, view_node_lacks(v, h));
+                what = format("the scripts, etcd and TLS on %s, because it %s", h->address, view_node_lacks(v, h));
                 if (!what)
                         return -ENOMEM;
 

@@ -14,6 +14,6 @@ const JobKind kind_remove = {
         .job_did = "removed from the etcd cluster",
         .synopsis = "remove NODE",
         .help = "Remove a member, alive or dead, from the cluster",
-        .examples = { { "Show the plan, ask, and remove a member", "dhetcd remove 10.128.1.151" },
-                      { "By its name in etcd, without a question", "dhetcd remove --yes etcd-3" } },
+        .examples = { { "Remove a member, after showing the plan and asking", "dhetcd remove 10.128.1.151" },
+                      { "Remove a member by its etcd name, without asking", "dhetcd remove --yes etcd-3" } },
 };

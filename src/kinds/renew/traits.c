@@ -22,7 +22,7 @@ const JobKind kind_renew = {
         .job_did = "renewed the certificates",
         .confirm = "The certificates are replaced as this plan shows.",
         .synopsis = "renew",
-        .help = "Give all members new certificates from the generator",
+        .help = "Renew the certificates of all members",
         .examples = { { "Show the restarts that it needs", "dhetcd plan renew" },
-                      { "Show the plan, ask, and renew", "dhetcd renew" } },
+                      { "Renew them, after showing the plan and asking", "dhetcd renew" } },
 };

@@ -17,6 +17,6 @@ const JobKind kind_replace = {
         .already = ADDITION_ALREADY,
         .synopsis = "replace OLD NEW",
         .help = "Replace a member, alive or dead, with a new node",
-        .examples = { { "Put a new host in the place of a member", "dhetcd replace 10.128.1.151 10.128.1.152" },
+        .examples = { { "Replace a member with a new host", "dhetcd replace 10.128.1.151 10.128.1.152" },
                       { "After a member's host was reinstalled", "dhetcd replace 10.128.1.151 10.128.1.151" } },
 };
