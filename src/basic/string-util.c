@@ -367,3 +367,16 @@ void span_to_string(uint64_t usec, char ret[static 32]) {
         else
                 (void) snprintf(ret, 32, "%" PRIu64 "ms", usec / USEC_PER_MSEC);
 }
+
+char *strv_join_and(char *const *list) {
+        char *all = strv_join(list, ", "), *result;
+        size_t n = strv_length(list), length;
+
+        if (!all || n < 2)
+                return all;
+
+        length = strlen(all) - strlen(list[n - 1]) - strlen(", ");
+        result = format("%.*s and %s", (int) length, all, list[n - 1]);
+        free(all);
+        return result;
+}

@@ -51,6 +51,7 @@ int strv_append_once(char ***v, const char *s) _must_check_; /* unless it is the
 char **strv_copy(char *const *v);
 void strv_sort(char **v);
 char *strv_join(char *const *v, const char *separator); /* NULL on OOM */
+char *strv_join_and(char *const *list);                 /* "a, b and c" */
 #define STRV_FOREACH(s, v) for (char *const *s = (v); s && *s; s++)
 
 /* asprintf() that returns the string, or NULL on OOM. */

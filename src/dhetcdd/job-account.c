@@ -10,7 +10,6 @@
 #include "basic/legacy-error.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "protocol/deephaven-facts.h"
 #include "kinds/kinds.h"
 #include "protocol/next-command.h"
 
@@ -167,6 +166,9 @@ static int add_headline(JobView *view) {
 
         if (json_is_true(json_object_get(view->record.order.options, "missed")))
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
+        else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
+                view->headline =
+                        pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
         else if (view->failed_step)
                 view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,
                                              view->failed_step, request);
@@ -251,35 +253,25 @@ static int add_pause(JobView *view, const RestartNote *restart) {
                                  restart->host ?: "?");
 }
 
-/* Returns whether the installer has restarted all of Deephaven since the job's last change of the client files. */
-static bool deephaven_began_anew(const JobView *view, const DeephavenNote *note) {
-        FOREACH_ITEM (process, note, outdated)
-                if (process_name_is_deephavens(process->name))
-                        return false;
-
-        return note->outdated_known && note->downtime.from_usec != note->downtime.until_usec &&
-               streq(view->record.state, "succeeded");
-}
-
-/* An installer that has stopped Deephaven before a pause has ended the leases already. */
 static int add_pauses(JobView *view) {
-        const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
-        uint64_t stopped =
-                note->downtime.from_usec != note->downtime.until_usec ? note->downtime.from_usec : UINT64_MAX;
-        bool risks_leases = false;
         int r = 0;
 
-        FOREACH_ITEM (restart, view, restarts) {
+        FOREACH_ITEM (restart, view, restarts)
                 if (restart->outage)
                         RET_GATHER(r, add_pause(view, restart));
-                risks_leases =
-                        risks_leases || (restart->outage && (restart->from_usec < stopped || view->record.revert));
-        }
-        if (risks_leases && note->running + note->n_missing > 0 && !deephaven_began_anew(view, note))
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL,
-                                                "In such a pause a running process can lose its lease; a dispatcher "
-                                                "then ends its workers."));
         return r;
+}
+
+static int add_tolerance(JobView *view) {
+        const ToleranceNote *t = view->tolerance;
+
+        if (!t)
+                return 0;
+        if (t->failures == 0)
+                return job_view_add_line(view, "Cluster", "%u voting member%s; tolerates no failure", t->voters,
+                                         t->voters == 1 ? "" : "s");
+        return job_view_add_line(view, "Cluster", "%u voting members; tolerates %u failure%s", t->voters, t->failures,
+                                 t->failures == 1 ? "" : "s");
 }
 
 static int add_task(JobView *view, const char *label, const LeftTask *task) {
@@ -356,11 +348,16 @@ int job_view_add_account(JobView *view, bool with_restricted) {
                 view->unfinished_installation = NULL;
         }
 
+        /* The verification measures the tolerance, but a rollback or the installer may have changed it since. */
+        if (!has_state(view, JOB_SUCCEEDED) || view->etcd_trouble)
+                view->tolerance = NULL;
+
         r = account_add_warnings(view);
         RET_GATHER(r, add_cause(view));
         RET_GATHER(r, add_headline(view));
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
+        RET_GATHER(r, add_tolerance(view));
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Left behind", task));
         if (went_wrong(view))

@@ -179,7 +179,7 @@ static char *list_own_nodes(const Job *j, const JobResult *result) {
         STRV_FOREACH (node, j->nodes)
                 if (!strv_contains(result->already_members, *node) && strv_append(&nodes, *node) < 0)
                         return NULL;
-        return strv_join(nodes, ", ");
+        return strv_join_and(nodes);
 }
 
 static JobState rollback_ending(const Job *j, const JobResult *result, Error **ret_text) {
@@ -213,6 +213,8 @@ static Error *success_text(const Job *j, const JobResult *result) {
                 return error_copy(result->summary);
         if (j->kind->rehearses && result->skipped_lock)
                 return error_new("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
+        if (job_adds_members(j->kind) && !j->kind->removes && !result->skipped_lock)
+                return error_new("added %s to the etcd cluster", nodes ?: "the nodes");
         return error_new("%s: %s", nodes ?: "nodes",
                          result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
 }

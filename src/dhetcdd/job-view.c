@@ -86,6 +86,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
                 return r;
 
         ret->partial = job_is_partial(j->kind, records);
+        ret->tolerance = notes.tolerance;
         ret->backup = notes.backup;
         ret->first_backup = notes.first_backup;
         ret->already_members = notes.already_members;

@@ -164,18 +164,18 @@ static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **p
 
 void forecast_warn_of_removal(Work *w) {
         if (w->renews_without_token) {
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
                            "The clients of a removed member have to reconnect. " LOST_WATCH);
                 return;
         }
 
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
                    "The removal of a member can cost a running client its lease if the client only renews it, because "
                    "its login has expired on the other members. " LOST_LEASE ". " LOST_WATCH);
 }
 
-void forecast_warn_of_leases(Work *w, bool pause) {
-        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+static void forecast_warn_of_leases(Work *w, bool pause) {
+        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
                    "When etcd restarts, a running client can lose its lease if %s%s. " LOST_LEASE ". " LOST_WATCH,
                    pause ? "the lease expires before the client reconnects" : "the client knows no other member",
                    w->renews_without_token ? "" : ", or if the client only renews it, and so does not log in again");
@@ -189,7 +189,7 @@ static void announce_restarts(Work *w, const Forecast *forecast) {
                 pause = pause || step->outage_seconds > 0;
         }
         if (restarts && w->config->early_election && work_members(w) == 1)
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
                            "EarlyElection=yes: from etcd 3.5 on, the only member is told to elect itself when it is "
                            "restarted. That uses etcd's protocol between members, not its public API");
         if (restarts || pause)

@@ -19,8 +19,6 @@ unsigned forecast_request_timeout(const Work *w);
 unsigned forecast_stop_seconds(const Work *w);
 unsigned forecast_pause_seconds(const Work *w);
 
-/* Says what a restart can cost Deephaven. With `pause` the cluster takes no writes meanwhile. */
-void forecast_warn_of_leases(Work *w, bool pause);
 /* Says what the removal of a running member can cost its clients. */
 void forecast_warn_of_removal(Work *w);
 

@@ -110,6 +110,10 @@ void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error
         log_event(kind, priority, &context, "%s", message->text);
 }
 
+int work_risk_priority(const Work *w) {
+        return w->reporter.warnings ? LOG_NOTICE : LOG_INFO;
+}
+
 void work_status(const Work *w, const char *text) {
         if (w->reporter.undoing)
                 (void) sd_notifyf(0, "STATUS=Rolling back: %s", text);

@@ -41,14 +41,28 @@ static bool is_changed(const Work *w, const Host *h) {
 }
 
 static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error **reterr) {
+        _cleanup_strv_ char **hosts = NULL;
+        _cleanup_free_ char *list = NULL;
         Work *w = world;
-        int r = on_hosts(w, is_changed, snapshot_before, reterr);
+        int r;
 
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (r >= 0 && work_changes(step, h) &&
-                    json_object_set_new(digests, h->address, json_string(h->digest)) < 0)
-                        r = -ENOMEM;
-        return r;
+        r = on_hosts(w, is_changed, snapshot_before, reterr);
+        if (r < 0)
+                return r;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                if (!work_changes(step, h))
+                        continue;
+                if (json_object_set_new(digests, h->address, json_string(h->digest)) < 0 ||
+                    strv_append(&hosts, h->address) < 0)
+                        return -ENOMEM;
+        }
+
+        list = strv_join_and(hosts);
+        if (hosts && list)
+                work_progress_of(w, NULL, &(Progress){ .phase = "progress" },
+                                 "took a snapshot of the configuration on %s", list);
+        return 0;
 }
 
 static int undo_commit(void *world, Error **reterr) {

@@ -75,6 +75,10 @@ DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,
         FIELD(give_up),
         FIELD(host));
 
+DEFINE_RECORD(ToleranceNote, tolerance_note,
+        FIELD(voters),
+        FIELD(failures));
+
 DEFINE_RECORD(JobNotes, job_notes,
         FIELD(summary),
         FIELD_RECORD(backup, backup_note),
@@ -82,6 +86,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD(already_members, .key = "already-members"),
         FIELD_RECORD(deephaven, deephaven_note),
         FIELD_RECORD(etcd_trouble, etcd_trouble, .key = "etcd-trouble"),
+        FIELD_RECORD(tolerance, tolerance_note),
         FIELD(partial),
         FIELD(older_installer, .key = "older-installer"),
         FIELD(edited_cnf, .key = "edited-cnf"),

@@ -116,6 +116,13 @@ typedef struct UnfinishedInstallation {
 } UnfinishedInstallation;
 DECLARE_RECORD_PART(UnfinishedInstallation, unfinished_installation);
 
+/* What the verification measured after a change of members. */
+typedef struct ToleranceNote {
+        unsigned voters;
+        unsigned failures; /* how many members may fail without a loss of quorum */
+} ToleranceNote;
+DECLARE_RECORD_PART(ToleranceNote, tolerance_note);
+
 typedef struct JobNotes {
         const char *summary; /* the text with which the job ends if it succeeds */
         const BackupNote *backup;
@@ -123,6 +130,7 @@ typedef struct JobNotes {
         char *const *already_members; /* those of the job's nodes that somebody else has added */
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
+        const ToleranceNote *tolerance;
         bool partial;           /* a rehearsal leaves a new node untried */
         bool edited_cnf;        /* the job has changed the installer's cluster.cnf; never set up to release 1.6.0 */
         bool older_installer;   /* the installer is older than the installed version */

@@ -65,6 +65,7 @@ typedef struct JobView {
         char *const *already_members;
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
+        const ToleranceNote *tolerance;
         bool cnf_edited, cnf_restored; /* the installer's cluster.cnf: by the job, and by its rollback */
         bool installer_ran, older_installer;
         bool installer_overdue;

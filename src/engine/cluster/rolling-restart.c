@@ -68,8 +68,6 @@ static int note_restart(Work *w, const char *step, const Host *h, size_t voters,
                 .outage = outage,
         };
 
-        if (NOTES(w, job_notes).n_restarts == 0)
-                forecast_warn_of_leases(w, outage);
         return NOTE_APPEND(w, job_notes, restarts, &restart, NULL, reterr);
 }
 
@@ -87,11 +85,6 @@ static int note_rejoined(Work *w, const Host *h, Error **reterr) {
                         continue;
 
                 restarts[i].until_usec = now_real();
-                if (h && restarts[i].outage && restarts[i].until_usec >= restarts[i].from_usec)
-                        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
-                                   "The cluster took no writes for at most %.1f s, while etcd on %s restarted",
-                                   (double) (restarts[i].until_usec - restarts[i].from_usec) / USEC_PER_SEC,
-                                   h->address);
         }
         return NOTE_LIST(w, job_notes, restarts, restarts, notes.n_restarts, reterr);
 }

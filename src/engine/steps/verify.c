@@ -42,6 +42,15 @@ static int gather_outcome(Work *w, SurveyFlags survey, View *v, Error **reterr) 
         return view_gather_survey(w, survey, v);
 }
 
+static int note_tolerance(Work *w, const View *v, Error **reterr) {
+        const ToleranceNote note = { (unsigned) view_voters(v), (unsigned) view_fault_tolerance(v) };
+        const JobKind *kind = w->request->kind;
+
+        if (!kind->adds && !kind->removes)
+                return 0;
+        return NOTE(w, job_notes, tolerance, &note, reterr);
+}
+
 /* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
 static int find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) {
         uint64_t deadline = 0;
@@ -60,12 +69,15 @@ static int find_lasting(Work *w, const Verification *how, Error **ret_found, Err
                         return r;
 
                 r = judge(w, &v, how->moment, &why);
-                if (r >= 0 || r == -ENOMEM)
+                if (r >= 0)
+                        return note_tolerance(w, &v, reterr);
+                if (r == -ENOMEM)
                         return r;
 
                 if (deadline == 0) {
                         deadline = now_boot() + HOST_UNREACHABLE_USEC;
-                        work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS, error_text(why, r));
+                        work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS,
+                                      error_first_cause(why, r));
                 } else if (now_boot() >= deadline) {
                         *ret_found = error_copy(CAUSE(why, r));
                         return *ret_found ? 0 : -ENOMEM;
@@ -129,7 +141,8 @@ int verify_rollback(Work *w, Error **reterr) {
         /* A node that has taken the job over has just lost its root client. */
         if (work_this_host(w)->joins > 0) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
-                           "This host has left the cluster, and cannot check it. On a member, run: dhetcd doctor");
+                           "This host has left the cluster, and cannot check it",
+                           advise("On a member, run", "dhetcd doctor"));
                 return 0;
         }
 

@@ -83,6 +83,13 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
                         return r;
         }
 
+        _cleanup_free_ char *nodes = strv_join_and(missing);
+
+        if (missing)
+                work_progress(w, "adding %s to %s/" CNF_FILE, nodes ?: "the new nodes", i->dir);
+        else
+                work_progress(w, "updating %s/" CNF_FILE, i->dir);
+
         const Program edit = { PROGRAM_CNF, i, (const char *const *) argv, now_boot() + CNF_TIMEOUT };
         r = run_in_folder(w, &edit, i, reterr);
         if (r < 0)

@@ -341,7 +341,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         if (r < 0)
                 return r;
         run.bus = bus;
-        if (!run.is_check)
+        if (!run.is_check && !streq(p->name, PROGRAM_CNF)) /* The caller describes its edit. */
                 work_progress_of(w, NULL, &(Progress){ .phase = "progress" }, "running %s in %s as %s%s", p->argv[0],
                                  p->installer->dir, p->installer->user,
                                  program_ssh_agent(w, p->installer) ? ", with the caller's ssh agent" : "");

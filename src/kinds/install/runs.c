@@ -141,7 +141,7 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         if (!runs || !version)
                 return -ENOMEM;
 
-        work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : LOG_NOTICE, NULL,
+        work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : work_risk_priority(w), NULL,
                    "%s. Deephaven may be down on every node from the installer's first start until its last run has "
                    "finished. %s",
                    runs, version);
