@@ -449,8 +449,14 @@ static int add_signals(Follow *f) {
 
 /* --- the whole --- */
 
+static void print_unless_result(void *layout, const char *label, const char *text, const char *command) {
+        if (!streq(label, JOB_RESULT_LABEL))
+                field_print(layout, label, text, command);
+}
+
 static void print_summary(const JobView *job, const char *end) {
         FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);
+        bool ends_with_result = layout.width == 0 || !job->headline;
 
         if (layout.width == 0)
                 layout.label_width = 0;
@@ -460,8 +466,8 @@ static void print_summary(const JobView *job, const char *end) {
                 printf("%s\n", colour_off(1));
         }
 
-        job_result(job, /* brief= */ true, field_print, &layout);
-        if (layout.width == 0 || !job->headline)
+        job_result(job, /* brief= */ true, ends_with_result ? print_unless_result : field_print, &layout);
+        if (ends_with_result)
                 say(end);
         if (!job->record.revert)
                 job_rollbacks(job, field_print, &layout);

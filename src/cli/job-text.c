@@ -119,6 +119,11 @@ static void print_left_to_do(const JobView *job, JobField on_field, void *userda
         }
 }
 
+/* The text of a success or of a refused rollback may end with a hint. */
+static const char *last_command(const JobView *job) {
+        return job->next.n_items > 0 ? job->next.items[job->next.n_items - 1].command : NULL;
+}
+
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
         FOREACH_ITEM (rollback, &job->record, rollbacks) {
                 _cleanup_free_ char *who = requester_to_string(&rollback->requested_by);
@@ -128,7 +133,7 @@ void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
                                rollback->end.text ?: job->record.text);
 
                 if (line)
-                        on_field(userdata, "Rollback", line, NULL);
+                        on_field(userdata, "Rollback", line, last_command(job));
         }
 }
 
@@ -159,8 +164,8 @@ void job_result(const JobView *job, bool brief, JobField on_field, void *userdat
         STRV_FOREACH (cause, job->causes)
                 on_field(userdata, "Cause", *cause, NULL);
         if (!job->cause && record->text && *record->text)
-                on_field(userdata, record->ended_usec > 0 ? "Result" : "Now",
-                         skip_warning(record->text, brief ? job->warning : NULL), NULL);
+                on_field(userdata, record->ended_usec > 0 ? JOB_RESULT_LABEL : "Now",
+                         skip_warning(record->text, brief ? job->warning : NULL), last_command(job));
         if (brief)
                 print_last_words(record->problem, on_field, userdata);
 

@@ -6,6 +6,8 @@
 #include "protocol/job-view.h"
 #include "txn/file-change.h"
 
+#define JOB_RESULT_LABEL "Result"
+
 /* Calls `on_field` for each known field of a job: "Requested by", "alice". `command` is as in field_print(). */
 typedef void (*JobField)(void *userdata, const char *name, const char *value, const char *command);
 void job_fields(const JobView *job, JobField on_field, void *userdata);

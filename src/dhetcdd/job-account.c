@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "account-deephaven.h"
+#include "account-rehearsal.h"
 #include "account-retry.h"
 #include "basic/advice.h"
 #include "basic/legacy-error.h"
@@ -355,6 +356,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         r = account_add_warnings(view);
         RET_GATHER(r, add_cause(view));
         RET_GATHER(r, add_headline(view));
+        RET_GATHER(r, account_add_rehearsal(view));
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
         RET_GATHER(r, add_tolerance(view));

@@ -87,6 +87,8 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
 
         ret->partial = job_is_partial(j->kind, records);
         ret->tolerance = notes.tolerance;
+        ret->estimate = notes.estimate;
+        ret->untested = notes.untested;
         ret->backup = notes.backup;
         ret->first_backup = notes.first_backup;
         ret->already_members = notes.already_members;

@@ -5,6 +5,7 @@ dhetcdd_sources = files(
   'dhetcdd.c',
   'history-import.c',
   'history-list.c',
+  'account-rehearsal.c',
   'account-retry.c',
   'job-account.c',
   'job-policy.c',

@@ -75,6 +75,13 @@ DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,
         FIELD(give_up),
         FIELD(host));
 
+DEFINE_RECORD(EstimateNote, estimate_note,
+        FIELD(usec),
+        FIELD(pause_usec),
+        FIELD(restarts),
+        FIELD(installer_runs),
+        FIELD(started));
+
 DEFINE_RECORD(ToleranceNote, tolerance_note,
         FIELD(voters),
         FIELD(failures));
@@ -87,6 +94,8 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_RECORD(deephaven, deephaven_note),
         FIELD_RECORD(etcd_trouble, etcd_trouble, .key = "etcd-trouble"),
         FIELD_RECORD(tolerance, tolerance_note),
+        FIELD_RECORD(estimate, estimate_note),
+        FIELD(untested, .empty = EMPTY_OMIT),
         FIELD(partial),
         FIELD(older_installer, .key = "older-installer"),
         FIELD(edited_cnf, .key = "edited-cnf"),

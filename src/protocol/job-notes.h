@@ -116,6 +116,16 @@ typedef struct UnfinishedInstallation {
 } UnfinishedInstallation;
 DECLARE_RECORD_PART(UnfinishedInstallation, unfinished_installation);
 
+/* What a successful rehearsal expects of the addition. */
+typedef struct EstimateNote {
+        uint64_t usec;       /* without the installer */
+        uint64_t pause_usec; /* an upper bound on the pause of writes */
+        unsigned restarts;
+        unsigned installer_runs;
+        char *const *started; /* the new nodes on which the rehearsal has started etcd */
+} EstimateNote;
+DECLARE_RECORD_PART(EstimateNote, estimate_note);
+
 /* What the verification measured after a change of members. */
 typedef struct ToleranceNote {
         unsigned voters;
@@ -131,6 +141,8 @@ typedef struct JobNotes {
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
         const ToleranceNote *tolerance;
+        const EstimateNote *estimate;
+        char *const *untested;  /* what a rehearsal could not test */
         bool partial;           /* a rehearsal leaves a new node untried */
         bool edited_cnf;        /* the job has changed the installer's cluster.cnf; never set up to release 1.6.0 */
         bool older_installer;   /* the installer is older than the installed version */

@@ -119,7 +119,10 @@ bool problems_would_grow(const Findings *findings, Moment moment) {
 }
 
 void problems_log_untried(Work *w, const char *what) {
-        work_event(w, EVENT_REHEARSAL_UNTRIED, LOG_WARNING, NULL, "Not tried: %s", what);
+        _cleanup_strv_ char **untested = strv_copy(NOTES(w, job_notes).untested);
+        bool in_summary = strv_append_once(&untested, what) >= 0 && NOTE(w, job_notes, untested, untested, NULL) >= 0;
+
+        work_event(w, EVENT_REHEARSAL_UNTRIED, in_summary ? LOG_INFO : LOG_WARNING, NULL, "Not tested: %s", what);
 }
 
 static bool is_prevented(const Work *w, Trial trial) {

@@ -1,0 +1,7 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "protocol/job-view.h"
+
+/* Adds to the summary of a rehearsal what it has tested, and what to expect of the addition. */
+int account_add_rehearsal(JobView *view) _must_check_;
