@@ -56,7 +56,7 @@ static char *option_to_string(const char *name, const json_t *value) {
         return strdup(json_string_value(value) ?: yes_no(json_is_true(value)));
 }
 
-/* "restart: needed, wait-timeout: 24h 0min"; what is switched off is left out. */
+/* "restart: needed, wait-timeout: 24h 0min"; what is empty or switched off is left out. */
 static char *options_to_string(const json_t *options) {
         _cleanup_strv_ char **all = NULL;
         const char *name;
@@ -65,7 +65,9 @@ static char *options_to_string(const json_t *options) {
         json_object_foreach ((json_t *) options, name, value) {
                 _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text ?: "?");
 
-                if (!json_is_false(value) && (!one || strv_append(&all, one) < 0))
+                if (json_is_false(value) || streq(text, ""))
+                        continue;
+                if (!one || strv_append(&all, one) < 0)
                         return NULL;
         }
         return all ? strv_join(all, ", ") : NULL;

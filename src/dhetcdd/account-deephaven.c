@@ -7,8 +7,6 @@
 #include "basic/time-of-day.h"
 #include "protocol/deephaven-facts.h"
 
-#define LINES_MAX 5U /* for the services of one condition */
-
 /* From the worst on. The last one leads nothing. */
 static const struct {
         const char *id, *label, *predicate;
@@ -130,8 +128,7 @@ static int add_services_of_host(JobView *view, size_t condition, const Services 
                            &(ProcessNote){ s->items->host, list, status, loop ?: s->items->command });
 }
 
-/* A few services get a line each, and many a line for each host. So do those of a host that could not be asked, which
- * share their reason and their command. */
+/* Each host gets one line, so that the first screen of a mail shows all hosts. */
 static int add_services(JobView *view, size_t condition) {
         _cleanup_(services_done) Services all = select_services(view, condition, /* host= */ NULL);
         int r = 0;
@@ -139,7 +136,7 @@ static int add_services(JobView *view, size_t condition) {
         FOREACH_ITEM (process, &all, items) {
                 _cleanup_(services_done) Services there = select_services(view, condition, process->host);
 
-                if ((all.n_items <= LINES_MAX && !process->unknown) || there.n_items <= 1)
+                if (there.n_items <= 1)
                         RET_GATHER(r, add_service(view, conditions[condition].label, process));
                 else if (process->name == there.items->name)
                         RET_GATHER(r, add_services_of_host(view, condition, &there));

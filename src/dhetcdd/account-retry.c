@@ -19,13 +19,26 @@ static void write_time(FILE *f, const char *how, time_t seconds) {
                 fputs(text, f);
 }
 
-/* The new date has the weekday, the time and the window of the old one. */
+/* Returns the first future moment with the same local weekday and time. */
+static time_t next_same_weekday(time_t moment) {
+        const time_t week = (time_t) 7 * 24 * 60 * 60, now = time(NULL);
+        struct tm tm;
+
+        if (!localtime_r(&moment, &tm))
+                return moment + week;
+
+        tm.tm_mday += 7 * (int) (now > moment ? (now - moment) / week + 1 : 1);
+        tm.tm_isdst = -1;
+        return mktime(&tm);
+}
+
+/* Suggests a single date, with the weekday, the time and the window of the failed run. */
 static void write_date(FILE *f, const char *date, const json_t *options) {
         uint64_t deadline = (uint64_t) json_get_integer(options, "deadline", 0);
         struct tm tm = {};
 
         if (strptime(date, CALENDAR_FIXED_DATE, &tm))
-                write_time(f, " --on='%a %H:%M'", timegm(&tm));
+                write_time(f, " --on='%F %H:%M'", next_same_weekday(timegm(&tm)));
         else
                 fputs(" --on=DATE", f);
         if (deadline > 0)

@@ -150,9 +150,13 @@ static char *describe_request(const JobView *view) {
                 return strdup(order->kind ?: "?");
         if (view->partial)
                 return strdup("partial rehearsal");
+
+        /* Units and schedules choose between "add" and "grow" by themselves. */
+        const char *verb = job_adds_members(kind) && !kind->removes ? "add" : kind->name;
+
         if (n == 1)
-                return format("%s %s", kind->name, order->nodes[0]);
-        return format("%s %zu nodes", kind->name, n);
+                return format("%s %s", verb, order->nodes[0]);
+        return format("%s %zu nodes", verb, n);
 }
 
 static int add_headline(JobView *view) {
@@ -170,6 +174,8 @@ static int add_headline(JobView *view) {
         else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
+        else if (state == JOB_ROLLED_BACK && view->record.cancel && !view->record.revert)
+                view->headline = pool_format(&view->pool, "Job %s was canceled and rolled back (%s)", id, request);
         else if (view->failed_step)
                 view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,
                                              view->failed_step, request);

@@ -193,7 +193,7 @@ static JobState rollback_ending(const Job *j, const JobResult *result, Error **r
 
         switch (result->state) {
         case TXN_ROLLED_BACK:
-                *ret_text = error_new("%s; removed from the cluster: %s", j->why_revert ?: "rolled back", nodes ?: "");
+                *ret_text = error_new("removed %s from the etcd cluster", nodes ?: "the nodes");
                 return JOB_ROLLED_BACK;
         case TXN_SUCCEEDED:
         case TXN_FAILED:
@@ -248,15 +248,14 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
                 return JOB_FAILED;
         case TXN_REFUSED:
                 if (j->cancel) {
-                        *ret_text = error_new("canceled before anything was changed (%s)",
-                                              reason ?: PLAIN("see its journal"));
+                        *ret_text = error_new("nothing was changed");
                         return JOB_CANCELED;
                 }
                 *ret_text = error_copy(reason ?: PLAIN("refused by a check; nothing was changed"));
                 return JOB_REFUSED;
         case TXN_EMPTY:
                 if (j->cancel) {
-                        *ret_text = error_new("canceled before it started; nothing was changed");
+                        *ret_text = error_new("it had not started, and nothing was changed");
                         return JOB_CANCELED;
                 }
                 *ret_text = error_new("the worker exited before it started the job%s%s", reason ? ": " : "", reason,

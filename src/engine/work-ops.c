@@ -222,6 +222,10 @@ static Error *canceled(void *world) {
         if (text)
                 return text;
 
+        /* A step that cannot be undone reports by itself what it has left. */
+        if (w->job && work_is_canceled(w) && w->step && !w->step->abandon)
+                return error_new("the job was canceled");
+
         /* A step may end with -ECANCELED although no signal has come, as a rescue does that only shows its plan. */
         if (sleep_or_cancel(w->cancel_fd, 0) == 0 || !work_stop_cause(w))
                 return NULL;

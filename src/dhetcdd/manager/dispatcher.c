@@ -227,7 +227,7 @@ void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer) {
         assert(job_state_is_open(j->state));
 
         if (j->state == JOB_QUEUED)
-                return job_end(s, j, JOB_CANCELED, PLAIN("canceled while it was queued; nothing was changed"));
+                return job_end(s, j, JOB_CANCELED, PLAIN("it was still queued, and nothing was changed"));
 
         j->cancel = true;
         j->spare_installer = spare_installer;

@@ -152,7 +152,7 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
 int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         _cleanup_free_ char *who = requester_to_string(by);
         _cleanup_free_ char *why = format("requested by %s", who ?: "?");
-        _cleanup_free_ char *text = format("rolling back: requested by %s", who ?: "?");
+        _cleanup_free_ char *text = strdup("rolling back");
         int r;
 
         if (!why || !text)
