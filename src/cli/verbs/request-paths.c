@@ -2,6 +2,7 @@
 
 #include "request-paths.h"
 
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "deephaven/installer.h"
@@ -41,4 +42,17 @@ int request_installer(const JobKind *kind) {
         if (socket)
                 request_set("ssh-agent", json_string(socket));
         return request_path("installer-dir", args.installer_dir);
+}
+
+void note_unused_installer(void) {
+        _cleanup_free_ char *dir = NULL;
+
+        if (args.installer_dir || args.host || args.quiet || args.json != JSON_OFF)
+                return;
+
+        dir = installer_configured_dir();
+        if (dir)
+                say_note("Note: dhetcd-add@ runs the Deephaven installer, but this command leaves it out",
+                         advise_text("To include it, use plan, rehearse, schedule or grow with --installer-dir=%s",
+                                     SHELL_QUOTED(dir)));
 }

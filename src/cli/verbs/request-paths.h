@@ -10,3 +10,6 @@ int request_path(const char *name, const char *path);
 
 /* The installer's folder, and the caller's ssh agent, for a kind that takes them. */
 int request_installer(const JobKind *kind);
+
+/* Tells the user if this command does not run the installer, although dhetcd-add@ would. */
+void note_unused_installer(void);

@@ -263,5 +263,7 @@ int verb_plan(int argc, char **argv) {
         if ((kind->nodes_max > 0) != (words[0] != NULL))
                 return plan_usage();
 
+        if (streq(kind->name, DEFAULT_KIND))
+                note_unused_installer();
         return plan_job(kind->name, words, 0, PLAN_SHOW);
 }

@@ -136,6 +136,7 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
 
                 return print_json(v);
         }
+        note_unused_installer();
         if (!args.quiet)
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)

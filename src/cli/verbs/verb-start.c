@@ -119,6 +119,8 @@ int verb_add(int argc, char **argv) {
                 return start_job_of_timer(argv + 1);
         if (args.unit)
                 return start_job_of_unit(argv + 1);
+
+        note_unused_installer();
         return start_job_of_kind("add", argv + 1);
 }
 
@@ -221,6 +223,8 @@ int verb_start(int argc, char **argv) {
                 return ask_and_start(argv[0], kind->confirm, nodes);
 
         int k = start_job_of_kind(argv[0], nodes);
+        if (kind->rehearses)
+                note_unused_installer();
         if (kind->rehearses && (k == EXIT_DONE || args.json == JSON_OFF))
                 warn_of_volatile_journal();
         return k;
