@@ -22,7 +22,7 @@ int vendor_scripts_check(Error **reterr) {
                         r = root_owned_check(trees[i], &why);
         if (r >= 0)
                 return 0;
-        return fail(reterr, r, "%s, and the vendor's scripts run as root", CAUSE(why, r),
+        return fail(reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),
                     advise_text("Make it and everything below %s, %s and %s writable only by root (chown root:, chmod "
                                 "go-w), or accept the risk with WritableByOthers=yes in the section [scripts] of "
                                 "/etc/dhetcd/dhetcd.conf",

@@ -39,9 +39,9 @@ void member_check_dependents(Work *w) {
                 STRV_FOREACH (unit, h->dependents)
                         if (!strv_contains(h->facts.unit.dependents, *unit))
                                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
-                                           "%s: %s ran before the job, and is not running now. On that host, see: "
-                                           "systemctl status %s",
-                                           h->address, *unit, shell_word(*unit, "UNIT"));
+                                           "%s: %s ran before the job, and is not running now", h->address, *unit,
+                                           advise_on(h->address, "For details, run", "systemctl status %s",
+                                                     shell_word(*unit, "UNIT")));
 }
 
 /* Reads a member's metrics at its client port, or else at the first of its HTTP URLs that this host may reach. */
@@ -110,7 +110,7 @@ static int check_installed(Work *w, const View *v, Host *h, Error **reterr) {
         if (!installed) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s: The version of etcd that a restart would start is unknown: %s", h->address,
-                           SHORT(answer->etcd.error ?: CAUSE(why, -ENODATA)));
+                           SHORT(answer->etcd.error ?: error_text(why, -ENODATA)));
                 return 0;
         }
 

@@ -98,7 +98,7 @@ static char *describe_step(const Work *w, const Step *s) {
         return format("%s%s%s%s", s->title, node ? " (" : "", node ?: "", node ? ")" : "");
 }
 
-static char *describe_phase(const Work *w, const TxnReport *report) {
+static char *describe_phase(Work *w, const TxnReport *report) {
         _cleanup_free_ char *title = describe_step(w, report->step);
         const char *why = report->why, *colon = why ? ": " : "";
         char span[32];
@@ -222,8 +222,7 @@ static Error *canceled(void *world) {
         if (text)
                 return text;
 
-        /* A step that cannot be undone reports by itself what it has left. */
-        if (w->job && work_is_canceled(w) && w->step && !w->step->abandon)
+        if (w->job && work_is_canceled(w))
                 return error_new("the job was canceled");
 
         /* A step may end with -ECANCELED although no signal has come, as a rescue does that only shows its plan. */

@@ -146,9 +146,7 @@ static int report_plan(const NextJob *j, const json_t *json) {
                 return k;
 
         if (plan.refused) {
-                fprintf(stderr, "dhetcd: The %s would be refused: ", j->old ? "replacement" : "addition");
-                print_clean(stderr, plan.cause ?: "?");
-                fputc('\n', stderr);
+                say_error("The %s would be refused: %s", j->old ? "replacement" : "addition", plan.problem);
                 return EXIT_FAILED;
         }
         if (args.quiet)

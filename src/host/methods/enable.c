@@ -123,7 +123,7 @@ static int run_with_restart(const Call *c, const Script *script, TransferWatch *
                 return r;
         if (r < 0)
                 call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE,
-                           "The vendor's script has stopped waiting for etcd, which is still receiving its data. The "
+                           "The Deephaven script has stopped waiting for etcd, which is still receiving its data. The "
                            "job keeps "
                            "waiting");
 

@@ -257,7 +257,7 @@ static int name_displaced(const Call *c, char ***displaced, Error **reterr) {
 
                 call_event(
                         c, is_unit ? EVENT_HOST_CHANGED : EVENT_WARNING, is_unit ? LOG_INFO : LOG_WARNING,
-                        "%s changed while a vendor's script ran, and was rolled back. The changed file is kept as %s",
+                        "%s changed while a Deephaven script ran, and was rolled back. The changed file is kept as %s",
                         path, *copy);
                 if (!is_unit && strv_append(displaced, *copy) < 0)
                         return -ENOMEM;

@@ -75,7 +75,7 @@ static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
 
         r = read_unpacked_config(s, &config, &why);
         if (r < 0)
-                return fail(reterr, r, "the vendor's scripts reported success, but %s", CAUSE(why, r));
+                return fail(reterr, r, "the Deephaven scripts reported success, but %s", CAUSE(why, r));
         return 0;
 }
 
@@ -139,7 +139,7 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
                 return r;
         r = check_unpacked(stage, package, &why);
         if (r < 0)
-                return fail(reterr, r, "the vendor's scripts reported success, but %s", CAUSE(why, r));
+                return fail(reterr, r, "the Deephaven scripts reported success, but %s", CAUSE(why, r));
 
         r = clients_put_back(stage, &kept, reterr);
         if (r < 0)
@@ -211,7 +211,7 @@ static int check_cluster_id(const Stage *s, const char *id, Error **reterr) {
 
         if (!streq(config->initial_cluster_token, id) || !streq(strrchr(latest, '/') + 1, id))
                 return fail(reterr, -EUCLEAN,
-                            "the vendor's scripts reported success, but %s does not belong to cluster %s",
+                            "the Deephaven scripts reported success, but %s does not belong to cluster %s",
                             DH_ETCD_LATEST, id);
         return 0;
 }

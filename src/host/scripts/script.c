@@ -448,7 +448,7 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
                 state.exec_main_status = SCRIPT_EXIT_NAMESPACE;
 
         if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
-                return fail(reterr, -EREMOTEIO, "the vendor's script %s was not run: %s", program_of(s), why);
+                return fail(reterr, -EREMOTEIO, "the script %s was not run: %s", program_of(s), why);
 
         result = streq(state.result, "success") ? job_result : state.result;
         if (s->timed_out && *s->timed_out)

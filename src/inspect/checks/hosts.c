@@ -57,7 +57,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
         }
         json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
                 if (!json_is_true(present) && !view_awaits_installer(e->view, h)) {
-                        finding_add(e, h->address, NULL, "the vendor's %s does not exist", script,
+                        finding_add(e, h->address, NULL, "the script %s does not exist", script,
                                     advise_text("Run the Deephaven installer first (step 2 of the Deephaven "
                                                 "procedure); it may stop Deephaven"));
                         return;
@@ -118,7 +118,7 @@ void check_etcd_missing(Examiner *e) {
         list = strv_join(faults, ", and ");
         f = finding_add(e, NULL, NULL, "%s", list ?: "?");
         if (warns)
-                finding_message(f, "%s. The job goes on, because WritePaths= lets a vendor's script install it",
+                finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it",
                                 list ?: "?");
         else
                 finding_message(f, "%s", list ?: "?", advise_installer(e->view));

@@ -492,8 +492,8 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         for (Start *s = starts; s < starts + n; s++) {
                 if (s->result < 0)
                         work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
-                                   "A member of the side that stays does not serve: %s. See: dhetcd doctor",
-                                   CAUSE(s->why, s->result));
+                                   "A member of the side that stays does not serve: %s", CAUSE(s->why, s->result),
+                                   advise("For details, run", "dhetcd doctor"));
                 free(s->why);
         }
 }

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "disk/backup/backup-store.h"
 #include "disk/backup/night-turn.h"
@@ -288,8 +289,9 @@ static int compare_with_last_night(Work *w, Night *n, Error **reterr) {
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                    "The number of keys has fallen from %" PRId64 " to %" PRId64
-                   " since backup %s, which is kept from now on; see: dhetcd plan restore %s",
-                   last->about.keys, d->keys, last->about.job, last->about.job);
+                   " since backup %s, which is kept from now on",
+                   last->about.keys, d->keys, last->about.job,
+                   advise("For details, run", "dhetcd plan restore %s", last->about.job));
         d->fell_from = last->about.job;
         return backup_store_describe(n->made.path, d, reterr);
 }

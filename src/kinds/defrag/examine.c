@@ -81,9 +81,9 @@ static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
 
         if (!OPTIONS(w, defrag_options).compact && !fits_quota(m->status.db_size_in_use, quota))
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
-                           "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64
-                           " MiB. That shrinks only if the keys' history is discarded: dhetcd defrag --compact",
-                           h->address, m->status.db_size_in_use / MIB, quota / MIB);
+                           "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64 " MiB", h->address,
+                           m->status.db_size_in_use / MIB, quota / MIB,
+                           advise("That shrinks only if the keys' history is discarded", "dhetcd defrag --compact"));
 }
 
 /* Returns how many members are to be defragmented. The others are marked as spared. */

@@ -239,8 +239,8 @@ static int announce(Work *w, const Host *expired) {
         else if (!expired && !OPTIONS(w, renew_options).resumes && !OPTIONS(w, renew_options).pauses && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, Deephaven processes that are running may be unable to "
-                           "connect again until they are restarted. To restart them before the members change: dhetcd "
-                           "renew --first-phase");
+                           "connect again until they are restarted",
+                           advise("To restart them before the members change", "dhetcd renew --first-phase"));
         return 0;
 }
 

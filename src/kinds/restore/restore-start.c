@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/history/job-entry.h"
@@ -115,9 +116,8 @@ static int start_member(Work *w, Host *h, Error **reterr) {
         if (r < 0)
                 return r;
         if (streq(h->facts.unit.unit_file_state, "disabled"))
-                work_event(w, EVENT_WARNING, LOG_WARNING, h,
-                           "etcd on %s is not started at boot. On that host, run: systemctl enable %s", h->address,
-                           DH_ETCD_UNIT);
+                work_event(w, EVENT_WARNING, LOG_WARNING, h, "etcd on %s is not started at boot", h->address,
+                           advise_on(h->address, "Run", "systemctl enable %s", DH_ETCD_UNIT));
         if (!streq(h->facts.unit.load_state, "not-found"))
                 return 0;
 
