@@ -2,75 +2,173 @@ dhetcd-add.service(8)
 
 # NAME
 
-dhetcd-add@.service, dhetcd-add@.timer, dhetcd-scheduled@.service - add nodes through systemd
+dhetcd-add@.service, dhetcd-add@.timer, dhetcd-scheduled@.service - add etcd nodes through systemd
 
 # SYNOPSIS
 
-systemctl start dhetcd-add@_ADDRESS_...
+*systemctl start dhetcd-add@*_ADDRESS_...
 
 # DESCRIPTION
 
-The unit asks *dhetcdd*(8) for a job that adds the host with that address or host name, and waits for the job's end. An IPv6 address needs no
-escaping. The exit status is *dhetcd*(1)'s.
+Starting *dhetcd-add@*_ADDRESS_*.service* adds a node to the etcd cluster. _ADDRESS_ is the IP address or host
+name of the new node. IPv6 addresses do not need to be escaped. Start the unit on an existing member.
 
-*journalctl -u dhetcd-add@*_ADDRESS_ is the audit of every job that adds that node, however it was started: who asked, each step, the summary
-and the outcome, with the fields of *dhetcd-journal*(7). The output of scripts is only in *journalctl DHETCD_JOB=*_JOB_.
+The unit requests a job from *dhetcdd*(8) and waits for it to finish, so *systemctl start* fails if the node
+was not added. The exit status is that of *dhetcd*(1). The job itself runs in a separate
+unit, *dhetcd-job-*_JOB_*.service*, and can outlive this one.
 
-*systemctl start* fails if the node was not added. *systemctl status* shows the present step or the job ahead in the queue, and finally the
-outcome.
+*systemctl status* shows the current step, or the job that is ahead in the queue. Afterwards it shows the
+result.
 
-The job runs in *dhetcd-job-*_JOB_*.service*, so it survives this unit.
+The journal of the unit is the audit trail for the node. It covers every job that adds the node, however the
+job was started, and shows who requested it, each step, the summary and the result. Script output appears only
+under *journalctl DHETCD_JOB=*_JOB_. See *dhetcd-journal*(7).
+
+Users other than root need the group *dhetcd* to start or stop the unit, and the group *systemd-journal* to
+read its journal.
 
 # THE INSTALLER
 
-With *Directory=* in the section [install] of *dhetcd.conf*(5), the job is a *grow* of *dhetcd-install*(1), without an ssh agent. Whoever may
-start the unit can then run the installer. The job is refused if the installer would bring another version of Deephaven.
+If *Directory=* is set in the [install] section of *dhetcd.conf*(5), the unit also runs the Deephaven
+installer, like *dhetcd grow*. *The installer may stop Deephaven.* Without that setting, the unit only adds
+the node, like *dhetcd add*.
 
-# STOPPING
-
-*systemctl stop* of *dhetcd-add@* or *dhetcd-scheduled@* never terminates the Deephaven installer. Its effect depends on how far the job has come:
-
-The job does not use the installer
-	The job is canceled as by *dhetcd cancel*, and *systemctl stop* waits until it has finished.
-
-Before the last promotion, while _master_install.sh_ is not running
-	The job is canceled and rolled back. If a first installer run has stopped Deephaven, the job starts those services again, under the
-	conditions in *dhetcd-install*(1). *systemctl stop* waits for all of this, which can take many minutes.
-
-While _master_install.sh_ is running, or after the last promotion
-	Only the unit stops, and it then counts as failed. The job continues, and the journal says so. *dhetcd cancel* _JOB_ cancels the job even
-	then, but may leave Deephaven stopped.
-
-During a shutdown
-	The unit does not wait. The next boot completes the job or rolls it back. A shutdown does terminate a running installer; the job then
-	fails, and Deephaven may stay down.
-
-Whenever a job leaves Deephaven or etcd down, *journalctl -p err -u dhetcd-add@*_ADDRESS_ reports it.
-
-A scheduled run is requested by *dhetcd-scheduled@*_ADDRESS_*.service*, so use that unit for *systemctl status* and for an *OnFailure=* of
-your own. *systemctl stop dhetcd-add@*_ADDRESS_ stops it too, with two limits: the command does not wait for the rollback, and for
-*dhetcd schedule* it works only with the first node of the schedule. A unit that is started or restarted while the job of its node is still being
-canceled is refused. If the job uses the installer and is still running, the unit follows that job instead of requesting another.
+Anyone who may start the unit can therefore run the configured installer. The installer has no access to that
+user's ssh agent. The job is refused if it would install a different Deephaven version.
+See *dhetcd-install*(1).
 
 # SEVERAL NODES
 
-Units that are started together are one job: either all nodes are added or none, and stopping one unit acts on the whole job. *dhetcdd* waits
-1 to 10 seconds, until every *dhetcd-add@* unit that systemd is starting has sent its request.
+Units that are started together share one job, so either all of their nodes are added or none. Stopping one of
+the units acts on the whole job. To collect the nodes, *dhetcdd* waits between 1 and 10 seconds, until
+every *dhetcd-add@* unit that systemd is starting has sent its request.
 
-The job is refused, and names the other unit, if a unit that was started within a second of it has failed, for example because of a mistyped
-address. It is also refused if a unit has sent no request after 10 seconds; that unit is then stopped. Correct the command and run it again;
-*systemctl reset-failed* is not needed.
+The job is refused if another unit that was started within a second has failed, for example because of a
+mistyped address. It is also refused if a unit has sent no request after 10 seconds, and that unit is then
+stopped. The error identifies the unit. Correct the command and run it again. You do not
+need *systemctl reset-failed*.
 
-In three cases the remaining nodes are added without the others:
+There are three cases in which some nodes are added without the others:
 
-- systemd never started one of the units, because it is masked or polkit denied it. dhetcd cannot see such a unit.
-- You restart only one unit of a pair. If that cancels the job, the unit then requests this node alone.
-- *dhetcdd* restarts while it waits. Units that have not yet sent their request become a second job.
+- systemd never started one of the units, because it is masked or polkit denied the request. dhetcd cannot see
+  such a unit.
+- You restart only one unit of a pair. If that cancels the job, the restarted unit requests a new job for its
+  own node only.
+- *dhetcdd* restarts while it is collecting requests. The units that have not yet sent theirs form a second
+  job.
+
+# STOPPING
+
+Stopping *dhetcd-add@* or *dhetcd-scheduled@* with *systemctl stop* never terminates the Deephaven installer.
+What happens depends on the job and its progress:
+
+The job does not use the installer
+	The job is canceled, as with *dhetcd cancel*. *systemctl stop* waits until it has finished.
+
+Before the last promotion, while _master_install.sh_ is not running
+	The job is canceled and rolled back. If the first installer run stopped Deephaven services, the job
+	starts them again, under the conditions listed in *dhetcd-install*(1). *systemctl stop* waits for all
+	of this, which can take many minutes.
+
+While _master_install.sh_ is running, or after the last promotion
+	Only the unit stops, and systemd marks it as failed. The job continues and logs a warning. You can
+	still cancel it with *dhetcd cancel* _JOB_, but that may leave Deephaven stopped.
+
+During a system shutdown
+	The unit does not wait for the job, which is completed or rolled back after the next boot. A shutdown
+	does terminate a running installer. The job then fails, and Deephaven may stay down.
+
+If a job leaves Deephaven or etcd down, it logs an error that you can see
+with *journalctl -p err -u dhetcd-add@*_ADDRESS_.
+
+A unit that is started or restarted while the job for its node is being canceled is refused. If that job uses
+the installer and is continuing, the unit follows it instead of requesting a new one.
+
+## Scheduled runs
+
+A scheduled run belongs to *dhetcd-scheduled@*_ADDRESS_*.service*. Use that unit for *systemctl status*, and
+for any *OnFailure=* setting of your own.
+
+Stopping *dhetcd-add@*_ADDRESS_ also stops a scheduled run, with two limitations. The command does not wait
+for the rollback. And if the run was created by *dhetcd schedule*, you must use the first node of the
+schedule.
 
 # THE TIMER
 
-To add a node at a set time, give its timer an *OnCalendar=*. Use the same commands to change the time later, because a timer that has
-elapsed ignores a new time until it is restarted:
+To add a node at a later time, set *OnCalendar=* in a drop-in for *dhetcd-add@*_ADDRESS_*.timer*; see
+EXAMPLES. The timer starts *dhetcd-scheduled@*_ADDRESS_*.service*, which requests the same job
+as *dhetcd-add@*, including the installer if one is configured. Timers that fire at the same time share one
+job. To stop and disable a timer, run *dhetcd unschedule* _ADDRESS_.
+
+A timer has no maintenance window, and the run is skipped if the host is off at the scheduled time. If you
+need a window, use *dhetcd schedule* instead; see SCHEDULES.
+
+*dhetcd schedule* and *dhetcd doctor* warn about a timer that will not fire. They also warn
+if *RandomizedDelaySec=* would split several timers into separate jobs. dhetcd never changes your drop-ins.
+
+## Recurring timers
+
+With a recurring expression such as "Sat 02:00", a failed addition is retried every week, and each attempt may
+restart etcd. Once the node has joined, further runs do nothing. A timer does not add a node again after it
+has been removed, and does not run the installer while an earlier installation is unfinished.
+
+## Timers that fire at the wrong time
+
+systemd fires a timer immediately if you edit or restart it after a matching time has passed. To prevent an
+unplanned job, dhetcd checks that the timer fired within one minute of the scheduled time, plus *AccuracySec=*
+and *RandomizedDelaySec=*. If it did not, dhetcd logs a warning and starts nothing.
+
+The service fails without starting a job, and a notification is sent, if it starts more than 5 minutes after
+the timer fired. The same happens if dhetcd cannot determine which scheduled time triggered it. Before systemd
+244, that is the case if *systemctl daemon-reload* runs at the same moment.
+
+Timers with *Persistent=true* or a relative setting such as *OnBootSec=* are exempt from this check. With
+those settings, a boot or an edit can start the job immediately.
+
+# SCHEDULES
+
+*dhetcd schedule* stores a list of nodes and options, writes the time to a drop-in for the timer of the first
+node, and enables that timer. The command fails if another drop-in would change when the timer fires, and
+reports that file. While a node is part of a schedule, no other time in its timer starts a job.
+
+A schedule runs the installer only if it was created with *--installer-dir=*.
+
+## Late and missed runs
+
+Each scheduled time results in exactly one job. At boot and every 5 minutes, *dhetcd-schedules.service* looks
+for times that have passed without a job, and starts the service for them.
+
+With *--until=*, a late job runs if the window is still open. Without it, the job may start at most one minute
+late, unless the host was off. During the first 5 minutes after a boot, the job waits for its checks to pass,
+for at most half of the remaining time.
+
+A run that cannot start within these limits is _missed_. A run is also missed if its timer is stopped, masked,
+or set to a different time. dhetcd records this as a refused job that states the cause, and several missed
+runs share one record. The doctor reports _schedule-missed_ until you remove or recreate the schedule, or add
+its nodes. A schedule created with *--retry* runs again at the next matching time.
+
+If no job can be created at all, for example because *dhetcdd* does not start, *dhetcd-failed@.service* sends
+a notification. The service is then retried every 5 minutes.
+
+# EXAMPLES
+
+## Adding two nodes now
+
+If an installer is configured, this may stop Deephaven:
+
+```
+systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
+```
+
+Afterwards, show the main events of the job. Omit *-p notice* to see every step:
+
+```
+journalctl -p notice -u dhetcd-add@10.128.1.150
+```
+
+## Adding a node with a timer
+
+Run these commands as root. The last one shows when the timer will fire:
 
 ```
 systemctl stop dhetcd-add@10.128.1.150.timer
@@ -79,47 +177,19 @@ systemctl enable --now dhetcd-add@10.128.1.150.timer
 dhetcd schedule
 ```
 
-In the editor, enter for example:
+When the editor opens, enter the drop-in:
 
 ```
 [Timer]
 OnCalendar=Sat 02:00
 ```
 
-The timer starts *dhetcd-scheduled@*_ADDRESS_*.service*, which requests the same job as *dhetcd-add@*. Timers that fire at the same time share one
-job. There is no maintenance window, and a run is not made up if the host was off. *dhetcd unschedule* stops and disables the timer.
+For a single attempt, give a full date instead, such as "2027-01-09 02:00". To add two nodes in one job, give
+both timers the same time.
 
-systemd also fires a timer that is edited or restarted after a matching time has passed. dhetcd starts the job only if the timer fired within a
-minute of the scheduled time, plus *AccuracySec=* and *RandomizedDelaySec=*. Otherwise it logs a warning and does nothing. The service fails, and
-a notification is sent, if it starts more than 5 minutes after the timer fired, or if dhetcd cannot tell which time fired. The latter happens
-before systemd 244 if *systemctl daemon-reload* runs at that moment.
-
-*Persistent=true* and relative settings such as *OnBootSec=* are not checked in this way. With them, a boot or an edit can start the job
-immediately.
-
-*dhetcd schedule* and *dhetcd doctor* warn about a timer that will not fire. They also warn if *RandomizedDelaySec=* would split several timers
-into separate jobs. dhetcd never changes your drop-ins.
-
-The date may repeat. Each date retries a failed addition, with its restarts. For a member the job changes nothing. It refuses a node that was
-removed, and runs no installer while an installation is unfinished.
-
-# SCHEDULES
-
-*dhetcd schedule* writes the date into a drop-in of the first node's *dhetcd-add@*_ADDRESS_*.timer*, and enables the timer. Its job has
-all nodes and options of the schedule. While a schedule names a node, no other date of that node's timer starts a job.
-If another drop-in changes when the timer fires, *dhetcd schedule* fails and names that file.
-
-Every date gets exactly one job. At boot and every 5 minutes, *dhetcd-schedules.service* starts the service for a date that has passed
-without a job. A late job runs only before the time of *--until*. Without *--until* it may be one minute late, unless the host was off. In
-the first 5 minutes after a boot, the job waits until the checks pass, for at most half of the time that is left.
-
-Otherwise the date is missed. It is also missed if the timer is stopped or masked, or has been given another date. A missed date becomes a
-refused job that names the cause; several missed dates share one. The doctor reports _schedule-missed_ until the schedule is removed or made
-again, or its nodes are added. With *--retry* the schedule runs at its next date.
-
-If no job can be made, as when *dhetcdd* does not start, *dhetcd-failed@.service* reports that, and the service is started again
-every 5 minutes.
+Use the same four commands to change the time later. A timer that has already elapsed ignores a new time until
+it is restarted.
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcdd*(8), *systemd.timer*(5), *systemd.time*(7)
+*dhetcd*(1), *dhetcd-install*(1), *dhetcd-journal*(7), *dhetcdd*(8), *systemd.timer*(5), *systemd.time*(7)

@@ -2,92 +2,163 @@ dhetcd-backup(1)
 
 # NAME
 
-dhetcd-backup, dhetcd-backup.timer - make, verify, copy and list backups of etcd's data
+dhetcd-backup, dhetcd-backup.timer - create, verify, export and list etcd backups
 
 # SYNOPSIS
 
-*dhetcd backup* [*--nightly*]++
-*dhetcd backup --list*++
-*dhetcd backup --verify* [_JOB_|_FILE_|-]++
+*dhetcd backup* [*--nightly*]
+
+*dhetcd backup --list*
+
+*dhetcd backup --verify* [_JOB_|_FILE_|-]
+
 *dhetcd backup --export=*_FILE_ [_JOB_]
 
 # DESCRIPTION
 
-A backup is a folder with etcd's data (_etcd.snapshot_); the host's configuration, client folders, configuration package and _cluster.cnf_
-(_configuration.tar_); and _description.json_. It has the ID of the job that made it, and is usable without that job's record. The data
-comes from a member that agrees with the majority. The job is refused if the disk has too little space.
+*dhetcd backup* saves the etcd data together with the configuration of this host. The data is read from a
+member whose data matches the majority. The job is refused if there is not enough disk space.
 
-*--export=* makes a backup, or takes this host's copy of _JOB_, and writes it as one tar archive; _-_ is standard output. The archive has keys
-and passwords and is not encrypted, so only root may export.
+A backup has the ID of the job that created it, but can be restored without the record of that job. It is a
+directory with these files:
+
+_etcd.snapshot_
+	The etcd data.
+
+_configuration.tar_
+	The etcd configuration of the host, its client directories, the configuration package and
+	_cluster.cnf_.
+
+_description.json_
+	When, where and why the backup was made, its checksum, and whether it has been verified.
+
+# OPTIONS
+
+*--list*
+	List the backups on this host and on the members listed in its _config.yaml_. This works even if etcd
+	is not running. Unreachable hosts are reported on standard error.
+
+	For an unverified backup, the revision and the number of keys are those read just before it was saved.
+	Users without the polkit action *org.dhetcd1.inspect* see only the backups recorded by jobs on this
+	host.
+
+*--verify* [_JOB_|_FILE_|-]
+	Test that a backup can be restored; see VERIFICATION. The default is the newest good backup on this
+	host. The backup of _JOB_ is fetched from another host if necessary. Root can also give a file, which
+	may be compressed, or "-" for standard input.
+
+*--export=*_FILE_ [_JOB_]
+	Write a backup to _FILE_ as a tar archive, or to standard output if _FILE_ is "-". With _JOB_, this
+	host's copy of that backup is exported. Otherwise a new backup is created.
+
+	The archive contains private keys and passwords, and is not encrypted. Only root can export a backup.
+
+*--nightly*
+	Create, verify and distribute a backup, and delete expired ones; see THE NIGHTLY BACKUP.
+
+For the general options and the exit status, see *dhetcd*(1).
 
 # THE NIGHTLY BACKUP
 
-*dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. The service runs *dhetcd backup --nightly*, which has four
-steps; other backups have only the first.
+*dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. The service
+runs *dhetcd backup --nightly*, which has the four steps below. Other backups consist of the first step only.
 
 *save*
-	Waits while another member makes the nightly backup. If another host has verified and copied a backup since this host's last
-	run, and within 12 hours, the job ends here. Otherwise it saves a backup.
+	Saves a backup. The timer can be enabled on every member, because a nightly job first waits for any
+	other member that is making one. If another host has verified and copied a backup since this host's
+	last run, and within the last 12 hours, the job finishes without creating another.
 
 *prove*
-	Verifies the backup. If that fails, the job fails, and neither copies the backup nor prunes a verified one. If the backup has at most half of
-	the last night's keys, the earlier backup is _held_: it stays until you remove its folder on each host. The job and the doctor then warn
-	until the keys are back, for at most a week.
+	Verifies the backup. If verification fails, the job fails. The backup is then not copied, and no
+	verified backup is deleted.
+
+	If the number of keys has dropped by half or more since the previous nightly backup, that earlier
+	backup is marked as _held_. It is kept until you delete its directory on each host. The job and the
+	doctor warn until the number of keys recovers, for at most a week.
 
 *copy*
-	Sends the backup to other members until *Copies=* of them have it. A host that is off, has an older dhetcd or lacks the room is skipped with
-	a warning. On etcd's file system, 512 MiB plus the database's size stay free. A copy passes through _/var/lib/dhetcd_, even with
-	*Directory=*, and is listed only once it is checked and synced. A former member sends no copy, because its configuration may be outdated.
+	Copies the backup to as many other members as *Copies=* in *dhetcd.conf*(5) specifies. A host is
+	skipped with a warning if it is off, has an older dhetcd, or is short of space. On the file system
+	that holds the etcd data, a copy must leave 512 MiB plus the database size free.
+
+	A copy passes through _/var/lib/dhetcd_ even if *Directory=* is set. It is listed only after it has
+	been checked and synced to disk. A former member sends no copies, because its configuration may be out
+	of date.
 
 *prune*
-	Every member that answers removes its expired nightly backups, by its own settings.
+	Deletes expired nightly backups on every reachable member, according to that member's own settings.
 
 # REASONS AND RETENTION
 
-*nightly*
-	A host keeps the newest *KeepBackups=* verified backups, one backup a day for *KeepBackups=* days, and one a week for *KeepWeeks=*
-	weeks. Days and weeks without a backup do not count. Unverified backups are counted separately.
+How long a backup is kept depends on the reason it was made. The settings are described in *dhetcd.conf*(5).
 
-*manual*, *export*
-	Made by *dhetcd backup*, and for *--export*. A host keeps *KeepBackups=* of each, however old.
+*nightly*
+	Created by *--nightly*. Each host keeps the newest *KeepBackups=* verified backups, one backup per day
+	for *KeepBackups=* days, and one per week for *KeepWeeks=* weeks. Days and weeks without a backup are
+	not counted. Unverified backups are counted separately.
+
+*manual*
+	Created by *dhetcd backup*. Each host keeps the newest *KeepBackups=* of these, regardless of age.
+
+*export*
+	Created by *--export=*. These are kept like manual backups, but counted separately.
 
 *job*
-	Made by a job such as *add*, and removed with the job's record.
+	Created by a job such as *add* before it changed the cluster. It is deleted with the job record.
 
 *replaced*
-	The data that a restore has replaced. It is removed with the job's record, and never counts as the last good backup.
+	The data that a restore replaced. It is deleted with the job record, and never counts as the last good
+	backup.
 
-A host's newest verified backup is never pruned, nor is a backup with another configuration ID. The latter never counts as the newest, nor does
-one dated more than a day ahead.
-
-# THE LIST
-
-*--list* asks this host and the members in its _config.yaml_; etcd need not run. Hosts that do not answer are named on standard error. For
-an unverified backup, the revision and the number of keys were read just before it was saved. A user without *org.dhetcd1.inspect* sees only
-what this host's jobs have recorded.
+The newest verified backup on a host is never deleted, and neither is a backup with the configuration ID of
+another installation. When dhetcd looks for the newest backup, it ignores those of other installations, and
+those dated more than a day in the future.
 
 # VERIFICATION
 
-*--verify* checks every file's SHA-256 and the archive's structure. It then restores the data into a throwaway etcd without a network, logs
-in with the backup's passwords, and reads every key. The default is this host's newest good backup. The result says what could not be
-checked; a copied _snap/db_, for example, has no checksum.
+Verification checks the SHA-256 checksum of every file, and the structure of the archive. It then restores the
+data into a temporary etcd without network access, logs in with the passwords from the backup, and reads every
+key. The result lists anything that could not be checked. For example, a copied _snap/db_ file has no
+checksum.
 
-A _JOB_ is fetched from another host if necessary. A _FILE_ may be compressed, and _-_ is standard input; both are for root only.
-Temporary copies lie beside the nightly backups. If only an archive's configuration is damaged, extract _etcd.snapshot_ with *tar*(1), and
-restore that.
+A backup is marked as damaged only if a checksum is wrong or etcd reports damaged data. After any other
+failure, it keeps its previous state. If only the configuration in an archive is damaged, you can extract
+_etcd.snapshot_ with *tar*(1) and restore that file.
 
-A backup counts as damaged only if a checksum is wrong, or if etcd reports damaged data. After any other failure the backup "could not be
-verified", and keeps its state. The throwaway etcd ignores _ETCD\*_ variables in systemd's environment.
+Temporary copies are stored next to the nightly backups. The temporary etcd ignores any _ETCD\*_ variables in
+the environment of systemd.
 
 # FILES
 
 _/var/lib/dhetcd/backups/JOB_
-	A nightly backup, or a copy of one.
+	A nightly backup, or a copy received from another member.
 
 _/var/lib/dhetcd/jobs/JOB_
-	Any other backup. With *Directory=* in [backup], all backups are there instead.
+	Any other backup.
 
-Only root can read a backup. A folder that another account could have made or changed is ignored.
+If *Directory=* is set in the [backup] section of *dhetcd.conf*(5), all backups are stored there instead. Only
+root can read a backup. dhetcd ignores a backup directory that another user could have created or modified.
+
+# EXAMPLES
+
+Create a backup and verify it:
+
+```
+dhetcd backup
+dhetcd backup --verify
+```
+
+As root, export an existing backup so that you can store it outside the cluster:
+
+```
+dhetcd backup --export=/srv/etcd.tar 60a00d4f
+```
+
+Enable the nightly backup, and the hourly doctor, on all members:
+
+```
+dhetcd setup --nights
+```
 
 # SEE ALSO
 

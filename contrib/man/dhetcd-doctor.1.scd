@@ -2,227 +2,399 @@ dhetcd-doctor(1)
 
 # NAME
 
-dhetcd-doctor - what dhetcd doctor finds, and what it fixes
+dhetcd-doctor - find and fix problems in the etcd cluster
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *doctor* [*--fix*]
+*dhetcd doctor* [_OPTION_...]
 
 # DESCRIPTION
 
-The doctor examines this host and all members, and changes nothing. If etcd returns no member list, the members are those of this host's
-config.yaml. Each finding has its evidence, the command that fixes it, and the host on which to run that command. The exit code is 0 if there
-are at most notes, 3 if something is wrong or could not be checked, and 1 if the examination could not run.
+*dhetcd doctor* checks this host and all etcd members, and reports each problem as a _finding_. A finding
+includes the evidence, the command that fixes the problem, and the host on which to run it. Nothing is changed
+unless you pass *--fix*.
 
-With *--fix*, a job repairs *config-list*, *config-state*, *data-owner* and *lock-left*, without a restart. It makes a trial of etcd on each
-host that it has changed, and checks everything again. Last, it removes a *dead-learner* that has never started, has no data and belongs to no
-job. If a step fails, the whole job is rolled back, and the exit code is the job's. Otherwise the remaining findings decide the exit code.
+The doctor also works while etcd is down. It then takes the member list from _config.yaml_ on this host. To
+run it every hour and receive notifications, see *dhetcd-monitor*(8).
+
+# OPTIONS
+
+*--fix*
+	Start a job that repairs *config-list*, *config-state*, *data-owner* and *lock-left*. No member is
+	restarted. The job tests in isolation that etcd can start on each host that it changed, and repeats
+	all checks. Finally, it removes a *dead-learner* that has never started, has no data and belongs to no
+	job. If any step fails, the whole job is rolled back.
+
+*--test-notification*
+	Send a test notification instead of running the checks. Requires root.
+
+*--json=*_pretty_|_short_
+	Print the findings as a JSON array. See FINDINGS in *dhetcd-json*(5).
+
+For the general options, see *dhetcd*(1).
 
 # FINDINGS
 
-With *--json=*, each finding has *id*, *severity* ("error": something does not work; "warning": it will stop working; or "note"), *host* (or
-null), *cause*, *evidence*, *command*, *where* (the command's host; null for this one), *fixable* and *next*. *subject* distinguishes a
-host's findings with the same ID.
+Each entry gives the finding ID and its severity. An _error_ means that something does not work. A _warning_
+means that something is likely to stop working, or could not be checked. A _note_ is for information.
 
 ## The cluster
 
-*cluster-silent*, *alarm*
-	The cluster has no quorum, or no member answers; etcd has raised an alarm, such as NOSPACE. An alarm needs no rescue.
+*cluster-silent* (error)
+	The cluster has no quorum, no member responds, or etcd rejects the login.
 
-*cluster-split*
-	An endpoint of the root client, or a member's URL, answers for another cluster. dhetcd uses the cluster of this host's own member; if that member
-	is not running, jobs are refused. In a split each side is a finding; see *dhetcd-history*(7). To detect a machine reverted to before an addition,
-	the doctor also asks the hosts that are set up or scheduled as new nodes here, and those whose etcd connects to this host's peer port.
+*alarm* (error)
+	etcd has raised an alarm, such as NOSPACE. An alarm does not call for a rescue.
 
-*voter-silent*, *voter-behind*
-	A member has its data but does not answer; a member has no leader, or lags by more than 1000 entries. An election is waited for, up to
-	15 seconds.
+*cluster-split* (error)
+	A different cluster responds at an endpoint of the root client, or at the URL of a member. dhetcd
+	works with the cluster that this host's member belongs to, and refuses jobs if that member is not
+	running. Each side of a split is reported separately. See SPLITS in *dhetcd-history*(7).
 
-*phantom-voter*
-	A voter has never started, another member answers at its address, or its host has neither its data nor a running etcd. It still counts
-	towards the quorum.
+	To detect a machine that was reverted to an image from before an addition, the doctor also queries
+	some hosts that are not members. These are the hosts set up or scheduled as new nodes here, and those
+	whose etcd connects to this host's peer port.
 
-*dead-learner*, *learner-left*
-	A learner does not answer, which blocks every addition; a learner was not promoted, and no job is running.
+*voter-silent* (error)
+	A voting member has its data, but does not respond.
 
-*peer-unreachable*
-	A member cannot send 16 kB to another member's peer port with its own certificate and CAs. The cluster may then not survive the failure of a
-	third member. If the connection was rejected, the evidence has the other member's log and the source address, as with *client-broken*.
+*voter-behind* (error)
+	A voting member has no leader, or is more than 1000 log entries behind. If an election is in progress,
+	the doctor first waits up to 15 seconds.
 
-*peer-url-wrong*
-	The only voter's peer URL in the member list differs from its config.yaml, as _http://localhost:2380_ does after a restore by hand. The
-	member works, but no new member could reach it.
+*phantom-voter* (error)
+	A voter counts towards the quorum but does not exist. Either it has never started, a different member
+	responds at its address, or its host has neither its data nor a running etcd.
 
-*auth-off*
-	etcd asks nobody for a password.
+*dead-learner* (error)
+	A learner does not respond. No node can be added until it is removed.
 
-*version-mixed*, *version-hazard*, *version-untested*
-	The members' versions of etcd differ; the version has known defects; it is newer than any that dhetcd is tested with.
+*learner-left* (warning)
+	A learner has not been promoted, and no job is running that would promote it.
 
-*version-inconsistent*
-	By etcd's changelogs the version lacks fixes of consistency, which 3.4.42, 3.5.28 and 3.6.9 have. Before 3.4.22 and 3.5.6 this is a warning,
-	because a crash or a new member can lose writes. Later it is a note, also in a plan, for rare defects such as stale reads, a partly applied transaction, or
-	an online defragmentation during a raft snapshot. One defect is fixed only in 3.7, and is not reported: members can disagree on a
-	transaction that reads at a compacted revision (etcd#18667).
+*peer-unreachable* (error)
+	A member cannot send 16 kB to the peer port of another member, using its own certificate and CAs. The
+	cluster may not survive the failure of a third member. If the connection was rejected, the evidence
+	includes the source address and the log of the other member.
+
+*peer-url-wrong* (error)
+	In a cluster with one voter, the peer URL in the member list differs from the one in _config.yaml_. A
+	manual restore typically leaves _http://localhost:2380_ there. The member works, but a new member
+	could not reach it.
+
+*auth-off* (error)
+	Authentication is disabled, so anyone who can connect to etcd can read and change all data.
+
+*version-mixed* (warning)
+	The members run different etcd versions.
+
+*version-hazard* (note)
+	This etcd version has known bugs, which the evidence lists.
+
+*version-untested* (warning or note)
+	This etcd version is newer than those that dhetcd is tested with.
+
+*version-inconsistent* (warning or note)
+	According to the etcd changelogs, this version has data consistency bugs that are fixed in 3.4.42,
+	3.5.28 and 3.6.9.
+
+	Before 3.4.22 and 3.5.6, a crash or a new member can lose writes, and the finding is a warning. For
+	later versions it is a note, which plans also show. Their bugs are rare, and involve stale reads,
+	partly applied transactions, or online defragmentation during a raft snapshot.
+
+	One bug is fixed only in etcd 3.7 and is not reported: members can disagree about a transaction that
+	reads at a compacted revision (etcd#18667).
 
 ## Data
 
-*data-differs*
-	The voters' hashes differ at one revision. Either side may lack writes. Its command saves a backup of each side.
+*data-differs* (error)
+	The voters report different hashes for the same revision. Either side may be missing writes, so the
+	suggested command saves a backup of each.
 
-*data-damaged*
-	A member does not start, and its journal reports a damaged database or WAL.
+*data-damaged* (error)
+	A member does not start, and its journal reports a damaged database or write-ahead log (WAL).
 
-*data-set-aside*
-	A note: a job has moved data aside, or has displaced at least 1 MiB of files, which *dhetcd prune-data* deletes.
+*data-set-aside* (note)
+	A job has moved etcd data aside, or has displaced at least 1 MiB of files. You can delete both with
+	*dhetcd prune-data*.
 
-*room-low*
-	A member's disk lacks the space for its WAL files (seven of 64 MiB, and at least two more than it has) and for the database to grow by a
-	quarter or 64 MiB.
+*room-low* (warning)
+	A member is short of disk space. It needs space for seven WAL files of 64 MiB, and for at least two
+	more than it has now. The database must also be able to grow by a quarter or by 64 MiB.
 
-*database-full*, *database-fragmented*
-	A database has reached nine tenths of its quota; at least half of it, and 32 MiB, is unused.
+*database-full* (warning)
+	A database has reached 90% of its quota.
+
+*database-fragmented* (note)
+	At least half of a database, and at least 32 MiB, is unused. You can free the space with
+	*dhetcd defrag*.
 
 ## Configuration
 
-*config-unusable*, *config-own*
-	A member's config.yaml is missing or unreadable; its name, peer URL or token is not the member's.
+*config-unusable* (error)
+	The _config.yaml_ of a member is missing or unreadable.
 
-*config-list*
-	_initial-cluster_ does not match the voters. It is not judged while a voter's peer URL is in doubt.
+*config-own* (error)
+	The name, peer URL or token in _config.yaml_ does not belong to this member.
 
-*config-state*, *config-strict*, *config-force*
-	_initial-cluster-state_ is still _existing_; _strict-reconfig-check_ is off; _force-new-cluster_ is on.
+*config-list* (warning)
+	_initial-cluster_ does not match the voting members. This check is skipped while the peer URL of a
+	voter is in doubt.
 
-*settings-differ*, *setting-ignored*
-	A shared key of config.yaml, or a file that it names, differs from most members'; a repeated or misspelled line of a configuration file has no effect.
+*config-state* (warning)
+	_initial-cluster-state_ is still set to _existing_ after an addition.
 
-*learner-state-new*, *learner-data-left*
-	A learner has _initial-cluster-state: new_; a learner has never started, but has data.
+*config-strict* (warning)
+	_strict-reconfig-check_ is disabled, so etcd would accept a membership change that loses the quorum.
 
-*data-owner*
-	A data directory, or an entry in it, does not belong to the *User=* of _dh-etcd.service_ and the group of DH_ADMIN_USER. While etcd runs,
-	the group and the parent directory are not judged. A unit that runs as root is not judged, and nothing is fixed while etcd runs as a former
-	*User=*.
+*config-force* (error)
+	_force-new-cluster_ is enabled, so etcd would drop all other members the next time it starts.
 
-*member-count-unequal*, *cluster-id-mismatch*
-	A member does not run, and dh-etcd has logged this error within the last day.
+*settings-differ* (warning)
+	A _config.yaml_ setting that should be the same on all members, or a file that it refers to, differs
+	from the majority.
 
-*other-etcd*
-	The distribution's or the snap's etcd is enabled, and may take the member's ports at the next boot. An addition refuses such a node.
+*setting-ignored* (warning)
+	A line in a configuration file has no effect, because the setting is misspelled or repeated.
 
-*admin-user-unset*, *admin-user-differs*
-	_dh_users_ does not set DH_ADMIN_USER to an existing user; the name differs between hosts.
+*learner-state-new* (error)
+	A learner has _initial-cluster-state: new_, so it would start its own cluster instead of joining.
 
-*package-stale*, *cnf-stale*
-	A host's configuration package, or the installed _cluster.cnf_, does not name exactly the members. *cnf-stale* stays until the installer has
-	run with the corrected file.
+*learner-data-left* (error)
+	A learner has never started, but has old data that prevents it from joining.
 
-*installer-dir*, *installer-cnf*
-	*Directory=* in [install] names no usable folder, or an installer that is older than the installed Deephaven.
-	The installer's next run by hand would fail: the etcd nodes of its _cluster.cnf_ are not the
-	members, or its jar has not run since a job's edit.
+*data-owner* (error)
+	The data directory, or something in it, has the wrong owner. It should belong to the *User=* of
+	_dh-etcd.service_ and to the group of DH_ADMIN_USER.
 
-*installation-unfinished*
-	The vendor's installer has not run to its end: in a job, or by hand with other etcd nodes than the installed ones. Or it is still running after
-	the end of its job's window. See *dhetcd-install*(1).
+	While etcd is running, the group and the parent directory are not checked. The check is skipped if the
+	unit runs as root. *--fix* changes nothing while etcd is still running as a previous *User=*.
 
-*clients-behind*
-	A note: running processes began before a job added some of the members, and use only the others until they are restarted.
+*member-count-unequal* (error)
+	A member is not running, and etcd has logged this error within the last day. It means that
+	_initial-cluster_ does not match the member list.
 
-*deephaven-down*
-	monit does not report a service as OK. It is only a note if the service is starting; or if it was stopped, others on its host run, and the
-	installation is complete. The doctor asks the members, and the other nodes of _cluster.cnf_ that *dhetcd setup* has prepared. Each further node
-	is *not-checked*, which is a note while the installation is complete. The processes of a host without *dh_monit* are not checked.
+*cluster-id-mismatch* (error)
+	A member is not running, and etcd has logged this error within the last day. It means that the member
+	created, or used to belong to, a different cluster.
+
+*other-etcd* (warning)
+	An etcd service from the distribution or from a snap is enabled, and may take the member's ports at
+	the next boot. Such a host is refused as a new node.
+
+*admin-user-unset* (error)
+	_dh_users_ does not set DH_ADMIN_USER to an existing user.
+
+*admin-user-differs* (error)
+	DH_ADMIN_USER is not the same on all hosts.
+
+*package-stale* (warning)
+	The configuration package on a host does not match the current members.
+
+## Deephaven and its installer
+
+*cnf-stale* (warning)
+	The etcd nodes in the installed _cluster.cnf_ do not match the current members. The finding remains
+	until the installer has run with a corrected file.
+
+*installer-dir* (error)
+	*Directory=* in the [install] section is not a usable installer directory, or the installer is older
+	than the installed Deephaven version.
+
+*installer-cnf* (warning)
+	Running the installer manually would fail. Either the etcd nodes in its _cluster.cnf_ do not match the
+	members, or its jar has not run since a job edited the file.
+
+*installation-unfinished* (warning)
+	The Deephaven installer did not run to completion. This covers runs by a job, and manual runs that
+	changed the etcd nodes. It is also reported if the installer is still running after its maintenance
+	window. See *dhetcd-install*(1).
+
+*clients-behind* (note)
+	Some processes started before a job added members. They do not use the new members until they are
+	restarted.
+
+*deephaven-down* (warning or note)
+	monit does not report a service as OK. This is only a note if the service is starting. It is also a
+	note if the service was stopped while others on its host are running and the installation is complete.
+
+	The doctor queries the members, and the other nodes in _cluster.cnf_ that *dhetcd setup* has prepared.
+	Any remaining node is reported as *not-checked*, which is a note if the installation is complete.
+	Hosts without *dh_monit* are skipped.
 
 ## Clients and certificates
 
-*root-client-missing*
-	This host has no root client, or the root client of this host or a member lacks a file. Copy it from a member, or unpack it from a
-	configuration package that has the passwords in use, as every job leaves it.
+A client directory, _/etc/sysconfig/deephaven/etcd/client/USER_, contains the endpoints, certificates and
+password of one etcd user. The doctor tests each directory on its own host, as its owner. It tests up to 64
+directories per host, and up to 16 endpoints per directory.
 
-*client-broken*, *client-incomplete*, *client-left-over*
-	A client folder has an unusable file, cannot log in, or has an endpoint that fails or belongs to another cluster; it has no endpoint for
-	one of the members; it has an endpoint that is no member's and does not answer. Each folder is tried on its host, as its owner: at most 64
-	folders a host, with 16 endpoints each.
+*root-client-missing* (error)
+	This host has no root client directory, or a file is missing from the root client here or on a member.
+	Copy the directory from a member, or unpack it from a configuration package that contains the current
+	passwords. A package written by a dhetcd job always does.
 
-*trust-missing*
-	A member's _trusted-ca-file_ does not verify another member or a working client. etcd reads that file only at its start, so the failure
-	comes with the next restart. A locked host is not checked.
+*client-broken* (error)
+	A client directory contains an unusable file, its login is rejected, or one of its endpoints fails or
+	belongs to another cluster. If a member rejected the connection, the evidence includes the source
+	address and the log of that member.
 
-*certificate-ends*, *certificate-ended*
-	A certificate or CA of a member or a client folder expires within 60 days; it has expired, or is not valid yet.
+*client-incomplete* (warning)
+	A client directory has no endpoint for one of the members.
+
+*client-left-over* (warning)
+	A client directory lists an endpoint that is not a member and does not respond.
+
+*trust-missing* (error)
+	The _trusted-ca-file_ of a member does not verify another member or a working client. etcd reads this
+	file only at startup, so connections will fail after the next restart. Hosts that are locked by a job
+	are not checked.
+
+*certificate-ends* (warning)
+	A certificate or CA used by a member or a client expires within 60 days.
+
+*certificate-ended* (error)
+	A certificate or CA used by a member or a client has expired, or is not valid yet.
 
 ## Hosts and jobs
 
-*host-silent*, *dhetcd-version*
-	A host is unreachable; it has another version of dhetcd.
+*host-silent* (error)
+	A host is unreachable.
 
-*not-checked*
-	A check could not be made, and the evidence says why. No other finding is derived from such a gap.
+*dhetcd-version* (warning)
+	A host has a different dhetcd version.
 
-*history-damaged*, *host-behind*
-	A host's history is unreadable; a host has missed a job, and has not caught up.
+*not-checked* (warning or note)
+	A check could not be run, for the reason given in the evidence. The doctor draws no other conclusions
+	from the missing information.
 
-*host-awaited*
-	An etcd answers at the address of a member that was left out. dhetcd has neither stopped it nor found it to belong to another cluster.
+*history-damaged* (error)
+	A host's copy of the cluster history cannot be read. See FILES in *dhetcd-history*(7).
 
-*former-member*
-	A note: this host has left the cluster. It is a warning while etcd is still enabled with the old data.
+*host-behind* (warning)
+	A host missed a job, and has not caught up yet.
 
-*job-stuck*, *job-open*, *job-unfinished*
-	A job is stuck; a job is running, which may explain other findings; a renewal has done only its first phase.
+*host-awaited* (warning)
+	etcd responds at the address of a member that a job excluded from the cluster. dhetcd has not stopped
+	it, and has not established that it belongs to another cluster.
 
-*lock-left*
-	A host is locked by a job that has ended, or whose host does not answer.
+*former-member* (warning or note)
+	This host has left the cluster. This is a warning if etcd is still enabled with its old data, and
+	otherwise a note.
 
-*start-blocked*
-	A job has blocked a member's start, and the host was unlocked before the job ended. The data directory may be half exchanged, so the block
-	stays until you remove it. Jobs that restart members are refused meanwhile.
+*job-stuck* (error)
+	A job can be neither completed nor rolled back.
 
-*key-of-former-member*, *key-of-new-node*
-	The account *dhetcd-ssh* of a member accepts the key of a host that has left, or of one that is not added yet. A key that was added by hand is
-	recognized by the host name in its comment.
+*job-open* (note)
+	A job is running, which may explain other findings.
 
-*schedule-missed*, *schedule-stopped*
-	A scheduled addition did not start at its date; its timer is stopped or masked.
+*job-unfinished* (note)
+	A certificate renewal has completed only its first phase.
 
-*timer-settings*
-	A _dhetcd-add@ADDRESS.timer_ has no valid time, has a time in the past, or must be restarted to use its new time. The finding also reports a
-	random delay that splits several timers into separate jobs, and a drop-in that overrides the time of *dhetcd schedule*.
+*lock-left* (error)
+	A host is locked by a job that has finished, or by a job whose host is unreachable.
 
-*schedule-refused*
-	A pending schedule or an armed timer of this host fails the checks of *dhetcd schedule*; the evidence is the refusal. The checks are not made while a job is
-	running, or in the last three minutes before the date.
+*start-blocked* (error)
+	A job blocked a member from starting, and the host was unlocked before the job finished. The data
+	directory may be only partly swapped, so the block remains until you remove it. Until then, jobs that
+	restart members are refused.
 
-*journal-volatile*
-	A host's journal is kept in memory only, so a reboot loses the audit. *dhetcd rehearse* and *dhetcd schedule* warn about this too, on the
-	host where they are typed.
+*key-of-former-member* (warning)
+	The user *dhetcd-ssh* on a member still accepts the key of a host that has left the cluster. A
+	manually added key is recognized by the host name in its comment.
+
+*key-of-new-node* (note)
+	The user *dhetcd-ssh* on a member accepts the key of a host that has not been added yet.
+
+*journal-volatile* (warning)
+	The journal of a host is kept only in memory, so a reboot erases the audit trail. *dhetcd rehearse*
+	and *dhetcd schedule* also warn about this, for the host on which you run them.
+
+## Schedules
+
+*schedule-missed* (warning)
+	A scheduled addition did not start at its scheduled time.
+
+*schedule-stopped* (warning)
+	The timer of a scheduled addition is stopped or masked.
+
+*schedule-refused* (warning)
+	The job of a pending schedule or an active timer on this host would be refused if it ran now. The
+	evidence gives the reason. This check is skipped while a job is running, and during the last three
+	minutes before the scheduled time.
+
+*timer-settings* (warning)
+	A _dhetcd-add@ADDRESS.timer_ will not fire as intended. It has no valid time, its time is in the past,
+	or it must be restarted to use a new time. This finding also reports a random delay that splits
+	several timers into separate jobs, and a drop-in that overrides the time set by *dhetcd schedule*.
 
 ## Backups and notifications
 
-*backup-old*
+*backup-old* (warning)
 	*dhetcd-backup.timer* is enabled, but the last good backup is more than 50 hours old.
 
-*backup-keys-fell*, *backup-incomplete*
-	The last nightly backup has at most half the keys of the one before; it lacks the configuration and the passwords.
+*backup-keys-fell* (warning)
+	The last nightly backup contains at most half as many keys as the previous one.
 
-*notification-failed*
-	A host has messages that sendmail or the webhook did not accept.
+*backup-incomplete* (warning)
+	The last nightly backup does not include the configuration and the passwords.
 
-The remaining checks run only if the backup's or the doctor's timer is enabled.
+*notification-failed* (warning)
+	A host has notifications that sendmail or the webhook did not accept.
 
-*backup-unverified*, *backup-not-copied*
-	No backup of the last two nights is verified; the last one is on one host only, or has fewer copies than *Copies=* asks for. After an addition of
-	a node with _dhetcd-backup.timer_, both wait up to 26 hours for a first nightly backup, and for the new node's copy. The first also waits after
-	that timer is enabled.
+## Unattended operation
 
-*single-job-host*
-	No other member can log in to all hosts, so none could take a job over.
+These checks run only if the backup timer or the doctor timer is enabled.
 
-*notification-unset*
-	A host has no recipient; see *dhetcd-monitor*(8).
+*backup-unverified* (warning)
+	No backup from the last two nights has been verified. After you enable _dhetcd-backup.timer_, or add a
+	node that has it enabled, the doctor allows 26 hours for the first nightly backup.
+
+*backup-not-copied* (warning)
+	The last backup exists on only one host, or has fewer copies than *Copies=* specifies. After you add a
+	node that has _dhetcd-backup.timer_ enabled, the doctor allows 26 hours for the node to receive a
+	copy.
+
+*single-job-host* (warning)
+	No other member can log in to all hosts, so none could take over a job.
+
+*notification-unset* (warning)
+	A host has no notification recipient. See *dhetcd-monitor*(8).
+
+# EXIT STATUS
+
+*0*
+	There are no findings, or only notes.
+
+*1*
+	The doctor could not run.
+
+*3*
+	There is an error or a warning, including a check that could not be run.
+
+If the job started by *--fix* does not succeed, the exit status is that of the job; see *dhetcd*(1). Otherwise
+it reflects the remaining findings.
+
+# EXAMPLES
+
+Check the cluster:
+
+```
+dhetcd doctor
+```
+
+As root, repair what can be repaired automatically:
+
+```
+dhetcd doctor --fix
+```
+
+Print the IDs of all errors:
+
+```
+dhetcd doctor --json=short |
+    jq -r '.[] | select(.severity == "error") | .id'
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-history*(7), *dhetcd-monitor*(8)
+*dhetcd*(1), *dhetcd-json*(5), *dhetcd-history*(7), *dhetcd-monitor*(8)

@@ -2,205 +2,388 @@ dhetcd-install(1)
 
 # NAME
 
-dhetcd-install - run the vendor's installer, and edit its cluster.cnf
+dhetcd-install - run the Deephaven installer, and edit its cluster.cnf
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *cnf* *show*|*check*|*add*|*remove* [_HOST_...]++
-*dhetcd* [OPTION...] *install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]++
-*dhetcd* [OPTION...] *grow*|*plan*|*rehearse* *--installer-dir=*_DIR_ _NODE_...
+*dhetcd grow* [_OPTION_...] _NODE_...
+
+*dhetcd plan*|*rehearse* *--installer-dir=*_DIR_ [_OPTION_...] _NODE_...
+
+*dhetcd install* [_OPTION_...]
+
+*dhetcd cnf* *show*|*check*|*add*|*remove* [_OPTION_...] [_HOST_...]
+
+# DESCRIPTION
+
+The Deephaven procedure for adding etcd nodes starts and finishes with the Deephaven installer. You add the
+nodes to _cluster.cnf_ (step 1), run the installer (step 2), join the nodes to etcd, and run the installer
+again (step 8).
+
+*dhetcd grow* does all of this in one job. It needs the installer and the etcd root client on the same host.
+The verbs *cnf* and *install* perform the installer steps separately, and also work on a host outside the
+cluster.
+
+*The installer may stop Deephaven on every node, and its changes cannot be rolled back.* If it has to run
+twice, Deephaven may be down from the start of the first run to the end of the second.
 
 # VERBS
 
-*cnf* works on *--file=*_FILE_, on _cluster.cnf_ in *--installer-dir=*_DIR_, or else on _/etc/sysconfig/deephaven/cluster.cnf_. It has the
-caller's rights, and executes nothing in the file. An edit drops the generated part, from _DH_NODE_COUNT=_ on, and keeps all unrelated lines byte
-for byte. It prints a diff, and keeps the old file as _cluster.cnf.TIME.bak_. *--dry-run* only prints the diff.
+*grow* _NODE_...
+	Run the checks, back up etcd, add the nodes to _cluster.cnf_, run the installer if needed, add the
+	nodes to etcd, and run the installer to complete the installation. See INSTALLER RUNS.
 
-*cnf show*, *cnf check*
-	Show the nodes with their roles and addresses, or only the problems; see CLUSTER.CNF. *check* exits with 1 if it finds an error.
+	Nodes that are already members are skipped, and remain members after a rollback. If all nodes are
+	members and the installation is complete, the installer does not run. After a failure, you can
+	therefore repeat the command to do the remaining work. To give the nodes other roles as well, run
+	*cnf add --role=* first.
 
-*cnf add* [*--role=*_ROLE_[=_false_],...] [_HOST_...]
-	The vendor's step 1: make each _HOST_ an etcd node, with these further roles: *--role=QUERY* writes _DH_NODE_n_ROLE_QUERY=true_.
-	A file with an error is refused. Without _HOST_, only the
-	generated part is dropped, so that the installer's jar can run again.
+*plan --installer-dir=*_DIR_ _NODE_...
+	Run the checks, and show the plan for *grow*, including how many times the installer will run.
 
-	_HOST_ is a host name, an address, or _NAME_=_ADDRESS_. An address gets the _NAME_ that resolves to it, or else is its own _NAME_. The latter
-	is refused if the file has a _DH_DOMAIN_ROOT_, or an unresolved node that may be the same host. _INSTALLER_ROUTE_ is written if the name does
-	not resolve to the address, or if the first node has one. _NAME_=_ADDRESS_ also gives that route to an unresolved node of the file.
+*rehearse --installer-dir=*_DIR_ _NODE_...
+	Run the checks, report how many times the installer will run, and rehearse the addition. The installer
+	itself is not run. See REHEARSING in *dhetcd-steps*(7).
 
-*cnf remove* [*--all-roles*] _HOST_...
-	Remove each _HOST_ from the etcd nodes, unless it is the last one. A node with other roles gets _ROLE_ETCD=false_. Otherwise, and with
-	*--all-roles*, the node's keys are deleted, and later nodes are renumbered.
+*install*
+	Run the installer once. The job runs the installer jar if _cluster.cnf_ has no generated section, and
+	then _master_install.sh_. Both run as the owner of the installer directory, and their output goes to
+	the journal. They have a terminal, on which prompts are answered according to *Answer=* in
+	*dhetcd.conf*(5).
 
-*install* *--installer-dir=*_DIR_ [*--expect=etcd-setup-check*]
-	The vendor's steps 2 and 8: run the installer's jar if _cluster.cnf_ lacks its generated part, and then _master_install.sh_. Both run as
-	the owner of _DIR_, with a terminal on which *Answer=* of *dhetcd.conf*(5) replies. Their output goes to the journal.
+	The job succeeds if the installer exits with status 0. If this host is a Deephaven node, its installed
+	_cluster.cnf_ must then also list the same etcd nodes as the installer's. Otherwise the job fails, and
+	the changes made by the installer remain. See also *--expect=*.
 
-	The job succeeds if the installer exits with 0, unless this host is a node and its installed _cluster.cnf_ still has other etcd nodes. With
-	*--expect* a failure counts as a success too, if the etcd nodes of _cluster.cnf_ differ from the members, the new nodes have Deephaven by then,
-	and the installer did not fail after an unanswered question. In any other case the job has failed, and the installer's changes stay. Processes
-	that the installer has started outlive it, in a unit _deephaven-\*.scope_, unless it is canceled or times out.
+	Processes that the installer starts keep running in a unit named _deephaven-\*.scope_, unless the
+	installer is canceled or times out.
 
-*grow* *--installer-dir=*_DIR_ _NODE_...
-	In one job: the checks below, a backup, *cnf add*, a first run of the installer if needed, *add*, and the last run. Nodes that are members
-	already are skipped, and survive a rollback. If all are members, and the installation is complete, the installer is not run. So after a failure
-	the same command does the rest. For other roles, run *cnf add --role=* first.
+*cnf show*
+	List the nodes in _cluster.cnf_ with their roles and addresses.
 
-	The first run is skipped if every new node is ready: it has the members' version of Deephaven, etcd and etcd's account, and _DH_VERSION_ in
-	_cluster.cnf_ is the installed version. A failed addition then stops no process, and no installer begins after the window: the job fails instead,
-	and the nodes stay members.
+*cnf check*
+	Report the problems in _cluster.cnf_; see CLUSTER.CNF. The exit status is 1 if there is an error.
 
-	After a first run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still not ready, or the window has ended. Once the
-	nodes vote, the last run then ignores the window.
+*cnf add* [_HOST_...]
+	Make each _HOST_ an etcd node. A file that contains errors is not edited. Without _HOST_, only remove
+	the generated section, so that the installer jar can run again.
 
-	If the addition is rolled back before _master_install.sh_ has begun, the job undoes its edit of _cluster.cnf_, keeps a copy, and runs the jar again. It does
-	not after a crash, or if somebody has changed the file; the summary and the doctor then have the commands. The changes of
-	_master_install.sh_ always stay. If it fails, the job has failed, and added nodes stay members.
+	_HOST_ is a host name, an address, or _NAME_=_ADDRESS_. For an address, dhetcd looks for a name that
+	resolves to it, and otherwise uses the address as the node name. That fallback is refused if the file
+	sets _DH_DOMAIN_ROOT_, or contains an unresolvable node that might be the same host.
 
-	Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore print "added" instead of
-	"succeeded". In JSON the state remains "succeeded", and *history* also sets *installer_unknown*.
+	_INSTALLER_ROUTE_ is written if the name does not resolve to the address, or if the first node has a
+	route. You can also use _NAME_=_ADDRESS_ to set the route of an existing node whose name does not
+	resolve.
 
-*plan*, *rehearse* *--installer-dir=*_DIR_ _NODE_...
-	Make the checks below, say how often the installer will run, and show or rehearse the addition. See REHEARSING in *dhetcd-steps*(7).
+*cnf remove* _HOST_...
+	Remove the etcd role from each _HOST_. A node that has other roles gets _ROLE_ETCD=false_. A node
+	without other roles is deleted, and the following nodes are renumbered. The last etcd node cannot be
+	removed.
 
-*grow* needs the installer and the root client on one host; *cnf* and *install* also work outside the cluster.
+# OPTIONS
+
+*--installer-dir=*_DIR_
+	The installer directory, which contains _cluster.cnf_ and the installer jar. For *grow*, *plan grow*
+	and *install*, the default is *Directory=* in the [install] section of *dhetcd.conf*(5).
+
+*--no-ssh-check*
+	Do not test the installer's ssh logins and sudo access in advance.
+
+*--expect=etcd-setup-check*
+	Use this with *install* for the first installer run, which is expected to fail because the new nodes
+	are not members yet. The failure counts as a success if the etcd nodes in _cluster.cnf_ differ from
+	the members, Deephaven is now installed on the new nodes, and the failure did not follow an unanswered
+	prompt.
+
+*--file=*_FILE_
+	The file that *cnf* reads or edits. The default is _cluster.cnf_ in the directory given with
+	*--installer-dir=*, or otherwise _/etc/sysconfig/deephaven/cluster.cnf_.
+
+*--role=*_ROLE_[=_false_][,...]
+	With *cnf add*, set additional roles. For example, *--role=QUERY* writes _DH_NODE_n_ROLE_QUERY=true_.
+
+*--host-key=*_KEY_
+	With *cnf add*, write the new host to _DH_NODE_n_KEY_. This is for files in which no node has a
+	_NAME_. By default, dhetcd then uses the one key that has a different value for each node.
+
+*--all-roles*
+	With *cnf remove*, delete the node even if it has other roles.
+
+*--dry-run*
+	With *cnf add* and *cnf remove*, print the diff without changing the file.
+
+For the options of an addition, the general options and the exit status, see *dhetcd*(1).
 
 # BEFORE THE INSTALLER RUNS
 
-The vendor requires a web certificate that is valid for every machine, including the new ones. dhetcd does not check it. A job is refused
-unless these checks pass:
+Deephaven requires a web certificate that is valid for every machine, including the new ones. dhetcd does not
+check this certificate. It does check the following, and refuses the job if a check fails:
 
-The folder
-	Only its owner and root can change _cluster.cnf_, the jar, _master_install.sh_, and the folders that lead to them. Each may be a symbolic
-	link; the owner's link must lead to the owner's _cluster.cnf_. _DIR_ may be in _/tmp_, but *setup* warns that systemd may clean it.
-	The owner can read them; root need not, as on NFS.
+Permissions
+	Only root and the owner of the installer directory may be able to modify _cluster.cnf_, the jar,
+	_master_install.sh_ and their parent directories. Each may be a symbolic link, but a link that belongs
+	to the owner must lead to a _cluster.cnf_ that also belongs to the owner. The owner must be able to
+	read the files. Root does not have to, so they can be on NFS.
+
+	The directory may be under _/tmp_, but *dhetcd setup* warns that systemd may clean it up.
 
 cluster.cnf
-	It has no errors, and *cnf add* accepts the new nodes. If its generated part is for other nodes, or _master_install.sh_ is missing,
-	the job drops that part and runs the jar. A node that only the installed file has is a warning.
+	The file must have no errors, and *cnf add* must accept the new nodes. If the generated section is for
+	other nodes, or _master_install.sh_ is missing, the job removes the section and runs the jar. A node
+	that appears only in the installed _cluster.cnf_ causes a warning.
 
-The version
-	_DH_VERSION_ is not older than the installed Deephaven. An older installer is never taken from *Directory=*, and a scheduled run is refused if
-	its installer became outdated after it was scheduled. If you name an older installer with *--installer-dir=*, it runs with a warning. The check needs
-	a literal _DH_VERSION_ in _cluster.cnf_.
+Version
+	_DH_VERSION_ must not be older than the installed Deephaven version. This applies to an installer
+	taken from *Directory=*, and to a scheduled run whose installer has become outdated since it was
+	scheduled. If you explicitly pass an older installer with *--installer-dir=*, it runs with a warning.
+	The check works only if _DH_VERSION_ is a literal value in _cluster.cnf_.
 
-The jar, if it will run
-	The owner's login finds *java*. Of several jars, _Installer-VERSION.jar_ matches _DH_VERSION_.
+Java
+	If the jar has to run, *java* must be available in the owner's login environment. If there are several
+	jars, one must be _Installer-VERSION.jar_ for the version in _DH_VERSION_.
 
-ssh and sudo, except with *--no-ssh-check*
-	The owner logs in to each node as _DH_SSH_USER_, or else under its own name, at the node's _INSTALLER_ROUTE_ or host name, and runs
-	"sudo -n true". So that account needs NOPASSWD. A failure is only a warning if the node is this host, or if sudo allows only some commands.
+ssh and sudo
+	The owner must be able to log in to each node and run "sudo -n true", which requires NOPASSWD. The
+	login uses _DH_SSH_USER_ if it is set, and connects to the node's _INSTALLER_ROUTE_ or host name. A
+	failure is only a warning if the node is this host, or if sudo allows only certain commands. To skip
+	this check, pass *--no-ssh-check*.
 
-The cluster and the hosts, except for *install*
-	Every check of the addition's preflight passes; only the vendor's scripts, the accounts and etcd may be missing on a new node. No other
-	job has locked a host. The etcd nodes of _cluster.cnf_ are the members and the job's nodes.
+Cluster and hosts
+	All preflight checks of an addition must pass, except that the Deephaven scripts, the service users
+	and etcd may be missing on new nodes. No host may be locked by another job. The etcd nodes in
+	_cluster.cnf_ must be the current members plus the nodes being added. These checks do not apply to
+	*install*.
 
-*grow* repeats the installer's checks just before it may stop Deephaven, and runs no installer whose version has changed since the first step.
-A last run for which Deephaven already waits is made without them.
+*grow* repeats the installer checks just before a run that may stop Deephaven. It does not run an installer
+whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is
+already waiting for that run.
 
-If the caller owns _DIR_, the installer gets the caller's ssh agent, so that login has to last until the job ends. *sudo dhetcd* and a schedule
-have no agent. They need a key without a pass phrase, or a permanent agent whose _SSH_AUTH_SOCK_ is in *Environment=* of *dhetcd.conf*(5). That
-setting overrides the caller's agent.
+## The ssh agent
+
+If you own the installer directory, the installer uses your ssh agent, so stay logged in until the job has
+finished. No agent is available with *sudo dhetcd*, a unit or a schedule. In those cases, the owner needs a
+key without a passphrase, or a permanently running agent. To use such an agent, set _SSH_AUTH_SOCK_
+with *Environment=* in *dhetcd.conf*(5). That setting overrides the caller's agent.
+
+# INSTALLER RUNS
+
+A new node is _ready_ if it has the same Deephaven version as the members, and has etcd and the etcd user.
+
+One run
+	If all new nodes are ready, and _DH_VERSION_ is the installed version, the installer runs only after
+	the nodes have joined. A failed addition then leaves Deephaven running. If the maintenance window has
+	closed by the time the installer would start, it is not started. The job fails, and the nodes remain
+	members.
+
+Two runs
+	In all other cases, the installer also runs before the addition. After that run, the job waits up to
+	60 seconds for etcd. It is rolled back if a node is still not ready, or if the window has closed. Once
+	the nodes have joined, the last run starts even if the window has closed.
+
+If the addition is rolled back before _master_install.sh_ has started, the job reverts its edit of
+_cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if someone else has
+changed the file. The summary and the doctor then show the commands to run.
+
+If _master_install.sh_ fails unexpectedly, the job fails, and any nodes that have joined remain members.
+
+Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore
+show the state as "added" instead of "succeeded". In JSON, the state remains "succeeded", and *history*
+sets *installer_unknown*.
+
+## If the installer does not finish
+
+The installer is not terminated when the maintenance window closes. If it is still running then, the job
+immediately sends a notification that lists the services that are down, and the doctor reports the same. The
+installer is terminated by *dhetcd cancel*, or after *TimeoutSec=* in the [install] section
+of *dhetcd.conf*(5).
+
+dhetcd never reruns a failed or terminated installer on its own, so the installation remains unfinished. The
+job summary and the finding *installation-unfinished* offer two sets of commands: one finishes the
+installation, and the other drops the new nodes and their schedule. Both run the installer, so both complete
+any upgrade that it had started. The backup taken before the installer is kept as long as the job record.
 
 # DEEPHAVEN'S PROCESSES
 
-Before and after its changes, every job runs "dh_monit status" on each of its hosts; a backup and a rehearsal do not. A service is _wanted_ if
-monit monitors it, before the job or after it, whatever its type. While an installation is unfinished, so is each service that was wanted before it.
+Every job except a backup or a rehearsal runs "dh_monit status" on its hosts, before and after its changes. A
+service of any type is expected to run if monit monitors it at either time. While an installation is
+unfinished, the services that were expected to run before it are included too.
 
-A wanted service that is not OK comes first in the summary and the mail's subject, unless it had already failed before the job. It changes neither
-the job's state nor its exit status. The job waits up to 20 minutes while monit is starting services: for 5 minutes without progress, and 150
-seconds for a service that fails. After the installer it checks again 20 seconds later; a changed process ID counts as a failure. A daemon that
-monit calls "Waiting" has not been checked since its start. After 150 seconds it is reported as unknown. The reported downtime counts from the
-installer's start.
+If such a service is not OK after the job, this is reported first in the summary and in the mail subject,
+unless the service was already failing. It does not affect the job state or the exit status. Downtime is
+counted from the start of the installer.
 
-*dh_monit* runs as _DH_ADMIN_USER_. That account must not be root, and no third account may be able to change *dh_monit*, _dh_users_, or a file
-that _dh_users_ sources, names as an argument, or redirects from by a literal path. Otherwise, or without *dh_monit*, the processes are unknown.
-After the installer, the summary then begins with "Deephaven may not be running".
+While monit is starting services, the job waits for up to 20 minutes. It stops waiting after 5 minutes without
+progress, or after 150 seconds for a service that is failing. After an installer run, it checks again 20
+seconds later, and treats a changed process ID as a failure. The monit status "Waiting" means that a daemon
+has not been checked since it started. After 150 seconds, its state is reported as unknown.
+
+*dh_monit* runs as _DH_ADMIN_USER_, which must not be root. Only root and that user may be able to
+modify *dh_monit* and _dh_users_. The same applies to any file that _dh_users_ sources, passes as an argument,
+or redirects from using a literal path. If this is not the case, or *dh_monit* is missing, the state of the
+services is unknown. After an installer run, the summary then starts with a warning that Deephaven may be
+down.
 
 ## Nodes without dhetcd
 
-*grow* and *install* check every node of _cluster.cnf_. They reach one that is not a host of the job through the installer's own login, as the
-owner of _DIR_. There they read _/usr/illumon/latest_ and the process IDs, and run "sudo -n -u _ADMIN_ dh_monit" with *status*, *summary*, *start*
-or *monitor*. _ADMIN_ is the account that was checked on the job's host. *plan* and *rehearse* ask in the same way; a takeover, a later *rollback*
-and the doctor do not.
+*grow* and *install* check every node in _cluster.cnf_. To reach a node that is not part of the job, they use
+the installer's own ssh login, as the owner of the installer directory. On that node, they read
+_/usr/illumon/latest_ and the process IDs, and run "sudo -n -u _ADMIN_ dh_monit"
+with *status*, *summary*, *start* or *monitor*. _ADMIN_ is the user that was checked on the job's host.
 
-## What a job starts
+*plan* and *rehearse* query these nodes in the same way. A takeover, a later *rollback* and the doctor do not.
 
-The installer may stop Deephaven until its last run has ended. If *grow* is rolled back after a first run, it brings back the services that monit
-monitored before: _configuration_server_, then _authentication_server_, then the others. It does so only if
+## Starting services after a rollback
 
-- the addition failed or was canceled, as opposed to a crash, a shutdown, a terminated installer or a later *dhetcd rollback*;
-- etcd has the members from before the job, and each one responds; and
-- _/usr/illumon/latest_ has changed on no node, and is known on each host of the job that ran a process.
+If *grow* is rolled back after the first installer run, it starts the services that monit was monitoring
+before the job. It starts _configuration_server_ first, then _authentication_server_, and then the rest. All
+of these conditions must hold:
 
-A service that ran or was starting gets *start*, unless it is passive. Any other gets *monitor*, and monit decides. A node whose monit has not
-answered before, or whose version is unknown, gets only a printed command. So does a service with the word "all", "up" or "down" in its name, or a
-word that begins with a dash. Where monit itself is stopped on a host with dhetcd, the job runs "dh_monit up", if that starts only what it may start.
+- The addition failed or was canceled. Nothing is started after a crash, a shutdown, a terminated installer or
+  a later *dhetcd rollback*.
+- etcd has the same members as before the job, and all of them respond.
+- _/usr/illumon/latest_ has not changed on any node, and its target is known for every host of the job that
+  was running a service.
 
-If the installer has stopped a member, as where monit supervises etcd, the job starts it once. The installer must not have been canceled, the host must not be
-locked, and the member's configuration, its data and etcd's minor version must be as before. Otherwise the summary says why it stays stopped.
-An addition is refused beforehand if monit supervises a member whose etcd binary is unknown; see *dhetcd-steps*(7).
+The job uses "dh_monit start" for a service that was running or starting, unless the service is passive. For
+other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself is stopped on a
+host that has dhetcd, the job runs "dh_monit up", provided that this starts only services that the job is
+allowed to start.
 
-In every other case dhetcd starts and stops none of Deephaven's processes.
+The job only prints the command if monit on that node did not respond before the job, or if the node's version
+is unknown. It does the same if the service name contains the word "all", "up" or "down", or a word that
+starts with a dash.
 
-## An installer that does not end
+dhetcd does not start or stop Deephaven services in any other situation.
 
-The window's end does not stop the installer. If it is still running then, the job sends a notification at once, with what is down, and the doctor
-reports both. *TimeoutSec=* in the section [install] of *dhetcd.conf*(5), or *dhetcd cancel*, ends it.
+## Starting etcd after the installer
 
-dhetcd never runs the installer again by itself, so the installation stays unfinished. The summary and the finding *installation-unfinished* have
-the command that finishes it, and the commands that give the new nodes up and remove their schedule. Both run the installer, and so complete an
-upgrade. The backup from before the installer is kept as long as the job.
+The installer can stop an etcd member, for example if monit supervises etcd. The job then makes one attempt to
+start the member. It does so only if the installer was not canceled, the host is not locked, and the member's
+configuration, data and etcd minor version are unchanged. Otherwise the summary explains why the member
+remains stopped.
+
+An addition is refused in advance if monit supervises a member whose etcd binary cannot be identified. See THE
+INSTALLED ETCD in *dhetcd-steps*(7).
 
 # WHAT A JOB LEAVES TO DO
 
-A job ends with tasks for the operator: the lines "Left to do:", or *left* in JSON. They follow from the member list, the installed
-_cluster.cnf_, and the installer's _cluster.cnf_. The installer's folder is the job's, *Directory=*, the last one used on this host, or _DH_LOCAL_DIR_. The
-tasks have these IDs:
+The summary of a job lists the tasks that remain for the operator. In JSON, they are in the field *left*.
+dhetcd derives them from the member list, the installed _cluster.cnf_ and the installer's _cluster.cnf_. It
+looks for the installer in the directory given to the job, in *Directory=*, in the directory last used on this
+host, or in _DH_LOCAL_DIR_.
 
-_nodes-lack_, _members-lack_
-	A new node lacks files or keys of _config.yaml_ that all old members share, or has some that no old member has.
+Each task has one of these IDs:
 
-_cnf-add_, _cnf-remove_, _cnf-check_
-	_cluster.cnf_ lacks a member; it has an etcd node that is not a member; it is missing, or has errors or unresolved names.
+*nodes-lack*
+	A new node is missing files or _config.yaml_ keys that all existing members have.
 
-_grow_
-	An addition without the installer's first run was rolled back, and can be repeated.
+*members-lack*
+	A new node has files or _config.yaml_ keys that no existing member has.
 
-_add_, _replace_
-	After *--expect*: the new nodes are not members yet; one new node takes the place of a member that does not answer.
+*cnf-add*
+	A member is missing from _cluster.cnf_.
 
-_revoke_, _timers_, _setup_
-	A host has left, and its ssh key may still be accepted, or its timers still run. A new member has no key from *dhetcd setup*.
+*cnf-remove*
+	_cluster.cnf_ lists an etcd node that is not a member.
 
-_installer_, _clients_
-	The installer has not run with the present members; until it has, hosts outside the job have the old endpoints.
+*cnf-check*
+	_cluster.cnf_ is missing, or contains errors or names that do not resolve.
 
-_restart_
-	Names the processes that began before a client folder of their host changed. Where monit cannot tell, any process may need a restart. After a
-	restore all do, and the task has the command.
+*grow*
+	An addition that needed no first installer run was rolled back, and can be repeated.
+
+*add*
+	After *install --expect=*, the new nodes still have to be added to etcd.
+
+*replace*
+	After *install --expect=*, the new node still has to replace an unreachable member.
+
+*revoke*
+	A host has left the cluster, but its ssh key may still be accepted.
+
+*timers*
+	A host has left the cluster, but its timers are still running.
+
+*setup*
+	A new member has no ssh key from *dhetcd setup*.
+
+*installer*
+	The installer has not yet run with the current members.
+
+*clients*
+	Hosts that were not part of the job keep their old endpoints until the installer runs.
+
+*restart*
+	The listed processes started before a client directory on their host was changed, and need a restart.
+	If monit cannot provide this information, any process may need one. After a restore, all processes do,
+	and the task includes the command.
 
 # CLUSTER.CNF
 
-A node is the etcd member to whose address one of these keys resolves:
+The *cnf* commands run with your own permissions, and never execute anything in the file. An edit removes the
+generated section, which starts at _DH_NODE_COUNT=_, and preserves all unrelated lines byte for byte. It
+prints a diff, and saves the previous file as _cluster.cnf.TIME.bak_.
+
+A node matches an etcd member if one of these keys resolves to the address of the member:
 
 _DH_NODE_n_NAME_
-	Required. Free text if there is a _HOST_.
+	The node name, which the installer requires. It can be any text if _HOST_ is set.
 
 _DH_NODE_n_HOST_
-	The host name; by default the _NAME_. It is looked up first with _DH_DOMAIN_ROOT_ appended.
+	The host name, which defaults to _NAME_. It is first looked up with _DH_DOMAIN_ROOT_ appended.
 
 _DH_NODE_n_INSTALLER_ROUTE_
-	The name or address for the installer's ssh.
+	The name or address that the installer uses for ssh.
 
-_DH_NODE_n_ADDRESS_ is read too. If no node has a _NAME_, a new node's host goes into the one key whose value differs for each node, or into
-_DH_NODE_n_KEY_ of *--host-key=*_KEY_.
+_DH_NODE_n_ADDRESS_
+	The address of the node, if the file has this key.
 
-*cnf check* reports duplicate keys, gaps in _n_, roles that are neither true nor false, and values that do not end in their line. The installer
-reads the file both as Java properties and with bash, so these are errors too: a byte order mark; CRLF outside comments; and, in a node's key,
-_export_, single or typographic quotes, lower case, and spaces around "=". A comment behind a node's value, _export_ before another key, and a
-missing _NAME_ are warnings.
+*cnf check* reports duplicate keys, gaps in the node numbers, roles that are neither true nor false, and
+values that continue past the end of their line. Because the installer reads the file both as Java properties
+and as a bash script, these are errors too:
+
+- a byte order mark
+- CRLF line endings outside comments
+- in a node setting: _export_, single or typographic quotes, a lowercase key, or spaces around "="
+
+A comment after a node value, _export_ before any other key, and a missing _NAME_ cause warnings.
+
+# EXAMPLES
+
+Check the installer, and see how many times it would run:
+
+```
+dhetcd plan --installer-dir=/opt/deephaven/installer dh2 dh3
+```
+
+Install and add two nodes. This may stop Deephaven:
+
+```
+dhetcd grow --installer-dir=/opt/deephaven/installer dh2 dh3
+```
+
+If the installer is on a host outside the cluster, run the steps separately. First, on the installer host,
+edit _cluster.cnf_ and install the nodes. This may stop Deephaven until the last command below has finished:
+
+```
+dhetcd cnf add --installer-dir=/opt/deephaven/installer dh2 dh3 &&
+dhetcd install --installer-dir=/opt/deephaven/installer \\
+    --expect=etcd-setup-check
+```
+
+Then, on a member:
+
+```
+dhetcd add dh2 dh3
+```
+
+Finally, on the installer host:
+
+```
+dhetcd install --installer-dir=/opt/deephaven/installer
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-steps*(7)
+*dhetcd*(1), *dhetcd.conf*(5), *dhetcd-steps*(7), *dhetcd-add@.service*(8)

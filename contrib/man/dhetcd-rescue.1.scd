@@ -6,43 +6,91 @@ dhetcd-rescue - continue with one member after the quorum is permanently lost
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] *rescue* [*--yes-i-lose-quorum*] [*--compact*] [*--from-snapshot=*_BACKUP_] [_JOB_]
+*dhetcd rescue* [_OPTION_...] [_JOB_]
 
 # DESCRIPTION
 
-A cluster that has lost half of its voters takes no writes, and its members cannot be changed. If you can bring a lost member back with its
-data, do that. Otherwise run *dhetcd rescue* on the survivor that is furthest ahead, which becomes a cluster of its own. Its data may lack the
-last writes, even acknowledged ones.
+An etcd cluster that has lost half or more of its voters accepts no writes and no membership
+changes. *dhetcd rescue* turns one surviving member into a working single-member cluster.
 
-Without *--yes-i-lose-quorum*, the command only prints what it would do and what would be lost, and exits with 1. _JOB_ is a stuck job that has
-locked this host; the rescue ends it.
+*A rescue can lose data.* The survivor may be missing the most recent writes, even ones that were acknowledged
+to clients. If you can bring a lost member back with its data, do that instead. Otherwise, run the rescue on
+the survivor with the most recent data.
 
-*--from-snapshot=* uses a backup instead of the member's data, with the requirements of *dhetcd-restore*(1). The result has a new cluster ID,
-and the passwords of the backup's time. A file must not change until it is restored.
+If a stuck job has locked this host, pass its ID as _JOB_. The rescue supersedes that job.
 
-A rescue is refused while a majority of the voters answers, or while another job is running or queued here. This host must be a voter. Its
-data must be inside the data directory, without _wal-dir_ or symbolic links that lead elsewhere.
+A rescue is refused unless all of the following are true:
+
+- This host is a voting member.
+- No majority of the voters responds.
+- No other job is running or queued on this host.
+- All of the member's data is inside its data directory. A separate _wal-dir_ and symbolic links to other
+  locations are not supported.
+
+# OPTIONS
+
+*--yes-i-lose-quorum*
+	Perform the rescue. Without this option, the command only prints what it would do and what would be
+	lost, and exits with status 1.
+
+*--from-snapshot=*_BACKUP_
+	Use a backup instead of the member's own data. _BACKUP_ is a backup ID, or a path that contains a
+	slash. The requirements of *dhetcd-restore*(1) apply. The rescued cluster gets a new cluster ID, and
+	has the passwords that were valid when the backup was made. A backup file must not change until it has
+	been restored.
+
+*--compact*
+	Discard the old revisions of all keys, and defragment the database. This cannot be undone.
+
+*--without-authentication*
+	If authentication is disabled in the backup, leave it disabled.
+
+For the general options and the exit status, see *dhetcd*(1).
 
 # STEPS
 
-The job locks this host, and makes a trial on a copy of the data in _/var/lib/dhetcd_ (*rescue-try*); see TRIALS in *dhetcd-steps*(7). Damaged data, an
-expired certificate, a wrong password or a full database refuse the job there.
+. The job locks this host and starts etcd on a copy of the data in _/var/lib/dhetcd_ (step *rescue-try*). If
+  this reveals damaged data, an expired certificate, a wrong password or a full database, the job is refused.
+  See TRIALS in *dhetcd-steps*(7).
+. It stops and disables *dh-etcd*, and renames the data directory to _DIRECTORY.dhetcd-JOB.rescue-data_. A
+  copy of the data, or the backup, takes its place.
+. It reduces _initial-cluster_ to this member and starts etcd. If the member's own data is used, this one
+  start has _force-new-cluster: true_.
+. It enables *dh-etcd* again if it was enabled before, restarts it, and tests a read and a write. It also
+  clears alarms, and removes the lost members from the client endpoints and the configuration package on this
+  host.
 
-The job then stops and disables *dh-etcd*, and moves the data aside, to _DIRECTORY.dhetcd-JOB.rescue-data_. A copy, or the backup, takes its
-place. _initial-cluster_ lists only this member, and the member's own data is started once with _force-new-cluster: true_. Finally *dh-etcd* is
-enabled as before, restarted, and tested with a read and a write. Alarms are cleared, and the lost members are removed from this host's
-endpoints and configuration package.
-
-The point of no return is the moment when etcd is ready, because clients may then write. Until then the rescue is rolled back if it fails, or
-if the other members regain a quorum. A crash while etcd is starting counts as after that point, unless they have regained it.
+The point of no return is the moment when etcd becomes ready, because clients can write from then on. Until
+then, the rescue is rolled back if it fails or if the other members regain a quorum. After a crash while etcd
+was starting, the rescue is completed, unless the other members have regained a quorum.
 
 # MEMBERS THAT RETURN
 
-A lost member that returns is stopped and disabled; see *dhetcd-history*(7). If no ssh login works between it and the cluster,
-run *systemctl disable --now dh-etcd* there. If a stuck job had locked that host, also call *Unlock* of *org.dhetcd1*(5).
+If a lost member comes back, dhetcd stops and disables its etcd, as described in *dhetcd-history*(7). This
+requires an ssh login between that host and the cluster, in either direction. If there is none,
+run *systemctl disable --now dh-etcd* on the host yourself. If a stuck job had locked the host, also call
+the *Unlock* method described in *org.dhetcd1*(5).
 
-To add it again, run *dhetcd add --move-data-aside* _NODE_ on the rescued host.
+# EXAMPLES
+
+Show what a rescue on this host would do, without changing anything:
+
+```
+dhetcd rescue
+```
+
+Perform the rescue:
+
+```
+dhetcd rescue --yes-i-lose-quorum
+```
+
+Later, on the rescued host, add two former members that still have their old data:
+
+```
+dhetcd add --move-data-aside 10.128.1.150 10.128.1.151
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-restore*(1), *dhetcd-doctor*(1)
+*dhetcd*(1), *dhetcd-restore*(1), *dhetcd-doctor*(1), *dhetcd-history*(7)

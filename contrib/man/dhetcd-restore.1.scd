@@ -2,71 +2,150 @@ dhetcd-restore(1)
 
 # NAME
 
-dhetcd-restore - restore the whole cluster from a backup
+dhetcd-restore - restore the whole etcd cluster from a backup
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] [*plan*] *restore* [*--others-are-off*] [*--leave-out=*_ADDRESSES_] _BACKUP_ [_JOB_]
+*dhetcd* [*plan*] *restore* [_OPTION_...] _BACKUP_ [_JOB_]
 
 # DESCRIPTION
 
-Run on a member, this command gives every member the data of _BACKUP_, with or without a quorum. It shows a plan, which compares the backup's
-keys with the present ones, and asks. If the backup is too large to plan in 150 seconds, pass *--yes*; the job makes the same checks.
+*dhetcd restore* replaces the data of every member with the contents of a backup. Run it on a member. It works
+with or without a quorum. The command first shows a plan that compares the keys in the backup with the current
+ones, and asks for confirmation.
 
-_BACKUP_ is an ID from *dhetcd backup --list*. If this host lacks the backup, or its copy of a nightly one is damaged, another host's copy is
-used. Root may also name a file, compressed or not, or _-_ for standard input: an export, a file of *etcdctl snapshot save*, or a member's
-_snap/db_. The last has no checksum, and may lack the latest writes.
+etcd is unavailable while the data is swapped, and writes made after the backup are no longer
+served. *Restart all Deephaven processes afterwards.*
 
-_JOB_ is a stuck job that has locked the hosts; the restore ends it.
+The restored cluster has the same members and a new cluster ID. Its revision is higher than any that a client
+has seen, and all earlier revisions are marked as compacted. Existing watches therefore fail instead of
+silently missing changes. The plan warns you if *etcdutl* is too old to do this.
 
-The result has the same members and a new cluster ID. Its revision is above any that a client has seen, and all earlier revisions count as
-compacted, so that watches fail instead of missing changes. The plan says so if *etcdutl* is too old for that. *Restart Deephaven's processes
-afterwards* in either case.
+Every member needs:
 
-Every member needs an *etcdutl* or *etcdctl* of etcd's minor version in _/usr/bin_ or _/usr/local/bin_. It also needs room for the backup plus
-192 MiB in _/var/lib/dhetcd_, and for the restored data beside the present data.
+- *etcdutl* or *etcdctl* in _/usr/bin_ or _/usr/local/bin_, with the same minor version as etcd
+- free space in _/var/lib/dhetcd_ for the backup plus 192 MiB
+- free space for the restored data next to the current data
+
+# ARGUMENTS
+
+_BACKUP_
+	A backup ID from *dhetcd backup --list*. If this host does not have the backup, or its copy of a
+	nightly backup is damaged, a copy is fetched from another host.
+
+	Root can also give a file name, or "-" for standard input. The file can be an exported backup, the
+	output of *etcdctl snapshot save*, or the _snap/db_ file of a member, and it may be compressed. A
+	_snap/db_ file has no checksum, and may be missing the latest writes.
+
+_JOB_
+	The ID of a stuck job that has locked the hosts. The restore supersedes that job.
+
+# OPTIONS
+
+*--leave-out=*_ADDRESSES_
+	Exclude the members in this comma-separated list from the restored cluster. etcd must not be running
+	on them.
+
+*--others-are-off*
+	Proceed even though a majority of the members is unreachable. Make sure that those hosts are really
+	powered off, because they could otherwise still be serving clients.
+
+*--without-authentication*
+	If authentication is disabled in the backup, leave it disabled.
+
+*--force*
+	Proceed even if a client directory or a peer fails in the trial start of etcd.
+
+*--yes*
+	Skip the plan and the confirmation. The job still runs the same checks. You need this option if the
+	backup is so large that planning takes more than 150 seconds.
+
+For the general options and the exit status, see *dhetcd*(1).
 
 # STEPS
 
 *restore-probe*
-	Restores the backup into a throwaway etcd, and logs in with the client folders' passwords. If the backup has other passwords, the client
-	folders will get those. The job is refused if root could not log in afterwards.
+	Restores the backup into a temporary etcd, and logs in with the passwords from the client directories.
+	If the backup has different passwords, the client directories will be updated to match. The job is
+	refused if the etcd user root would be unable to log in.
 
-	This step also repairs the data. It clears alarms, and discards old revisions if the database exceeds 95 % of a member's quota. It enables
-	authentication, unless that is known to be off in the cluster too, or *--without-authentication* is given. For a verified backup on this host
-	it checks only the checksum, unless a repair is needed or a password has changed.
+	This step also repairs the data. It clears alarms, and discards old revisions if the database exceeds
+	95% of a member's quota. It enables authentication, unless you pass *--without-authentication* or
+	authentication is known to be disabled in the current cluster too.
 
-*restore-lock*, *restore-unpack*
-	Lock every host. A host that has Deephaven but no configuration of etcd gets the backup's; it must have the address of one of the backup's
-	members.
+	For a verified backup on this host, only the checksum is tested, unless a repair is needed or a
+	password has changed.
 
-*restore-stage*, *restore-try*
-	Restore the backup beside each member's data while the cluster runs, and make a trial on a copy; see TRIALS in *dhetcd-steps*(7). A failure
-	refuses the job. A plan makes no trial.
+*restore-lock*
+	Locks every host.
+
+*restore-unpack*
+	Installs the configuration from the backup on hosts that have Deephaven but no etcd configuration.
+	Such a host must have the address of one of the members in the backup.
+
+*restore-stage*
+	Restores the backup next to the data of each member, while the cluster keeps running.
+
+*restore-try*
+	Starts each member's etcd in isolation, on a copy of the restored data. If that fails, the job is
+	refused. A plan does not run this test. See TRIALS in *dhetcd-steps*(7).
 
 *restore-save*
-	With a quorum, saves the present data as this job's backup. Later writes exist only in the old data.
+	If the cluster has a quorum, saves the current data as the backup of this job. Any later writes exist
+	only in the old data directories.
 
-*restore-block*, *restore-config*, *restore-swap*
-	Block the start of *dh-etcd*, also across a reboot, and update passwords and lists of members. Then stop every member, which begins the
-	outage, and swap its data.
+*restore-block*
+	Prevents *dh-etcd* from being started, even after a reboot.
+
+*restore-config*
+	Updates the passwords and member lists in the configuration files.
+
+*restore-swap*
+	Stops every member and swaps in the restored data. The outage starts here. The old data is moved to
+	_DIRECTORY.dhetcd-JOB.restore-stage_, or to a subdirectory if the data directory is a mount point.
 
 *restore-decide*
-	The point of no return: records on every host that the restored data is final. Before this step, a failure, a crash or *dhetcd cancel* gives
-	every member its old data back. After it, the job is completed, even by a takeover. An unreachable minority is started when it returns.
+	Records on every host that the restored data is final. This is the point of no return. Before it, a
+	failure, a crash or *dhetcd cancel* returns every member to its old data. After it, the job is always
+	completed, even if another host takes it over. If a minority of the members becomes unreachable, they
+	are started when they come back.
 
-*restore-start*, *restore-verify*, *unlock*
-	Start the members, which ends the outage, and verify data, members and clients.
+*restore-start*
+	Starts the members, which ends the outage.
 
-The old data is moved aside to _DIRECTORY.dhetcd-JOB.restore-stage_, or into the data directory if that is a mount point.
+*restore-verify*
+	Checks the data, the members and the clients.
 
-# MEMBERS THAT DO NOT ANSWER
+*unlock*
+	Unlocks every host.
 
-Such members are left out of the new cluster and of all endpoints. So are those in the comma-separated list of *--leave-out=*, whose etcd must
-not run. A majority that does not answer may still have clients, so the restore is then refused without *--others-are-off*. Their hosts must really be off.
+# UNREACHABLE MEMBERS
 
-*dhetcd-history*(7) says what happens when such a member returns.
+Members that are unreachable when the job starts, and those listed in *--leave-out=*, are excluded from the
+restored cluster and from all client endpoints. If a majority is unreachable, the restore is refused unless
+you pass *--others-are-off*. For what happens when an excluded member comes back, see *dhetcd-history*(7).
+
+# EXAMPLES
+
+List the backups, and see what restoring one would change:
+
+```
+dhetcd backup --list
+dhetcd plan restore 60a00d4f
+```
+
+Restore that backup:
+
+```
+dhetcd restore 60a00d4f
+```
+
+As root, restore an exported backup:
+
+```
+dhetcd restore /srv/etcd.tar
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-backup*(1), *dhetcd-rescue*(1)
+*dhetcd*(1), *dhetcd-backup*(1), *dhetcd-rescue*(1), *dhetcd-history*(7)

@@ -2,105 +2,176 @@ dhetcd-setup(1)
 
 # NAME
 
-dhetcd-setup - prepare the members and new nodes for dhetcd, and revoke a host's access
+dhetcd-setup - prepare hosts for dhetcd, or revoke their access
 
 # SYNOPSIS
 
-*dhetcd setup* [*--package=*_FILE_] [*--mail=*_ADDRESS_] [*--nights*] [*--installer-dir=*_DIR_] [*--yes*] [[_USER_@]_NODE_...]
+*dhetcd setup* [_OPTION_...] [[_USER_@]_NODE_...]
 
 *dhetcd setup --remove* [*--yes*] _NODE_...|*--all*
 
 # DESCRIPTION
 
-Run on one member, setup prepares all members, each _NODE_, and the nodes of an earlier setup that are not added yet. It shows its changes,
-and asks. Then it takes each step on all hosts before the next:
+dhetcd must be installed on every member and every new node, and these hosts must be able to log in to each
+other. *dhetcd setup* arranges both, using your own ssh login and sudo access.
 
-. It installs the package where dhetcd is missing or older, with *apt-get*, *dnf* or *rpm*.
-. Each host makes its own ssh key, whose private part never leaves it.
-. Each host accepts the others' keys for the account *dhetcd-ssh*, and pins their host keys, replacing outdated ones.
-. Each host logs in to every other, at the address and port that its sshd names.
-. Each host stores its login and this host's settings. A host without _notify.conf_ gets this host's. A _NODE_ that is not a
-  member yet gets those timers of *--nights* that are enabled on this host.
+Run it on one member. It prepares all members, each _NODE_, and any nodes from an earlier setup that have not
+been added yet. It lists the changes and asks for confirmation. It then completes each of these steps on all
+hosts before starting the next:
 
-It ends with the plan's verdict and the next command. A second run changes nothing.
+. Install the package where dhetcd is missing or older, using *apt-get*, *dnf* or *rpm*.
+. Create an ssh key on each host. The private key never leaves its host.
+. Authorize the keys of the other hosts for the user *dhetcd-ssh*, and store their host keys, replacing
+  outdated ones.
+. Test the login from each host to every other, at the address and port that its sshd reports.
+. Store the login settings on each host, and copy the dhetcd settings of this host.
 
-A key has the options *restrict*, *command="systemd-stdio-bridge"* and *from=*, with its host's addresses. Run setup again if those or sshd's port
-change. *Such a key equals root.*
+Finally, setup checks whether the nodes can be added, and prints the next command. Running it a second time
+changes nothing.
 
-If *User=* in *dhetcd.conf*(5) is not root, that account accepts the keys, and joins the group *dhetcd-ssh*. The doctor cannot read its keys.
+## Keys
 
-A host keeps the settings in its own files. *IdentityFile=* and *KnownHostsFile=* are not copied. *CAFile=*, *CertFile=*, *KeyFile=* and the
-backups' *Directory=* are copied only to hosts that have the path. No file that a setting names is copied.
+*A key created by setup is equivalent to root access on the other hosts.* It is authorized with the
+options *restrict*, *command="systemd-stdio-bridge"* and *from=*, which lists the addresses of its host. Run
+setup again if a host's addresses or sshd port change.
+
+If *User=* in *dhetcd.conf*(5) is set to a user other than root, the keys are authorized for that user, who is
+added to the group *dhetcd-ssh*. The doctor cannot read that user's authorized keys.
+
+## Copied settings
+
+Settings that a host has in its own files are preserved. *IdentityFile=* and *KnownHostsFile=* are never
+copied. *CAFile=*, *CertFile=*, *KeyFile=* and the backup *Directory=* are copied only to hosts on which the
+path exists. The files that settings refer to are not copied.
+
+A host that has no _notify.conf_ receives the one from this host. If the backup timer or the doctor timer is
+enabled on this host, it is also enabled on each _NODE_ that is not a member yet.
 
 # YOUR LOGIN
 
-Setup logs in to each host once, with your agent and _~/.ssh/config_; under sudo it also tries root's keys. ssh gets a _NODE_ as you typed it.
-To choose a member's name or user, list that member too. A host is refused if its host key has changed, or if it lacks the node's address.
+Setup logs in to each host once, using your ssh agent and _~/.ssh/config_. Under sudo, it also tries root's
+keys. Each _NODE_ is passed to ssh as you typed it. To use a particular host name or user for an existing
+member, list that member too. A host is rejected if its host key has changed, or if it does not have the
+address of the node.
 
-On each host, this one included, *sudo*(8) has to allow you a shell. Setup asks for the password once, and again where it is wrong or ssh has
-accepted a host key unchecked. You answer any other question, and with _passprompt\_override_ every question, since sudo then hides
-which one is for the password. Setup asks nothing without a terminal, with *--no-ask-password*, or under a sudo that logs your input.
-After Ctrl-Z and *fg* it repeats its question.
+You must be allowed to run a shell with *sudo*(8) on every host, including this one. Setup asks for your
+password once. It asks again for a host that rejects the password, or whose host key ssh accepted without
+checking. Any other sudo prompt is passed on to you. With the sudo option _passprompt\_override_, every prompt
+is passed on, because setup cannot tell which one asks for the password.
+
+Setup does not prompt if there is no terminal, if you pass *--no-ask-password*, or if it runs under a sudo
+that logs input. If you suspend it with Ctrl-Z and resume it, the prompt is repeated.
 
 # OPTIONS
 
 *--package=*_FILE_
-	The .deb or .rpm to install. Without it, every host must already have this host's version.
+	The .deb or .rpm file to install. Without this option, every host must already have the same dhetcd
+	version as this one.
 
-*--mail=*_ADDRESS_,...
-	Set *MAIL_TO=* on every host; see *dhetcd-monitor*(8). Each host needs *sendmail*.
+*--mail=*_ADDRESS_[,...]
+	Send notifications to these addresses, by setting *MAIL_TO=* on every host. Each host needs
+	*sendmail*. See *dhetcd-monitor*(8).
 
 *--installer-dir=*_DIR_
-	Check that folder, and store it as *Directory=* of [install] in _dhetcd.conf.d/90-installer.conf_, on this host alone. Whoever may start
-	*dhetcd-add@.service*(8) can then run the installer. Given alone, it contacts no other host. Without nodes and other options, nothing else is set
-	up.
+	Check the Deephaven installer in _DIR_, and store the path as *Directory=* in the [install] section,
+	on this host only. From then on, *dhetcd-add@.service*(8) runs the installer, so anyone who may start
+	that unit can run it.
+
+	If you give no nodes and no other options, setup only stores the path, and contacts no other host.
 
 *--nights*
-	Enable *dhetcd-backup.timer* and *dhetcd-doctor.timer* on every host. They do nothing until it has etcd's configuration
-	or the root client.
+	Enable *dhetcd-backup.timer* and *dhetcd-doctor.timer* on every host. They do nothing on a host until
+	it has an etcd configuration or the root client.
 
 *--remove*
-	Remove the key of each _NODE_ from all hosts, end its connections, and check each source of keys that sshd names. A member is refused.
+	Remove the key of each _NODE_ from all hosts, close its open connections, and check every source of
+	authorized keys that sshd is configured to use. This is refused for a current member.
 
-*--remove --all*
-	Revoke and delete every key of setup, and disable the timers of *--nights*, which need it. It is refused while a job, schedule or order is open, or a member is unreachable.
+*--all*
+	With *--remove*, revoke and delete every key that setup has created. The backup and doctor timers need
+	these keys, so they are disabled. This is refused while a member is unreachable, or while a job, a
+	schedule or an order is pending. See ORDERS in *dhetcd-history*(7).
+
+*--yes*
+	Do not ask for confirmation.
 
 # FAILURES
 
-After a failure or an interruption, the same command continues. Setup edits only its own lines in _authorized_keys_, and a host switches to its
-new key only after that has worked everywhere. A package's installation runs to its end.
+If setup fails or is interrupted, run the same command again to continue. Setup edits only its own lines in
+_authorized_keys_, and a host switches to a new key only after the key has worked everywhere. A package
+installation that has started always runs to completion.
 
-A repository that does not answer matters only if the host lacks a package. Setup then names that package and its repository. For a closed port it
-prints firewalld's or ufw's command.
+Setup changes nothing if it cannot log in to a _NODE_, or if sshd does not read the user's
+_.ssh/authorized_keys_. The same applies if a host is reachable only through the jump host in your own ssh
+configuration, because jobs do not use your login.
 
-Nothing is changed if the login to a _NODE_ fails, a bastion is in the way, or sshd does not read the account's _.ssh/authorized_keys_. Any
-other unreachable host is left out. If its etcd is down too, setup prepares _NODE_ as its replacement.
+Any other unreachable host is skipped. If its etcd is down too, setup prepares _NODE_ as its replacement.
+
+An unreachable package repository matters only if a host is missing a dependency. Setup then reports the
+package and its repository. If a port is blocked, setup prints the firewalld or ufw command that opens it.
 
 # HOSTS THAT LEAVE
 
-*dhetcd remove* and *dhetcd replace* revoke the former member's key on all hosts of the job. The members keep their access to it, so that it
-gets its order; see *dhetcd-history*(7). "Left to do" names the hosts that may still accept the key: those that are unreachable or not added
-yet, or have a copy of it, an open connection, an *AuthorizedKeysCommand*, or another *User=*.
+*dhetcd remove* and *dhetcd replace* revoke the key of the former member on all hosts of the job. The
+remaining members keep their access to it, so that they can stop its etcd if it comes back;
+see *dhetcd-history*(7). Run setup again before you add a former member back. A rollback, a rescue or a
+restore does not revoke any key.
 
-The check needs sshd's settings. A socket-activated sshd older than OpenSSH 9.3 tells them only once _/run/sshd_ exists.
+The job summary lists the hosts that may still accept the revoked key. A host is listed if it:
 
-A rollback, rescue or restore revokes no key. To add a former member again, set it up again.
+- is unreachable, or has not been added yet
+- has another copy of the key, or an open connection from the former member
+- uses an *AuthorizedKeysCommand*, or a different *User=*
+
+This check queries the sshd configuration. A socket-activated sshd older than OpenSSH 9.3 can be queried only
+if _/run/sshd_ exists.
 
 # EXIT STATUS
 
-0 on success; 2 for invalid usage; 1 if a living member or a _NODE_ was not set up, or the addition would be refused. A new node may still lack
-Deephaven or etcd.
+*0*
+	Setup is complete. Deephaven or etcd may still be missing on the new nodes.
+
+*1*
+	A running member or a _NODE_ was not set up, or the addition would be refused.
+
+*2*
+	The command line is invalid.
 
 # FILES
 
 _/etc/dhetcd/ssh/id_setup_
-	This host's key. A clone at another address gets a new one.
+	The private key of this host. On a clone with a different address, setup creates a new one.
 
 _/var/lib/dhetcd-ssh/.ssh/authorized_keys_
-	A line for each other host, with the comment *dhetcd-setup:*_ADDRESS_.
+	One line for each of the other hosts, with the comment *dhetcd-setup:*_ADDRESS_.
 
 _/etc/dhetcd/dhetcd.conf.d/90-setup.conf_
-	*User=*, *IdentityFile=*, *HostName=*, *HostPort=*, and the copied settings. It overrides a later edit of _dhetcd.conf_ until setup runs again.
+	*User=*, *IdentityFile=*, *HostName=*, *HostPort=* and the copied settings. If you later change one of
+	these in _dhetcd.conf_, this file overrides your change until you run setup again.
+
+_/etc/dhetcd/dhetcd.conf.d/90-installer.conf_
+	The path given with *--installer-dir=*.
+
+# EXAMPLES
+
+Prepare the members and two new nodes, with mail notifications and nightly backups:
+
+```
+dhetcd setup --package=dhetcd.deb --mail=ops@example.com --nights \\
+    10.128.1.150 10.128.1.151
+```
+
+Configure *dhetcd-add@.service* on this host to run the Deephaven installer:
+
+```
+dhetcd setup --installer-dir=/opt/deephaven/installer
+```
+
+Revoke the access of a host that has left the cluster:
+
+```
+dhetcd setup --remove 10.128.1.151
+```
 
 # SEE ALSO
 

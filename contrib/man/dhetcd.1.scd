@@ -6,413 +6,725 @@ dhetcd - add nodes to the etcd cluster of a Deephaven installation
 
 # SYNOPSIS
 
-*dhetcd* [OPTION...] [VERB] [ARGUMENT...]
+*dhetcd* [_OPTION_...] [_VERB_] [_ARGUMENT_...]
 
 # DESCRIPTION
 
-*dhetcd* asks this host's *dhetcdd*(8) to run a job, such as the addition of etcd nodes, and shows the result. The job survives a closed terminal.
-Run it on a member. Only one job runs at a time.
+*dhetcd* adds nodes to the etcd cluster of a Deephaven installation. It can also remove and replace members,
+back up and restore the cluster, renew its certificates, and diagnose problems. Run it on a host that is an
+etcd member.
 
-An addition makes every new node a healthy voter, or rolls etcd's members and configuration back, even after a crash. If neither is possible, the
-job is stuck or has failed. No rollback undoes the vendor's installer.
+Every change to the cluster runs as a _job_. The command requests the job from the local daemon, *dhetcdd*(8),
+and displays its progress. The job itself runs in a systemd unit, so it continues if you close the terminal.
+Only one job runs at a time. The host on which a job was requested is called the _job's host_, and it controls
+the other hosts over ssh.
 
-The manual is in _/usr/share/doc/dhetcd_. Begin with _getting-started.md_; _glossary.md_ has the terms. *dhetcdd*(8) lists the right
-that each verb needs.
+An addition is all or nothing, even after a crash. Either every new node becomes a healthy voting member, or
+the member list and the etcd configuration are rolled back. If neither is possible, the job is reported as
+stuck or failed; see JOB STATES. Changes made by the Deephaven installer are never rolled back.
 
-# EXAMPLES
+To use dhetcd without being root, you must be in two groups: *dhetcd*, to request jobs, and *systemd-journal*,
+to see their progress and logs. By default, some verbs are reserved for root. See POLKIT ACTIONS
+in *dhetcdd*(8).
 
-*dhetcd help* _VERB_ has examples of each verb. To add two nodes from a script:
-
-```
-job=$(dhetcd add --no-block 10.128.1.150 10.128.1.151)
-dhetcd watch --quiet "$job" || dhetcd show "$job"
-```
-
-# WHEN SOMETHING FAILS
-
-*dhetcd show* _JOB_ prints each cause, the evidence, the state of the cluster and the next commands. On a terminal and in a mail the text wraps,
-and a command is never broken; in a pipe each item is one line. See _/usr/share/doc/dhetcd/when-something-fails.md_.
+The guides are installed in _/usr/share/doc/dhetcd_. Start with _getting-started.md_. Terms are defined in
+_glossary.md_.
 
 # NAMING NODES AND JOBS
 
-A _NODE_ is an IPv4 or IPv6 address, or a host name. *remove*, *replace* and *--without=* also take a member's name in etcd, such as
-"etcd-2", or its ID in hexadecimal or decimal.
+_NODE_
+	An IPv4 address, an IPv6 address or a host name. *remove*, *replace* and *--without=* also accept an
+	etcd member name, such as "etcd-2", or a member ID in hexadecimal or decimal.
 
-*dhetcdd* resolves a name once; jobs and schedules store only the address. A name that has several addresses or matches two members is
-refused, and so is an IPv4 address with leading zeros.
+	A name is resolved once, and jobs and schedules store only the address. dhetcd rejects a name that has
+	several addresses or matches two members. It also rejects IPv4 addresses with leading zeros.
 
-A _JOB_ is a job's ID, or at least its first four digits if they are unambiguous. Where a backup may be a file, an existing file takes
-precedence over an abbreviation.
+_JOB_
+	A job ID, which consists of eight hexadecimal digits. You can abbreviate it to a unique prefix of at
+	least four digits. If an argument can be either a backup ID or a file name, an existing file takes
+	precedence over an abbreviated ID.
 
 # VERBS
 
 ## Setting up
 
-*setup* [_NODE_...]; *setup --remove* _NODE_...|*--all*
-	Prepare the members and each _NODE_, or revoke access. See *dhetcd-setup*(1).
+*setup* [_NODE_...]
+	Prepare the members and each _NODE_ for dhetcd, by installing the package and setting up ssh keys. See
+	*dhetcd-setup*(1).
+
+*setup --remove* _NODE_...
+	Revoke the ssh access of each _NODE_, or of every host with *--all*. See *dhetcd-setup*(1).
 
 *trust* _HOST_...
-	Fetch each host's ssh host keys, show their fingerprints, ask, and store them in *KnownHostsFile=* of *dhetcd.conf*(5). Without a
-	terminal, *--fingerprint=* or *--yes* is required. A key that differs from the one there or in _/etc/ssh/ssh_known_hosts_ is always
-	refused. Needs root.
+	Fetch the ssh host keys of each _HOST_, show their fingerprints, and ask for confirmation. Accepted
+	keys are stored in the file set by *KnownHostsFile=* in *dhetcd.conf*(5). This command requires root.
+	Without a terminal, it also requires *--fingerprint=* or *--yes*.
 
-*trust --list*; *trust --remove* _HOST_...
-	List the keys of both files; remove a host's stored keys.
+	A key is always rejected if it differs from the one already stored in that file or in
+	_/etc/ssh/ssh_known_hosts_.
+
+*trust --list*
+	List the host keys in *KnownHostsFile=* and in _/etc/ssh/ssh_known_hosts_.
+
+*trust --remove* _HOST_...
+	Remove the stored host keys of each _HOST_.
 
 *config*
-	Show every setting of *dhetcd.conf*(5) with its value, file and line. An invalid value gives exit code 1.
+	Show the effective value of every setting in *dhetcd.conf*(5), and the file and line that set it. The
+	exit status is 1 if a value is invalid.
 
-*cnf show*, *cnf check*, *cnf add* [_HOST_...], *cnf remove* _HOST_...; *install* *--installer-dir=*_DIR_
-	Show, check and edit _cluster.cnf_; run the vendor's installer. See *dhetcd-install*(1).
+*cnf show*
+	List the nodes in Deephaven's _cluster.cnf_. The *cnf* commands are described in *dhetcd-install*(1).
+
+*cnf check*
+	Check _cluster.cnf_ for errors.
+
+*cnf add* [_HOST_...]
+	Add etcd nodes to _cluster.cnf_.
+
+*cnf remove* _HOST_...
+	Remove etcd nodes from _cluster.cnf_.
+
+*install*
+	Run the Deephaven installer as a job. This may stop Deephaven. See *dhetcd-install*(1).
 
 ## Changing the members
 
-*plan* [_VERB_] _ARGUMENT_..., *check* [_VERB_] _ARGUMENT_...
-	Show what _VERB_ would do with the same options: every step with its hosts, the restarts, the expected time, an upper bound of the outage, and
-	the known defects of this etcd. _VERB_ is *grow*, *remove*, *replace*, *defrag*, *renew*, *restore*, *prune-data* or *abandon*; without it, the
-	plan is that of *add*. "perhaps" marks what depends on the vendor's generator. *--json* adds each step's rollback. Nothing is changed. The exit
-	code is 1 if the job would be refused, and 75 if another job is the cause.
+*plan* [_VERB_] _ARGUMENT_...
+	Show what _VERB_ would do with the same arguments and options, without changing anything. _VERB_ can
+	be *grow*, *remove*, *replace*, *defrag*, *renew*, *restore*, *prune-data* or *abandon*. If you omit
+	it, an addition is planned.
+
+	The plan lists the steps and their hosts, the restarts, the estimated duration, the longest expected
+	write pause, and known bugs in the running etcd version. Restarts that depend on the output of
+	Deephaven's _config_generator.sh_ are marked as uncertain. The JSON output also describes how each
+	step is rolled back.
+
+	The exit status is 1 if the job would be refused, or 75 if the reason is another job.
+
+*check* [_VERB_] _ARGUMENT_...
+	An alias for *plan*.
 
 *rehearse* _NODE_...
-	Try *add* without changing or restarting a member; see REHEARSING in *dhetcd-steps*(7). The exit code is the one expected of the
-	addition.
+	Test an addition with your site's Deephaven scripts, without changing or restarting any member. The
+	exit status is the one that the real addition is expected to have. See REHEARSING in
+	*dhetcd-steps*(7).
 
 *add* _NODE_...
-	Add the nodes in one job, in the given order, and follow the job as *watch* does. On a terminal, the first ^C prints a hint, the
-	second cancels the job, and the third exits at once. SIGTERM cancels the job, except during a shutdown: then the job continues after
-	the next boot.
+	Add the nodes in one job, in the order given, and follow the job as *watch* does. Deephaven and etcd
+	must already be installed on the nodes. To interrupt the command, see SIGNALS.
 
-*grow* *--installer-dir=*_DIR_ _NODE_...
-	Run the vendor's whole procedure, with the installer, as one job. See *dhetcd-install*(1).
+	*add* never runs the Deephaven installer. In this it differs from *dhetcd-add@.service*(8), which runs
+	the installer if *Directory=* is set in the [install] section of *dhetcd.conf*(5). *rehearse*,
+	*schedule* and a plain *plan* do not take the installer from that setting either; pass
+	*--installer-dir=* to include it. When the setting is present, all four verbs print a note about the
+	difference.
 
-*schedule* [_NODE_... *--on=*_DATE_]
-	Run *add* at a date, or with *--installer-dir=* run *grow*. The checks run now, without your ssh agent, and again at the date. The
-	schedule survives a reboot, and is removed when its job has started; see *dhetcd-add@.service*(8). Without _NODE_, list the schedules.
+*grow* _NODE_...
+	Run the whole Deephaven procedure as one job: edit _cluster.cnf_, run the installer, and add the
+	nodes. The installer may stop Deephaven. See *dhetcd-install*(1).
 
-	It prints when these nodes were last rehearsed, and the result if this host knows it. It also prints the installer's version of Deephaven. If the
-	installer later brings neither that nor the installed one, the job is refused; an unknown version is a warning.
+*schedule* _NODE_... *--on=*_DATE_
+	Schedule *add* for a later time, or *grow* if *--installer-dir=* is given. The checks run immediately,
+	without your ssh agent, and again at the scheduled time. The schedule survives a reboot. It is removed
+	when its job starts, unless you pass *--retry*. See SCHEDULES in *dhetcd-add@.service*(8).
+
+	The command prints when these nodes were last rehearsed, and the result if this host knows it. It also
+	prints the Deephaven version of the installer. At the scheduled time, the job is refused if the
+	installer contains neither that version nor the installed one. An unknown version causes only a
+	warning.
+
+*schedule*
+	Without arguments, list the schedules.
 
 *unschedule* _NODE_
-	Remove the schedule that names this node, for all of its nodes, and stop and disable their timers.
+	Remove the schedule that contains _NODE_. This applies to all nodes of the schedule, and stops and
+	disables their timers.
 
 *remove* _NODE_
-	Remove a voter or a learner, alive or dead, from the member list, from _initial-cluster_ and from the clients' endpoints. If its host
-	answers, its etcd is stopped and disabled, and its data is moved aside. Run the command on another member. It is refused if the
-	remaining members would not be a healthy quorum. If the dead host has an unfinished job, take that job over first. A removal cannot be
-	rolled back, but the host can be added again.
+	Remove a voter or a learner from the member list, from _initial-cluster_, and from the client
+	endpoints. The member may be running or dead. If its host is reachable, etcd is stopped and disabled
+	there, and its data directory is moved aside (renamed, not deleted). A removal cannot be rolled back,
+	but you can add the host again.
 
-	A Java client reads its endpoints once. So while the member is up, the job is refused if a process of Deephaven began before all the remaining
-	members were added: restart it first, or add *--force*. Where that is unknown, or a service of monit has none of the vendor's names, the job
-	warns. The same holds for *replace*; for the only member, use *add*, the restart and *remove* instead.
+	Run the command on a different member. The job is refused if the remaining members would not form a
+	healthy quorum. If the dead host has an unfinished job, run *recover --takeover* first.
+
+	Deephaven's Java clients read their endpoints only at startup. A process that started before any of
+	the remaining members was added would therefore lose access to etcd. If there is such a process,
+	dhetcd refuses to remove a running member. Restart the process first, or pass *--force*. The job only
+	warns if it cannot tell, or if the monit service is not one of Deephaven's standard services.
 
 *replace* _OLD_ _NEW_
-	Replace a member with a new node. A living member is removed once the new node votes. A dead member is removed first, because etcd
-	refuses additions while it is listed; if the new node then fails, the job has failed, and only the dead member is gone. _NEW_ may be
-	the address of a reinstalled _OLD_. A finished replacement cannot be rolled back.
+	Replace the member _OLD_ with the node _NEW_. The two addresses may be the same if the host was
+	reinstalled. A completed replacement cannot be rolled back.
+
+	A running member is removed after the new node has become a voter. A dead member is removed first,
+	because etcd rejects additions while it is listed. If the new node then fails to join, the job fails,
+	and the only lasting change is that the dead member is gone.
+
+	Running clients are checked as for *remove*. To replace the only member of a cluster, run *add*,
+	restart the Deephaven processes, and then run *remove*.
 
 ## Observing
 
 *list*
-	The default verb. List the jobs, oldest first, with the activity of a running one, or the cause of a failure. PLACE is the position in the queue.
-	Other hosts' jobs come first, and are "locked" while they hold this host's lock.
+	List the jobs, oldest first. This is the default verb. The list shows what a running job is doing, why
+	a job failed, and the position of a queued job. Jobs of other hosts are listed first, in the state
+	"locked" while they hold the lock on this host.
 
 *show* _JOB_
-	Show a job: its state and summary, who requested it, its options, the members before and after, the steps, the backup, and where the snapshots
-	and the original tarball are. Root and operators also see the last lines of a failed script, and the files that a successful job has changed,
-	with a diff of _config.yaml_, _endpoints_ and _dh-etcd.service_. Passwords, keys and certificates are left out of the diff.
+	Show the state and summary of a job, who requested it, its options and steps, and the members before
+	and after. The output also gives the locations of the backup, the snapshots and the original
+	configuration package.
+
+	Root and operators also see the last output lines of a failed script, and the files that a successful
+	job changed. Changes to _config.yaml_, _endpoints_ and _dh-etcd.service_ are shown as a diff, without
+	passwords, keys or certificates.
 
 *watch* [_JOB_]
-	Follow a job from its start to its end; by default the running job. ^C stops watching, but not the job, as with *rollback* and
-	*recover*. The output comes from the journal, which the group _systemd-journal_ may read; only lines of root and of dhetcd's units are
-	shown. A pipe gets the whole log instead of a summary. The exit code is the job's.
+	Show the progress of a job from its start, wait for it to finish, and exit with its exit status. The
+	default is the running job. If standard output is a pipe, the full log is printed instead of a
+	summary.
+
+	Progress is read from the journal, so you must be root or in the group *systemd-journal*. Only entries
+	written by root or by dhetcd's units are shown.
 
 *report* _JOB_
-	Print a self-contained HTML page without scripts: the summary, a timeline with outages and fault tolerance, every step with its hashes, the
-	changed files, and the job's journal if you may read it.
+	Write a report to standard output, as a self-contained HTML page without scripts. It contains the
+	summary, a timeline of outages and fault tolerance, each step with its hashes, and the changed files.
+	The job's journal is included if you are allowed to read it.
 
 *cluster*
-	Show each member's role, version, database size, raft index and health, the fault tolerance, and when the first server certificate expires.
-	Health is "healthy", "no answer", "not started", "no leader", "lagging" (by more than 1000 entries), "alarm", or "other member" (a different
-	member answers at that address).
+	Show the role, version, database size, raft index and health of each member. The output also gives the
+	fault tolerance and the earliest expiry date of a server certificate. For the possible health values,
+	see CLUSTER STATUS in *dhetcd-json*(5).
 
-	The quorum counts as lost only if most voters answer at none of their URLs. Then the list comes from a single member or, if none answers, from
-	this host's files. The exit code is 1 unless all members are healthy and connected, without an alarm or an endpoint of another cluster.
+	The quorum is reported as lost only if most voters respond at none of their URLs. The member list is
+	then taken from a single member or, if none responds, from the files on this host.
+
+	The exit status is 0 if all members are healthy and connected, there is no alarm, and no endpoint
+	belongs to another cluster. Otherwise it is 1.
 
 *doctor*
-	Find problems of the cluster and its hosts, each with its fix. See *dhetcd-doctor*(1).
+	Check the cluster and its hosts, and show how to fix each problem. See *dhetcd-doctor*(1).
 
 *history*
-	List every change of the cluster, and who requested it. See *dhetcd-history*(7).
+	List every change to the cluster, and who requested it. See *dhetcd-history*(7).
 
 ## Maintenance
 
-*backup* [*--list*]
-	List the backups, or save etcd's data with this host's configuration. The cluster needs a leader, though this host need not reach it. No host is changed or
-	locked. See *dhetcd-backup*(1).
+The guide _maintenance.md_ explains when and how to defragment, renew certificates and delete old data.
+
+*backup*
+	Back up the etcd data together with this host's configuration. No host is changed or locked. The
+	cluster must have a leader, but this host does not need to reach it. To list, verify or export
+	backups, see *dhetcd-backup*(1).
 
 *defrag*
-	Free the unused space in the databases, stopping one member at a time.
+	Free the unused space in the etcd databases. The members are stopped one at a time.
 
 *renew*
-	Give all members, and the clients on their hosts, new certificates from the vendor's generator. A finished renewal cannot be rolled
-	back.
+	Generate new certificates with Deephaven's _config_generator.sh_, and install them for all members and
+	for the clients on their hosts. A completed renewal cannot be rolled back.
 
 *prune-data*
-	Delete the data that jobs have moved aside on this host and the members, and the files that rollbacks have displaced; nothing else
-	deletes them. A folder that _config.yaml_ names or an etcd uses is kept.
-
-_/usr/share/doc/dhetcd/maintenance.md_ describes the last three.
+	Delete the data directories that jobs have moved aside on this host and on the members, and the files
+	that rollbacks have displaced. These are never deleted automatically. A directory is kept if
+	_config.yaml_ refers to it or an etcd process is using it.
 
 ## Undoing and recovering
 
 *cancel* _JOB_
-	Drop a queued job, or roll back a running one. A job that has passed its point of no return is completed instead. The vendor's
-	installer is stopped, and its changes stay. Canceling while the installer runs, or just before its last run, can leave Deephaven
-	stopped; *systemctl stop* of the unit lets the job continue in both cases.
+	Remove a queued job from the queue, or roll back a running job. A job that has passed its point of no
+	return is completed instead.
+
+	A running Deephaven installer is terminated, and its changes remain. If you cancel while the installer
+	is running, or just before its last run, Deephaven may stay down. Stopping the unit with
+	*systemctl stop* lets the job continue in both cases; see STOPPING in *dhetcd-add@.service*(8).
 
 *rollback* _JOB_
-	Undo a finished addition. Its nodes leave the cluster, their data is moved aside, and every host gets its earlier etcd configuration back.
-	The edit of _cluster.cnf_ and the changes made by the Deephaven installer are not undone.
+	Undo a completed addition. Its nodes are removed from the cluster, their data is moved aside, and the
+	previous etcd configuration is restored on every host. The edit of _cluster.cnf_ and the changes made
+	by the Deephaven installer are not undone.
 
-	The rollback is refused if the job is stuck, a host is unreachable, the cluster is not healthy, or files have changed since (see
-	*--force*). It is also refused if a later job has changed the members or restored the cluster, or if the old files would break a peer or
-	a client, as after *renew*; use *remove* then. If a host becomes unreachable during these checks, the job is stuck until it returns.
+	The rollback is refused in these cases:
+
+	- The job is stuck, a host is unreachable, or the cluster is unhealthy.
+	- Files have changed since the job. You can override this with *--force*.
+	- A later job has changed the members or restored the cluster. Use *remove* instead.
+	- The old files would break a peer or a client, for example after *renew*. Use *remove* instead.
+
+	If a host becomes unreachable during these checks, the job is stuck until the host is back.
 
 *recover* _JOB_
-	Complete or roll back a stuck job now. First fix the cause that *show* names.
+	Try now to complete or roll back a stuck job. Before you run this, fix the cause that *show* reports.
 
 *recover --without=*_ADDRESS_ _JOB_
-	End a stuck job without a host that is permanently lost. This is refused if the host answers.
+	Recover a stuck job without a host that is permanently lost. The request is refused if that host
+	responds.
 
 *recover --takeover* _JOB_
-	End a job whose own host is permanently lost. Run this on another member that took part in the job and has the root client. An
-	addition is completed if all new nodes vote, and otherwise rolled back; *doctor --fix* is rolled back. The takeover is refused while the
-	job's host or its etcd answers. Without a quorum the job is stuck: bring a member back, and run *recover* here.
+	Recover a job whose own host is permanently lost. Run this on another member that took part in the job
+	and has the root client, which is the client directory of the etcd user root. An addition is completed
+	if all new nodes are voters, and rolled back otherwise. A job started by *doctor --fix* is always
+	rolled back.
+
+	The takeover is refused while the original host or its etcd responds. If the cluster has no quorum,
+	the job becomes stuck. In that case, bring a member back and run *recover* on the host that took over.
 
 *recover --all*
-	Exchange the history with the other hosts, retry all stuck jobs briefly, and wait until every interrupted job is recovered. The exit
-	code is 11 if a job is still stuck.
+	Exchange the cluster history with the other hosts, briefly retry all stuck jobs, and wait until every
+	interrupted job is recovered. The exit status is 11 if a job is still stuck.
 
 *restore* _BACKUP_ [_JOB_]
-	Give every member the data of a backup. See *dhetcd-restore*(1).
+	Restore a backup on every member. See *dhetcd-restore*(1).
 
 *rescue* [_JOB_]
-	Continue with this member alone after the quorum is permanently lost. See *dhetcd-rescue*(1).
+	Turn this member into a single-member cluster after the quorum is permanently lost. See
+	*dhetcd-rescue*(1).
 
 *abandon* _NODE_
-	End a split by stopping the side of _NODE_. Without a split, stop waiting for the former member _NODE_. See *dhetcd-history*(7).
+	Resolve a split cluster by stopping the side that contains _NODE_. If the cluster is not split, stop
+	waiting for the former member _NODE_ to come back. See *dhetcd-history*(7).
 
 ## Help
 
 *help* [_VERB_]
-	Describe all verbs, or one with its options and examples.
+	Describe all verbs, or show the options and examples of one verb.
 
 *complete --* _WORD_...
-	For shells: print the completions of the last word, within two seconds.
+	Print the possible completions of the last word, within two seconds. This verb is used by the shell
+	completion scripts.
 
 # OPTIONS
 
-A verb refuses an option that it does not take. *plan* and *check* take the options of the verb that they show.
+It is an error to pass an option that the verb does not use. The verbs *plan* and *check* accept the options
+of the verb being planned.
 
 ## Adding nodes
 
 These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 
 *--no-wait*
-	If another job is running or queued, refuse with exit code 75 instead of waiting. If another host's job holds a lock, the exit code is 1.
-	*grow*, *replace* and *remove* never wait for a job of this host.
+	If another job is running or queued on this host, exit with status 75 instead of joining the queue. If
+	a job of another host holds a lock, the exit status is 1.
+
+	The commands *grow*, *replace* and *remove* never join the queue. Jobs requested by
+	*dhetcd-add@.service*(8) do, even if they run the installer.
 
 *--restart=*_needed_|_always_
-	Restart members only if they have to trust a new CA; or restart all, as the vendor's procedure does.
+	With _needed_, restart the existing members only if they have to trust a new CA. With _always_,
+	restart all members, as the Deephaven procedure does. The default is _needed_, unless *Restart=* is
+	set in *dhetcd.conf*(5).
 
 *--move-data-aside*
-	If a new node has etcd data, move it aside instead of refusing. The data of a side of a split is still refused.
+	If a new node already has etcd data, move the data aside instead of refusing the job. The job is still
+	refused if the data belongs to one side of a split cluster.
 
 *--require-odd*
-	Refuse an even number of members, which is otherwise a warning.
+	Refuse the job if it would leave an even number of members. By default, this is only a warning.
 
 *--until=*_HH:MM_[_:SS_]
-	End the maintenance window the next time that this host's clock shows this time. A step starts only if it and all steps up to the last promotion
-	are expected to fit. If not all nodes vote at the end of the window, the job is rolled back, or stops waiting for another job. Later steps have
-	no deadline; for the installer, see *dhetcd-install*(1).
+	Set the end of the maintenance window to the next occurrence of this time on this host's clock. A step
+	starts only if all remaining steps up to the last promotion are expected to fit. If the window closes
+	before all new nodes are voters, the job is rolled back. A job that is still queued stops waiting.
+
+	Steps after the last promotion have no deadline. For the effect on the installer, see
+	*dhetcd-install*(1).
 
 *--policy=*_all_|_keep_
-	Deprecated; see _/usr/share/doc/dhetcd/upgrading.md_.
+	Deprecated. See _upgrading.md_.
 
 ## Scheduling
 
 These options apply to *schedule*.
 
 *--on=*_DATE_
-	A calendar event of *systemd.time*(7), such as "Sat 02:00", "14:30" or "2027-01-09 02:00". Even if it names a time zone, *--until=* is
-	in this host's.
+	When to start the job, as a calendar expression in the format of *systemd.time*(7). Examples are "Sat
+	02:00", "14:30" and "2027-01-09 02:00". The expression may include a time zone, but *--until=* always
+	uses the time zone of this host.
 
 *--retry*
-	If the job does not succeed, try again at the next date, such as the following Saturday. Needs systemd 244.
+	If the job does not succeed, run it again the next time that the expression matches. With "Sat 02:00",
+	that is one week later. Requires systemd 244 or later.
 
 *--rehearse*
-	Rehearse now, and set the timer only if that succeeds.
+	Run a rehearsal now, and create the schedule only if it passes.
 
 *--no-check*
-	Skip the checks now. They still run at the date.
+	Create the schedule without running the checks. They still run at the scheduled time.
 
-## Renewing
+## Renewing certificates
 
 These options apply to *renew*.
 
+A renewal has two phases. The first makes members and clients trust the new certificates, and the second puts
+the certificates into use.
+
 *--first-phase*
-	Stop once members and clients trust the new certificates. This is refused if a certificate has expired.
+	Stop after the first phase. This is refused if a certificate has already expired.
 
 *--continue*
-	Do the second phase, on any host of the first. All clients must have the new files by then.
+	Run the second phase. You can do this on any host that took part in the first. All clients must have
+	the new files by then.
 
 *--start-over*
-	Discard an unfinished first phase. A job that removes a member does so too.
+	Discard the first phase of an unfinished renewal. A job that removes a member also discards it.
 
 *--drop-names*
-	Accept new certificates that lack a name or a use of the old ones.
+	Accept new certificates even if they are missing a name or a key usage that the old ones have.
 
 *--partial*
-	Once a certificate has expired, proceed although members are off or have no usable data. If the others are a quorum, remove or replace
-	those members afterwards. Otherwise nothing is restarted, and the cluster still needs a rescue or restore.
+	If a certificate has expired, proceed even though some members are powered off or have no usable data.
+	If the other members form a quorum, remove or replace the skipped ones afterwards. If they do not,
+	nothing is restarted, and the cluster still needs a rescue or a restore.
 
-## Other verbs
+## Setup and host keys
 
-*--force*
-	With *rollback*: proceed although files have changed since the job; they keep their changes. With *defrag*: include members that would
-	gain little. With *renew*: also replace certificates of another issuer, whose CA stays trusted. With *renew* and *restore*: proceed
-	although a client folder or a peer fails in the trial. With *remove* and *replace*: proceed although running processes lose etcd.
+*--package=*_FILE_
+	With *setup*, install this .deb or .rpm file where dhetcd is missing or older.
 
-*--compact*
-	With *defrag* and *rescue*: first discard the old revisions of all keys, and defragment every member. That cannot be undone: a client
-	that watches or reads an old revision gets an error.
+*--mail=*_ADDRESS_
+	With *setup*, configure every host to send notifications to this address.
 
-*--without-authentication*
-	With *restore* and *rescue*: if authentication is off in the backup, leave it off.
+*--nights*
+	With *setup*, enable the nightly backup and the hourly doctor on every host.
 
-*--leave-out=*_ADDRESSES_, *--others-are-off*; *--yes-i-lose-quorum*, *--from-snapshot=*_BACKUP_
-	With *restore*: see *dhetcd-restore*(1); with *rescue*: see *dhetcd-rescue*(1).
+*--remove*
+	With *setup*, revoke the access of a host. With *trust*, remove its stored host keys.
 
-*--of-job=*_JOB_
-	With *prune-data*: only this job's data; on the job's host also that on its nodes which are not members. Give the whole ID.
+*--fingerprint=*_SHA256:..._
+	With *trust*, accept only the key with this fingerprint, and do not ask for confirmation. Use the
+	format printed by *ssh-keygen -l*.
 
-*--without=*_ADDRESS_, *--all*, *--takeover*, *--list*, *--remove*
-	With *recover*, *setup*, *trust* and *backup*: see VERBS.
+## The installer and cluster.cnf
 
-*--nightly*, *--export=*_FILE_, *--verify*; *--package=*_FILE_, *--mail=*_ADDRESS_, *--nights*
-	With *backup*: see *dhetcd-backup*(1); with *setup*: see *dhetcd-setup*(1).
-
-*--fingerprint=*_SHA256:…_
-	With *trust*: accept only the key with this fingerprint of *ssh-keygen -l*, without asking.
+For details of these options, see *dhetcd-install*(1).
 
 *--installer-dir=*_DIR_
-	With *setup*, *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*: the folder of the vendor's installer.
+	With *setup*, *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*, use the Deephaven installer
+	in _DIR_.
 
 *--no-ssh-check*
-	With *install*, *grow*, *plan*, *rehearse* and *schedule*: do not try the installer's ssh and sudo beforehand.
+	With *install*, *grow*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh logins and
+	sudo access in advance.
 
-*--expect=*_etcd-setup-check_; *--file=*_FILE_, *--role=*_ROLE_, *--host-key=*_KEY_, *--all-roles*, *--dry-run*
-	With *install*; with *cnf*: see *dhetcd-install*(1).
+*--expect=*_etcd-setup-check_
+	With *install*, count it as a success if the installer fails because the new nodes are not members
+	yet.
+
+*--file=*_FILE_
+	With *cnf*, use this file instead of the installed _cluster.cnf_.
+
+*--role=*_ROLE_
+	With *cnf add*, give the nodes this role in addition to ETCD.
+
+*--host-key=*_KEY_
+	With *cnf add*, write the host name to _DH_NODE_n_KEY_.
+
+*--all-roles*
+	With *cnf remove*, remove the whole node instead of only its etcd role.
+
+*--dry-run*
+	With *cnf add* and *cnf remove*, print the diff without changing the file.
+
+## Backup and recovery
+
+For details, see *dhetcd-backup*(1), *dhetcd-restore*(1) and *dhetcd-rescue*(1).
+
+*--nightly*
+	With *backup*, also verify the backup, copy it to other members, and delete expired backups.
+
+*--export=*_FILE_
+	With *backup*, write a backup to a tar archive.
+
+*--verify*
+	With *backup*, test a backup by restoring it into a temporary etcd.
+
+*--leave-out=*_ADDRESSES_
+	With *restore*, exclude these members from the restored cluster.
+
+*--others-are-off*
+	With *restore*, confirm that an unreachable majority of the members is powered off.
+
+*--without-authentication*
+	With *restore* and *rescue*, leave authentication disabled if it is disabled in the backup.
+
+*--yes-i-lose-quorum*
+	With *rescue*, perform the rescue instead of only describing it.
+
+*--from-snapshot=*_BACKUP_
+	With *rescue*, use a backup instead of the data of this member.
+
+*--without=*_ADDRESS_
+	With *recover*, continue without this permanently lost host.
+
+*--takeover*
+	With *recover*, take over the job of a permanently lost host.
+
+## Other verb options
+
+*--all*
+	With *recover*, recover all unfinished jobs. With *setup --remove*, revoke all keys.
+
+*--list*
+	With *backup*, list the backups. With *trust*, list the known host keys.
+
+*--force*
+	Override a safety check. The effect depends on the verb:
+
+	- *rollback* proceeds even if files have changed since the job. Those files keep their changes.
+	- *defrag* includes members that would gain little space.
+	- *renew* also replaces certificates from another issuer. That issuer's CA remains trusted.
+	- *renew* and *restore* proceed even if a client directory or a peer fails in the trial start of etcd.
+	- *remove* and *replace* proceed even if running processes would lose access to etcd.
+
+*--compact*
+	With *defrag* and *rescue*, first discard the old revisions of all keys, and defragment every member.
+	This cannot be undone. A client that watches or reads an old revision gets an error.
+
+*--of-job=*_JOB_
+	With *prune-data*, delete only the data that this job moved aside. If you run it on the job's host,
+	this includes data on those of the job's nodes that are not members. The ID cannot be abbreviated.
 
 *--brief*
-	With *show*: omit the changed files, the steps, the details, and all but the last three lines of a script's output.
+	With *show*, omit the changed files, the steps and other details, and print only the last three lines
+	of script output.
 
-*--fix*, *--test-notification*
-	With *doctor*: repair what is safe to repair; as root, only send a test message.
+*--fix*
+	With *doctor*, repair the problems that are safe to repair automatically.
+
+*--test-notification*
+	With *doctor*, send a test notification instead of running the checks. Requires root.
 
 *--yes*
-	With *setup*, *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore*, *abandon* and *rollback*: do not ask for confirmation.
-	With *trust*: accept the keys that the host offers; use this only if nobody can intercept the connection.
+	With *setup*, *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore*, *abandon* and
+	*rollback*, do not ask for confirmation.
+
+	With *trust*, accept whichever keys the host offers. Do this only if nobody can intercept the
+	connection.
 
 *--no-block*
-	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *prune-data*, *abandon*, *doctor --fix*, *defrag*, *renew*,
-	*install* and *grow*: print the job's ID, and do not wait. With *rollback* and *recover*: do not wait.
+	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *prune-data*, *abandon*,
+	*doctor --fix*, *defrag*, *renew*, *install* and *grow*, print the job ID and exit without waiting for
+	the job. With *rollback* and *recover*, exit without waiting.
 
-## General
+## General options
 
 *--json=*_pretty_|_short_|_off_
-	Print one JSON value, and no progress; see *dhetcd-json*(5).
+	Print the result as one JSON value, either indented or on a single line, and print no progress. See
+	*dhetcd-json*(5).
 
 *-q*, *--quiet*
-	Print neither a job's progress nor its end.
+	Do not print the progress or the result of a job.
 
 *-H*, *--host=*[_USER_@]_HOST_
-	Connect to another host's *dhetcdd* with your ssh login, as *systemctl -H* does. Host keys of *trust* are accepted too. Only a job's state is
-	followed, because its journal is remote. *setup*, *report*, *rescue*, *config*, *trust*, *cnf*, *schedule --on=*, *--export=*,
-	*--test-notification* and anything with the installer must be run on that host.
+	Connect to *dhetcdd* on another host with your own ssh login, like *systemctl -H*. Host keys stored by
+	*trust* are accepted too. Because the journal is on the remote host, only the state of a job is
+	displayed while it runs.
 
-*--no-pager*, *--no-legend*, *--no-ask-password*
-	Use no pager; print no headings and hints; fail instead of asking for a password.
+	This option cannot be combined with *setup*, *report*, *rescue*, *config*, *trust*, *cnf*,
+	*schedule --on=*, *--export=*, *--test-notification*, or any command that uses the installer. Run
+	those on the host itself.
 
-*-h*, *--help*; *--version*
-	Show the verbs, or one verb's options; show the version.
+*--no-pager*
+	Write directly to the terminal instead of using a pager.
 
-*--unit* and *--scheduled* are for dhetcd's own services.
+*--no-legend*
+	Omit headings and hints.
+
+*--no-ask-password*
+	Fail instead of prompting for a password.
+
+*-h*, *--help*
+	List the verbs, or the options of the given verb.
+
+*--version*
+	Print the dhetcd version.
+
+## Internal options
+
+*--unit*
+	Tells *add*, *backup* or *recover* that it is running in one of dhetcd's own services.
+
+*--scheduled*
+	Tells *add* that it is running in _dhetcd-scheduled@.service_.
+
+# JOB STATES
+
+*queued*
+	The job is waiting to start.
+
+*running*
+	The job, its rollback or its recovery is in progress.
+
+*succeeded*
+	The job did what was requested, and its final checks passed.
+
+*refused*
+	A check failed, or the job could not be started. Nothing was changed.
+
+*canceled*
+	The job was canceled before it changed anything.
+
+*rolled-back*
+	The changes to etcd and its configuration were undone, after a failure, a cancellation or
+	*dhetcd rollback*.
+
+*failed*
+	The job made a change that dhetcd can neither undo nor complete. A failed installer run is one
+	example.
+
+*stuck*
+	The job cannot be completed or rolled back at the moment, for example because the quorum is lost. It
+	is retried every 5 minutes.
+
+*rescued*
+	The job was stuck, and a rescue or a restore has superseded it.
+
+# WHEN SOMETHING FAILS
+
+Run *dhetcd show* _JOB_. It prints each cause, the relevant output of the program that failed, the state of
+the cluster, and the commands to run next. The guide _runbook.md_ describes how to recover from each kind of
+failure.
+
+On a terminal and in mail, the text is wrapped, but commands stay on one line so that you can copy them. In a
+pipe, each item is a single line.
+
+# SIGNALS
+
+If the command has started the job, as *add* and *grow* do, a signal cancels the job:
+
+SIGINT (Ctrl-C)
+	On a terminal, the first Ctrl-C only prints a hint. The second cancels the job and waits for it to
+	finish. The third exits with status 130, while the cancellation continues in the background. If
+	standard input is not a terminal, the first SIGINT cancels the job.
+
+SIGTERM
+	The command cancels the job, waits for it to finish, and exits with the job's exit status. During a
+	system shutdown it exits immediately with status 143, and the job is completed or rolled back after
+	the next boot.
+
+With *watch*, *rollback* and *recover*, either signal terminates only the command. The exit status is 130 or
+143, and the job continues.
 
 # EXIT STATUS
 
 *0*
-	Success, or nothing was left to do, as with *add* of a member or a repeated *remove*, *cancel*, *rollback*, *unschedule*, *trust* or *cnf*.
+	The command succeeded, or there was nothing to do. For example, it is not an error to add an existing
+	member, or to repeat *remove*, *cancel*, *rollback*, *unschedule*, *trust* or *cnf*.
 
 *1*
-	The job was refused, was canceled before any change, or has failed.
+	The command or its job failed, or the job was refused or canceled before it changed anything.
 
 *2*
-	Invalid usage.
+	The command line is invalid.
 
 *3*
-	*doctor* has found a problem.
+	*doctor* found a problem.
 
 *10*
-	The job was rolled back. A successful *rollback* exits with 0.
+	The job was rolled back. A successful *rollback* command exits with 0 instead.
 
 *11*
-	The job is stuck, or a rescue or restore has ended it.
+	The job is stuck, or was superseded by a rescue or a restore.
 
 *75*
-	Busy: another job is running or queued, or the queue is full.
+	Another job is running or queued, or the queue is full.
 
-*130*, *143*
-	^C or SIGTERM has interrupted the command. The job continues.
+*130*
+	SIGINT terminated the command before the job had finished; see SIGNALS.
+
+*143*
+	SIGTERM terminated the command before the job had finished; see SIGNALS.
 
 # LIMITS
 
-A file or request beyond one of these limits is refused.
+dhetcd rejects requests and files that exceed these limits:
 
-- A job: 16 nodes. A host's queue: 64 jobs.
-- _config.yaml_: 1 MiB, 4096 values.
-- _cluster.cnf_: 1 MiB, 5000 lines, 999 nodes.
-- The configuration package: 16 MiB; unpacked, 64 MiB and 4096 entries.
-- A file of certificates, and _known_hosts_: 1 MiB.
-- A password: 4 KiB.
-- A job's log: 16 MiB. Each of its other records: 8 MiB.
+- Nodes in one job: 16
+- Jobs in the queue of one host: 64
+- _config.yaml_: 1 MiB and 4096 values
+- _cluster.cnf_: 1 MiB, 5000 lines and 999 nodes
+- The configuration package: 16 MiB, or 64 MiB and 4096 entries when unpacked
+- A certificate file or _known_hosts_: 1 MiB
+- A password: 4 KiB
+- The log of a job: 16 MiB
+- Any other record of a job: 8 MiB
 
-A snapshot holds at most 20000 entries, 1 GiB and 32 levels of directories, and omits anything beyond that.
+Configuration snapshots have limits too, but exceeding them does not stop the job. A snapshot omits anything
+beyond 20,000 entries, 1 GiB or 32 directory levels, and the job logs a warning. A rollback cannot restore the
+omitted files.
 
 # ENVIRONMENT
 
 *LANG*, *LC_ALL*, *LC_CTYPE*
-	Only the character set is used. Words, numbers and dates are the same in every locale.
+	Select the character set. Messages, numbers and dates are the same in every locale.
 
 *COLUMNS*
-	Wraps failures, jobs and findings at this width, also in a pipe.
+	The width at which errors, job summaries and findings are wrapped. If set, it also applies to a pipe.
 
 *NO_COLOR*
-	If not empty, disables colors.
+	Disables colors if it is not empty.
 
 *SYSTEMD_PAGER*, *PAGER*
-	The pager and its arguments, which no shell interprets. The default is "less", or else "more". An empty value or "cat" disables it.
+	The pager and its arguments. The value is not interpreted by a shell. The default is *less*, or *more*
+	if that is not available. An empty value or "cat" disables the pager.
 
-*SYSTEMD_LESS*, *SYSTEMD_LESSCHARSET*
-	The pager's *LESS* ("FRSXMK") and *LESSCHARSET* ("utf-8").
+*SYSTEMD_LESS*
+	Passed to the pager as *LESS*. The default is "FRSXMK".
+
+*SYSTEMD_LESSCHARSET*
+	Passed to the pager as *LESSCHARSET*. The default is "utf-8".
 
 *SYSTEMD_PAGERSECURE*
-	If true, only *less* is used, in its restricted mode. That is the default under *sudo*(8).
+	If true, only *less* is used, in its restricted mode. This is the default under *sudo*(8).
 
 *SYSTEMD_SSH*
-	The program that is run as ssh.
+	The ssh binary to run.
+
+# EXAMPLES
+
+Preview and test the addition of two nodes. Neither command changes the cluster:
+
+```
+dhetcd plan 10.128.1.150 10.128.1.151
+dhetcd rehearse 10.128.1.150 10.128.1.151
+```
+
+Add two nodes that already have Deephaven and etcd. This may restart the existing members:
+
+```
+dhetcd add 10.128.1.150 10.128.1.151
+```
+
+Install and add two nodes next Saturday at 02:00. The installer may stop Deephaven at that time:
+
+```
+dhetcd schedule --installer-dir=/opt/deephaven/installer \\
+    --on='Sat 02:00' --until=05:00 10.128.1.150 10.128.1.151
+```
+
+Add nodes from a script, and print the details only if the job does not succeed:
+
+```
+job=$(dhetcd add --no-block 10.128.1.150 10.128.1.151)
+dhetcd watch --quiet "$job" || dhetcd show "$job"
+```
+
+Find out what a job changed, and save a report:
+
+```
+dhetcd show 60a00d4f
+dhetcd report 60a00d4f >report.html
+```
+
+For more examples, run *dhetcd help* _VERB_.
 
 # SEE ALSO
 
-*dhetcd-setup*(1), *dhetcd-backup*(1), *dhetcd-doctor*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-install*(1), *dhetcd-json*(5), *dhetcd.conf*(5), *org.dhetcd1*(5),
-*dhetcd-steps*(7), *dhetcd-history*(7), *dhetcd-journal*(7), *dhetcdd*(8), *dhetcd-monitor*(8), *dhetcd-add@.service*(8), *dhetcd-worker*(8)
+*dhetcd-setup*(1), *dhetcd-install*(1), *dhetcd-doctor*(1), *dhetcd-backup*(1), *dhetcd-restore*(1),
+*dhetcd-rescue*(1), *dhetcd.conf*(5), *dhetcd-json*(5), *org.dhetcd1*(5), *dhetcd-steps*(7),
+*dhetcd-history*(7), *dhetcd-journal*(7), *dhetcd-add@.service*(8), *dhetcdd*(8), *dhetcd-monitor*(8),
+*dhetcd-worker*(8)
