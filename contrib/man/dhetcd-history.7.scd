@@ -2,142 +2,216 @@ dhetcd-history(7)
 
 # NAME
 
-dhetcd-history, dhetcd-history.service - the cluster's history, hosts that return, splits, and clones
+dhetcd-history, dhetcd-history.service - the cluster history, returning hosts, splits and clones
 
 # DESCRIPTION
 
-Every host keeps the same list of entries. An entry is a job that changed the cluster, or that left out a host. It names its parent entry,
-who requested the job and where, how the job ended, and which other jobs it ended. It also has the resulting state: the cluster ID, the
-members and their certificates, the hosts that must stop or catch up, and an unfinished renewal. Entries follow their ancestry, not their
-times, and are never pruned.
+Every host keeps a copy of the cluster history, which you can list with *dhetcd history*. Besides serving as
+an audit trail, the history tells a host what it missed while it was offline, and prevents an interrupted job
+from undoing later changes.
 
-A job that was rolled back on every host leaves no entry, but *dhetcd rollback* does. If the members were changed by hand, the next job
-records the member list as an _adoption_, which gives no order and waits for no host.
+The history has an entry for each job that changed the cluster or continued without a host. An entry records:
 
-For *restore*, *rescue* and *renew* the entry is also the decision: a takeover completes the job if any host has the entry. For a change of
-members, etcd's member list decides.
+- its parent entry
+- who requested the job and on which host, its result, and any other jobs that it superseded
+- the resulting cluster ID, members and certificates
+- the hosts that still have to stop etcd or catch up
+- any unfinished certificate renewal
+
+Entries are ordered by their parent links, not by timestamps, and are never deleted. A job that was rolled
+back on every host leaves no entry, but *dhetcd rollback* does. If you change the members manually, the next
+job records the new member list in an entry of the kind _adoption_. An adoption requires no action from any
+host.
+
+For *restore*, *rescue* and *renew*, writing the entry is the point of no return, so a takeover completes the
+job if any host has the entry. For membership changes, the etcd member list determines the outcome instead.
 
 # HOSTS THAT RETURN
 
-Hosts exchange their histories over ssh at the start of a job, and in *dhetcd-history.service*. That unit runs at boot, with *dhetcd
-recover --all*, and by *dhetcd-recover.timer* while the cluster waits for a host that has missed an entry. While a member or a left-out host is
-away, the unit tries its ssh port every few seconds. Both ends of a connection learn, so one host with an ssh key is enough.
+Hosts exchange their histories over ssh at the start of a job, and whenever *dhetcd-history.service* runs.
+That service runs at boot and with *dhetcd recover --all*. While the cluster is waiting for a host that missed
+an entry, *dhetcd-recover.timer* starts it too. As long as a member or an excluded host is offline, the
+service probes its ssh port every few seconds. The exchange updates both hosts, so only one of them needs an
+ssh key.
 
-Outside a job, a host changes for only two reasons: it recovers the job whose lock it holds, or it carries out an order.
+Outside a job, dhetcd changes a host for only two reasons: to recover the job that has locked it, or to carry
+out an order (see ORDERS).
 
-A node undoes an addition only if it is known not to be a member, since a person may have added it meanwhile. The node keeps the job's lock until
-a quorum has given it the member list. A host that fails to finish or undo a job keeps the lock too. It tries again, and *dhetcd doctor* reports
-the cause as _host-behind_. That lock does not keep out a *restore*, or a *remove* or *replace* of the host's member. Before any other job, fix
-the cause, or drop the lock with the doctor's command, which leaves the host's files as they are.
+A returning node rolls back an interrupted addition only when it knows that it is not a member, because an
+administrator may have added it in the meantime. It stays locked until it has obtained the member list from a
+quorum.
+
+A host also stays locked if it fails to complete or roll back a job. It keeps retrying, and *dhetcd doctor*
+reports the cause as _host-behind_. You can still run *restore*, or *remove* or *replace* that member. Before
+any other job, either fix the cause, or remove the lock with the command that the doctor prints. Removing the
+lock does not change the host's files.
 
 # ORDERS
 
-A job that leaves out a member gives it an order, and the plan says so:
+If a job continues without an unreachable member, it records an _order_, which is an instruction for that host
+to carry out when it comes back. The plan of the job mentions this. There are two kinds:
 
-- A member that *remove*, *replace*, *restore*, *rescue* or *abandon* takes out of the cluster stops and disables its etcd, and moves its
-  data aside. Its client folders get the present endpoints and certificates; their passwords and _cluster_id_ stay until the installer
-  runs. It gets _initial-cluster-state: existing_ if it was left out, so that a later start founds no empty cluster.
-- A member that stays gets the present members in _config.yaml_ and its client folders.
+Leave the cluster
+	This order is issued by *remove*, *replace*, *restore*, *rescue* and *abandon*. The host stops and
+	disables etcd, and moves its data aside. Its client directories receive the current endpoints and
+	certificates, but keep their passwords and _cluster_id_ until the installer runs. A member that was
+	left out of the job also gets _initial-cluster-state: existing_, so that starting it cannot create an
+	empty cluster.
 
-The host carries out the order only if all of this is known to be true at that moment:
+Catch up
+	The host remains a member, and updates _config.yaml_ and its client directories to the current member
+	list.
 
-. The order comes from this host's cluster, not from a clone: the history has an entry or a member that the host knows, and each later entry keeps
-  a member, or a node that was being added.
-. The host still has that member's data: its WAL has the recorded cluster ID and member ID. A job without a quorum may have recorded only the
-  cluster ID; then _initial-cluster_ must name a remaining member. If _config.yaml_ or the data is unreadable, the order waits. This check is
-  skipped while the host is locked by that job, or by a stuck job that it ended.
-. The cluster that gave the order has a quorum, and its member list agrees. Until that cluster answers, the order waits.
-. The order is still open: neither the host nor the cluster has recorded it as done or as obsolete.
+A host carries out an order only if it can confirm all of the following at that time:
 
-The host then logs *MEMBER_STOPPED* or *HOST_RESTORED*, and sends a notification. Both name the job, who requested it, and the commands that
-undo the order. One of these, *dhetcd-host put-back* _JOB_ _STEP_, puts back the files that nobody has changed since.
+. The order comes from the host's own cluster, not from a clone. The history must contain an entry or a member
+  that the host knows, and each later entry must retain a member or a node that was being added.
+. The host still has the data of that member, as shown by the cluster ID and member ID in its write-ahead log.
+  A job that ran without a quorum may have recorded only the cluster ID. In that case, _initial-cluster_ must
+  list one of the remaining members. If _config.yaml_ or the data cannot be read, the order stays pending.
+  This check is skipped while the host is locked by the issuing job, or by a stuck job that it superseded.
+. The issuing cluster has a quorum, and its member list is consistent with the order. The order stays pending
+  until that cluster responds.
+. Neither the host nor the cluster has recorded the order as done or obsolete.
 
-A former member without a valid order, such as a machine reverted to an earlier image, is only reported. If it could form a cluster, it is one
-side of a split; if etcd has removed it, the report has the command that disables it. A host that was added again by hand, or that now belongs to
-another installation, is left alone.
+The host then logs *MEMBER_STOPPED* or *HOST_RESTORED*, and sends a notification. Both identify the job and
+who requested it, and list the commands that undo the order. One of these, *dhetcd-host put-back* _JOB_
+_STEP_, restores the files that have not been modified since.
 
-A former member's clients get no later changes; run the installer for them. *dhetcd abandon* _ADDRESS_ stops the wait for one that will never
-return.
+A former member without a valid order is only reported. This happens, for example, when a machine is reverted
+to an earlier image. If the member could form a cluster, it is treated as one side of a split. If etcd has
+removed it, the report includes the command that disables it. dhetcd does not touch a host that was added back
+manually, or that now belongs to another installation.
+
+Later jobs do not update the clients on a former member. Run the Deephaven installer to update them.
 
 # JOBS THAT WERE INTERRUPTED
 
-Every call that changes a host names the entry on which its job builds. A host that has a later entry refuses the call. So if other jobs
-have changed the cluster since a crash, the interrupted job ends without acting. A machine that is reverted to the middle of such a job only
-drops the job's lock; a block of etcd's start stays.
+Every request that changes a host includes the history entry that its job is based on. A host that has a later
+entry rejects the request. If other jobs have changed the cluster since a crash, the interrupted job therefore
+finishes without doing anything. A machine that is reverted to an image taken during such a job only releases
+its lock. If the job had blocked etcd from starting, the block remains.
 
-After a boot, a restore waits for all of its members, since an unreachable one may have ended it. If one is permanently lost, run *dhetcd
-recover --without=*_ADDRESS_ _JOB_.
+After a reboot, an interrupted restore waits for all of its members, because an unreachable one may have
+finished the job. If a member is permanently lost, run *dhetcd recover --without=*_ADDRESS_ _JOB_.
 
 # SPLITS
 
-The members that a rescue or restore has left out can form the old cluster again. dhetcd stops them only if there is no sign that the old
-cluster is in use. These are the signs:
+Members that were excluded by a rescue or a restore can come back and form the old cluster again. If both
+clusters may be in use, the cluster is _split_, and each _side_ may contain writes that the other is missing.
 
-- It has an entry of its own.
-- One of its members has booted and had a quorum before the new cluster could tell it of the change.
-- One of its members has a quorum, and has answered clients for more than 30 seconds.
-- A majority of its members had run for 30 seconds before etcd made one of them exit; see below.
+dhetcd stops the old members automatically only if nothing indicates that the old cluster is in use. Any of
+the following counts as use:
 
-While one of those members runs but does not answer, dhetcd decides nothing, and asks again.
+- The old cluster has a history entry of its own.
+- One of its members booted and had a quorum before the new cluster could notify it.
+- One of its members has a quorum, and has been serving clients for more than 30 seconds.
+- A majority of its members had been running for 30 seconds when etcd made one of them exit, as described
+  below.
 
-After any sign, nothing is stopped. Both sides log *CLUSTER_SPLIT* and notify, and jobs that would span both are refused. *dhetcd doctor* shows
-each side's members, revision, keys and last entry. On either side, give one side up by naming any of its members:
+If an old member is running but does not respond, dhetcd postpones the decision and queries it again.
 
-	dhetcd abandon ADDRESS
+One case goes undetected. The old cluster was cut off during the rescue, kept running without a reboot or a
+job, and then lost its quorum or restarted just before the two sides reconnected. dhetcd stops that cluster,
+but keeps its data.
 
-That side's members are stopped and disabled, their data is moved aside, and their clients get the other side's endpoints. Writes are not
-merged. A host that may hold another member by now is left as it is, with a warning. An unreachable side stops when it returns and the other
-side has a quorum. But if a job has changed the abandoned side meanwhile, even its own *abandon*, the split is reported again.
+## Resolving a split
 
-A member whose machine is reverted to a state from before an addition may serve without the added members. That is a split too, even while
-their etcd is stopped. The reverted member keeps its older history, and they cannot be added again until one side is given up.
+In a split, dhetcd stops neither side. Both sides log *CLUSTER_SPLIT* and send a notification, and jobs that
+would involve both are refused. *dhetcd doctor* shows the members, revision, number of keys and last history
+entry of each side.
 
-A rescue without a backup keeps the cluster ID. So etcd tells old members that reach the rescued one that they were removed, and they exit,
-keeping their data. If you keep their side, *abandon* starts them again. If that fails, and the side neither has a quorum running nor responds, it
-restarts the running members too. This can hit healthy members if you have changed the member list by hand, and a firewall hides their client
-ports from the job's host.
+Decide which side to give up, and pass any of its members to *dhetcd abandon*. You can run the command on
+either side. The members of the abandoned side are stopped and disabled, their data is moved aside, and their
+clients receive the endpoints of the other side. *Writes are not merged.* A host that may by now hold a
+different member is left unchanged, with a warning.
 
-To continue with the old members while the rescued one is off, first run *dhetcd remove* for it on their side. After that, the rescued
-member may exit in the same way when it starts.
+If the abandoned side is unreachable, it stops once it is back and the other side has a quorum. However, if
+any job has changed it in the meantime, including an *abandon* of its own, the split is reported again.
 
-A restore or rescue gives no order if it was done by hand, or if its entry was lost. The doctor on an old member still finds both sides, by cluster
-IDs and member lists, and *abandon* works.
+## Splits after a rescue
 
-dhetcd misses a cluster in use if it was cut off during the rescue, ran on without a boot or a job, and lost its quorum or restarted just before
-the sides met. It is stopped, and its data is kept.
+A rescue that does not use a backup keeps the cluster ID. When old members contact the rescued one, etcd tells
+them that they were removed, and they exit with their data intact.
+
+If you keep the old side, *abandon* starts those members again. If that fails, and the side neither has enough
+running members for a quorum nor responds, *abandon* also restarts its running members. This can affect
+healthy members if you have changed the member list manually and a firewall hides their client ports from the
+job's host.
+
+To continue with the old members while the rescued one is off, first remove it with *dhetcd remove* on their
+side. The rescued member may then exit in the same way when it starts.
+
+## Other causes
+
+A member that is reverted to an image from before an addition may run without the added members. This counts
+as a split even while their etcd is stopped. The reverted member keeps its older history, and the other nodes
+cannot be added again until you abandon one side.
+
+There are no orders after a manual restore or rescue, or if the history entry was lost. On an old member, the
+doctor still detects both sides from their cluster IDs and member lists, and *abandon* works as usual.
 
 # CLONES
 
-A clone of the members' machines at other addresses is another cluster, even with the same keys and records. Neither changes the other, and
-the two are no split. To make one:
+A copy of the members' machines at different addresses is a separate cluster, even though it has the same keys
+and records. The clone and the original never change each other, and do not count as a split. To create a
+clone:
 
-. Take the images while no job runs. Boot them at their new addresses, with *dh-etcd.service* disabled. Remove inherited schedules, and check
+. Take the images while no job is running.
+. Boot them at their new addresses with *dh-etcd.service* disabled. Remove any inherited schedules, and check
   the recipients in _notify.conf_.
-. Run the vendor's generator with the new addresses, and unpack the server and client files on each machine. No client folder may still name
-  the original's members.
-. Move the old data directories aside, and start etcd. For the original's data, restore one of its exports.
+. Run _config_generator.sh_ with the new addresses, and unpack the server and client files on each machine.
+  Make sure that no client directory still lists the original members.
+. Move the old data directories aside, and start etcd.
+. If you need the original data, restore an exported backup.
 
-A clone's jobs are refused while its _config.yaml_, data or root client leads to the original. Afterwards its first job begins a new history.
+Jobs on the clone are refused as long as its _config.yaml_, its data or its root client refers to the original
+cluster. After that, the first job starts a new history.
 
 # FILES
 
 _/var/lib/dhetcd/history.jsonl_
-	A line with the format, which is 2, and a line for each entry. An entry's ID is its number and a checksum of the entry and its parent's ID.
-	A history that is damaged, has a later format or exceeds 24 MiB (over 20,000 entries) is reported, and never acted on. To fetch it again,
-	rename it to _history.jsonl.damaged_, and run *dhetcd recover --all* on a host with an ssh key. If no host has the history, its orders are lost.
+	The history. The first line gives the format version, which is 2, and each following line is an entry.
+	An entry ID consists of a sequence number and a checksum over the entry and its parent ID.
+
+	dhetcd reports, and never acts on, a history that is damaged, has a newer format, or exceeds 24 MiB
+	(more than 20,000 entries). To fetch a new copy, rename the file to _history.jsonl.damaged_, and run
+	*dhetcd recover --all* on a host that has an ssh key. If no host has a copy, pending orders are lost.
 
 _/var/lib/dhetcd/history.jsonl.ID_
-	An earlier history, such as that of an abandoned side or a clone.
+	An earlier history, such as that of an abandoned side, or one inherited by a clone.
 
 _/var/lib/dhetcd/history-state.json_
-	What only this host knows: whether it has to catch up, which hosts have answered, and which belong to the other side of a split. If this file is damaged,
-	rename only this file.
+	Local state: whether this host has to catch up, which hosts have responded, and which are on the other
+	side of a split. If this file is damaged, rename it and leave the history in place.
 
 _/var/lib/dhetcd/renewal.tgz_
-	The configuration package of a renewal's first phase.
+	The configuration package from the first phase of a certificate renewal.
 
 _/run/dhetcd/in-line_
-	While it exists, systemd skips *dhetcd-history.service*.
+	Indicates that there is nothing to exchange. While it exists, systemd skips *dhetcd-history.service*.
+
+# EXAMPLES
+
+List the changes to the cluster:
+
+```
+dhetcd history
+```
+
+Compare the two sides of a split, and preview giving up the side of 10.128.1.151:
+
+```
+dhetcd doctor
+dhetcd plan abandon 10.128.1.151
+```
+
+Give up that side. If there is no split, the same command stops the wait for a former member that will never
+come back:
+
+```
+dhetcd abandon 10.128.1.151
+```
 
 # SEE ALSO
 

@@ -2,102 +2,201 @@ dhetcd-monitor(8)
 
 # NAME
 
-dhetcd-monitor, dhetcd-doctor.timer, notify.conf - notifications and metrics of dhetcd
+dhetcd-monitor, dhetcd-doctor.timer, notify.conf - dhetcd notifications and metrics
+
+# SYNOPSIS
+
+_/etc/dhetcd/notify.conf_
+
+# DESCRIPTION
+
+dhetcd can notify you by mail or through a webhook when a job finishes, when one of its units fails, and when
+the hourly doctor finds a new problem. It also writes metrics for the Prometheus node exporter. Each host
+sends its own notifications.
+
+Notifications include the last output lines of a failed Deephaven script, which may contain secrets. Choose
+the recipients accordingly.
 
 # RECIPIENTS
 
-_/etc/dhetcd/notify.conf_ has the format of systemd's *EnvironmentFile=*. If a URL has a secret, let only root read the file.
-*dhetcd doctor --test-notification* sends a test message, and names lines without effect: of a repeated setting only the last counts.
+Recipients are set in _/etc/dhetcd/notify.conf_, which has the format of a systemd *EnvironmentFile=*. If a
+setting is repeated, only the last line takes effect. Make the file readable only by root if the webhook URL
+contains a secret.
 
 *MAIL_TO=*
-	Addresses for *sendmail*(8), separated by commas or spaces. A name before an address in angle brackets is ignored. A job's mail has
-	*dhetcd show --brief*, the warnings of a success, and *dhetcd cluster*; its subject is the host and the job's headline. That begins with the
-	worst fact about Deephaven or etcd, which is never cut.
+	The mail addresses to pass to *sendmail*(8), separated by commas or spaces. A display name before an
+	address in angle brackets is ignored.
+
+	The mail for a job contains the output of *dhetcd show --brief* and *dhetcd cluster*, and the warnings
+	of a successful job. The subject gives the host and the result. If Deephaven or etcd has a problem,
+	the most serious one comes before the result, and is never truncated.
 
 *WEBHOOK=*
-	One URL to which *curl*(1) posts JSON. Its *text* is for people. A job is sent as *dhetcd show* prints it. Any other
-	message has *host* and *event*, such as "test", "unit-failed", "member-stopped", "host-returned", or "findings" with the arrays *appeared* and *gone*.
+	One URL to which *curl*(1) posts a JSON object. The field *text* always contains a human-readable
+	message. For a job, the object is that of *dhetcd show*; see *dhetcd-json*(5).
+
+	Other notifications have the fields *host* and *event*. Events include "test", "unit-failed",
+	"member-stopped", "host-returned" and "findings". A "findings" event also has the arrays *appeared*
+	and *gone*.
 
 *NOTIFY_ON=*
-	"all", the default, or "problems". The latter omits findings that have gone, and unscheduled jobs that have succeeded without a
-	warning or a task left to do. Any other value counts as "all", and fails the test message.
-
-Mail and webhook include the last lines of a failed vendor's script, which may hold secrets.
+	Either "all", which is the default, or "problems". With "problems", resolved findings are not
+	reported. Neither are successful jobs, unless they were scheduled, logged a warning, or left a task to
+	do. Any other value is treated as "all", and makes the test notification fail.
 
 # UNITS
 
 *dhetcd-notify@.service*
-	Reports a job of this host that has ended or is stuck, but not each failed retry. A unit of that name in
-	_/etc/systemd/system_ replaces it; _/usr/share/dhetcd/notify_ has one to start from. The instance is the job's ID.
+	Sends the notification when a job on this host finishes or becomes stuck. Failed retries of a stuck
+	job are not reported again. The instance name is the job ID. To use your own notifier, install a unit
+	with this name in _/etc/systemd/system_. There is a template in _/usr/share/dhetcd/notify_.
 
 *dhetcd-failed@.service*
-	Reports that the unit of a backup, an addition or the doctor has failed without a job, as with an invalid _dhetcd.conf_ or a full disk.
+	Sends a notification if the unit for a backup, an addition or the doctor fails without creating a job.
+	Typical causes are an invalid _dhetcd.conf_ or a full disk.
 
 *dhetcd-schedules.service*
-	Finds missed dates; see *dhetcd-add@.service*(8). It need not be enabled.
+	Detects scheduled runs that did not start. You do not need to enable it. See SCHEDULES in
+	*dhetcd-add@.service*(8).
 
-*dhetcd-doctor.timer*, *dhetcd-doctor.service*
-	Run *dhetcd-doctor*(1) every hour. One message names the errors and warnings that have appeared or gone since the last
-	message. An unreachable host's findings do not count as gone. While a job runs, all findings except a split wait for the next
-	run. A doctor that cannot run is reported as _doctor-failed_. Each host with the timer sends its own messages.
+*dhetcd-doctor.timer*
+	Starts *dhetcd-doctor.service* every hour. *dhetcd setup --nights* enables it on all hosts.
 
-*dhetcd-outbox.timer*, *dhetcd-outbox.service*
-	A message waits in _/var/lib/dhetcd/outbox_, or on a full disk in _/run/dhetcd/outbox_, until sendmail has accepted it or the
-	webhook has answered with a status of 2xx. A failed delivery is the finding _notification-failed_, and is tried again every
-	5 minutes for 7 days, whatever Retry-After says. Mail and webhook do not wait for each other. The timer need not be enabled.
-	dhetcd does not see a bounce.
+*dhetcd-doctor.service*
+	Runs *dhetcd-doctor*(1), and sends one notification with the errors and warnings that have appeared or
+	been resolved since the previous one. The findings of an unreachable host do not count as resolved.
+	While a job is running, all findings except a split are postponed to the next run. If the doctor
+	cannot run, this is reported as _doctor-failed_.
 
-The two units that run sendmail have no sandbox, and leave its children running.
+*dhetcd-outbox.service*
+	Delivers queued notifications. A notification stays in _/var/lib/dhetcd/outbox_ until sendmail accepts
+	it or the webhook returns a 2xx status. If the disk is full, _/run/dhetcd/outbox_ is used instead.
+	Mail and webhook are delivered independently. The doctor reports a failed delivery as
+	_notification-failed_, but cannot detect a bounced mail.
+
+*dhetcd-outbox.timer*
+	Retries failed deliveries every 5 minutes for 7 days, ignoring any Retry-After header. You do not need
+	to enable it.
+
+The two units that run sendmail are not sandboxed, and leave its child processes running.
 
 # METRICS
 
-dhetcd writes these gauges into *TextfileDirectory=* of *dhetcd.conf*(5), and omits those that are unknown.
-Alert rules are in _/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
+dhetcd writes three files to the directory set by *TextfileDirectory=* in *dhetcd.conf*(5). All metrics are
+gauges, and a metric is omitted if its value is unknown. Alerting rules are provided in
+_/usr/share/dhetcd/prometheus/dhetcd.rules.yml_.
 
-## dhetcd-doctor.prom, by each run of dhetcd-doctor.service
+## dhetcd-doctor.prom
 
-*dhetcd_last_doctor_timestamp_seconds*, *dhetcd_last_doctor_success*
-	When the doctor ran, and whether it could examine the installation.
+This file is written by each run of *dhetcd-doctor.service*.
 
-*dhetcd_findings{severity}*, *dhetcd_notifications_undelivered*
-	The number of errors, warnings and notes; of this host's undelivered messages.
+*dhetcd_last_doctor_timestamp_seconds*
+	When the doctor last ran.
 
-*dhetcd_members*, *dhetcd_voters*, *dhetcd_working_voters*, *dhetcd_quorum*, *dhetcd_fault_tolerance*
-	As *dhetcd cluster* shows them.
+*dhetcd_last_doctor_success*
+	1 if the doctor was able to examine the installation, otherwise 0.
 
-*dhetcd_database_size_bytes{member}*, *dhetcd_database_quota_bytes{member}*
-	The size of a member's database, and the size at which it refuses writes.
+*dhetcd_findings{severity}*
+	The number of errors, warnings and notes.
+
+*dhetcd_notifications_undelivered*
+	The number of undelivered notifications on this host.
+
+*dhetcd_members*
+	The number of members, including learners.
+
+*dhetcd_voters*
+	The number of voting members.
+
+*dhetcd_working_voters*
+	The number of voters that respond and have a leader.
+
+*dhetcd_quorum*
+	The number of voters needed for a quorum.
+
+*dhetcd_fault_tolerance*
+	How many more voters can fail without losing the quorum.
+
+*dhetcd_database_size_bytes{member}*
+	The database size of a member.
+
+*dhetcd_database_quota_bytes{member}*
+	The database size at which the member starts rejecting writes.
 
 *dhetcd_certificate_expiry_timestamp_seconds{host,certificate}*
-	When each certificate that the doctor checks expires.
+	The expiry time of each certificate that the doctor checks.
 
-## dhetcd-backup.prom, after each backup
+## dhetcd-backup.prom
 
-*dhetcd_last_backup_success*, *dhetcd_last_backup_attempt_timestamp_seconds*
-	The result of this host's last attempt, even one that had no job, and when it ended.
+This file is written after each backup attempt on this host, even if no job was created.
 
-## dhetcd.prom, whenever the state of a job changes
+*dhetcd_last_backup_success*
+	1 if the last attempt succeeded, otherwise 0.
+
+*dhetcd_last_backup_attempt_timestamp_seconds*
+	When the last attempt finished.
+
+## dhetcd.prom
+
+This file is written whenever the state of a job changes.
 
 *dhetcd_jobs{state}*
-	This host's jobs, by state.
+	The number of jobs on this host in each state.
 
 *dhetcd_last_backup_timestamp_seconds*
-	When the last successful *dhetcd backup* on this host ended; 0 if there is none.
+	When the last successful *dhetcd backup* on this host finished, or 0 if there has been none.
 
-*dhetcd_last_good_backup_timestamp_seconds*, *dhetcd_last_verified_backup_timestamp_seconds*
-	The time of the newest backup on this host, by any job, that has not failed a verification; and of the newest that has
-	passed one. Data that a restore has replaced counts as neither, and a nightly backup that has lost half of the keys is not good.
+*dhetcd_last_good_backup_timestamp_seconds*
+	The time of the newest backup on this host that has not failed verification, whichever job made it.
+	Data replaced by a restore does not count, and neither does a nightly backup that has lost half of the
+	keys.
 
-*dhetcd_last_job_id_info{job_id,kind,state}*, *dhetcd_last_job_info{job,kind,state}*, *dhetcd_last_job_success*
-	The job that ended last, and whether it succeeded (1) or not (0). Prefer the first metric, because Prometheus renames the label _job_
-	to _exported\_job_.
+*dhetcd_last_verified_backup_timestamp_seconds*
+	The time of the newest backup on this host that has passed verification. Data replaced by a restore
+	does not count.
 
-*dhetcd_last_job_end_timestamp_seconds*, *dhetcd_last_job_duration_seconds*
-	When that job ended, and how long after its request.
+*dhetcd_last_job_id_info{job_id,kind,state}*
+	The labels identify the job that finished last.
+
+*dhetcd_last_job_info{job,kind,state}*
+	Like *dhetcd_last_job_id_info*. Prefer that metric, because Prometheus renames the label _job_ to
+	_exported\_job_.
+
+*dhetcd_last_job_success*
+	1 if the last job succeeded, otherwise 0.
+
+*dhetcd_last_job_end_timestamp_seconds*
+	When the last job finished.
+
+*dhetcd_last_job_duration_seconds*
+	The time from the request of the last job until it finished.
 
 *dhetcd_last_job_steps{result}*
-	The number of the last job's steps that were done, undone, or whose undo failed (_undo-failed_).
+	How many steps of the last job were completed (_done_), were rolled back (_undone_), or could not be
+	rolled back (_undo-failed_).
+
+# EXAMPLES
+
+This _notify.conf_ reports problems by mail and to a webhook:
+
+```
+MAIL_TO=ops@example.com
+WEBHOOK=https://alerts.example.com/dhetcd
+NOTIFY_ON=problems
+```
+
+As root, send a test notification. This also reports any lines in the file that have no effect:
+
+```
+dhetcd doctor --test-notification
+```
+
+Run the doctor every hour on this host:
+
+```
+systemctl enable --now dhetcd-doctor.timer
+```
 
 # SEE ALSO
 
-*dhetcd-backup*(1), *dhetcd-doctor*(1), *dhetcdd*(8)
+*dhetcd-backup*(1), *dhetcd-doctor*(1), *dhetcd-setup*(1), *dhetcdd*(8)

@@ -2,286 +2,429 @@ dhetcd-steps(7)
 
 # NAME
 
-dhetcd-steps - the steps of dhetcd's jobs
+dhetcd-steps - what each step of a dhetcd job does
 
 # DESCRIPTION
 
-*dhetcd add* runs THE STEPS in order. The quotations are from the vendor's procedure "Add etcd nodes".
+A job is a sequence of named steps. The names appear in *dhetcd plan*, in *dhetcd show* and in the journal.
+Until a job reaches its _point of no return_, a failure rolls it back. After that point, a failed step is
+retried instead.
 
-*An existing member keeps its config.yaml, its certificates and its keys*. Before the promotion it at most learns to trust a new CA, so clients
-that know only the old CA can use it throughout.
+This page describes the steps of an addition, then those of the other jobs, and finally the rules for outages,
+settings, certificates and clients. For restores, rescues and backups,
+see *dhetcd-restore*(1), *dhetcd-rescue*(1) and *dhetcd-backup*(1).
 
-## The vendor's scripts
+During an addition, existing members keep their own _config.yaml_, certificates and keys. The only change they
+may need before the promotion is to trust an additional CA. Clients that know only the old CA can therefore
+use them throughout.
 
-The generator and the packager work on copies of _/etc/etcd/dh_ and _/etc/sysconfig/deephaven/etcd_. The job checks their output, and then
-replaces each changed file with one rename. Any mixture of old and new files works, so a member may restart at any moment. Whatever the generator
-installs on its own host is discarded.
+## The Deephaven scripts
 
-A script can also write _/var/log/deephaven_, the logs of *sudo*(8), _/run/lock_ and a private _/tmp_. It sees the folders of _/var/lib/etcd_
-without their content. Any other write fails, and the job names the *WritePaths=* of *dhetcd.conf*(5) that allows it. Its output goes to the
-journal, and after a failure its last lines go into the job's summary.
+dhetcd runs the scripts that come with Deephaven. The _generator_, _config_generator.sh_, creates the
+_configuration package_, _dh_etcd_config.tgz_. The _packager_, _config_packager.sh_, unpacks it.
+
+Both run on copies of _/etc/etcd/dh_ and _/etc/sysconfig/deephaven/etcd_. The job checks the result, and then
+replaces each changed file with an atomic rename. Any combination of old and new files works, so it is safe
+for a member to restart at any time. Files that the generator installs on its own host are discarded.
+
+A script can also write to _/var/log/deephaven_, the *sudo*(8) logs, _/run/lock_ and a private _/tmp_. It sees
+the directories in _/var/lib/etcd_, but not their contents. Any other write fails, and the job reports
+the *WritePaths=* setting that would allow it; see *dhetcd.conf*(5).
+
+Script output goes to the journal. If a script fails, its last lines are included in the job summary.
 
 ## Rollback
 
-A failure before the last promotion rolls the job back, without restarting any member. First the new nodes leave the member list, newest first and
-while they are alive; a leader among them transfers its leadership. Then all hosts return to their first snapshot: each file, the data directory,
-and whether *dh-etcd* is running and enabled. A new node's data is moved aside, below _/var/lib/etcd/dh_. A file that somebody else has changed
-keeps that change, and is reported.
+If an addition fails before the last promotion, it is rolled back without restarting any member:
 
-*dhetcd rollback* undoes a finished addition in the same way. It first runs the checks on the files as it would leave them, and again before it
-unlocks the hosts. A new finding then fails the job.
+. The new nodes are removed from the member list, newest first, while they are still running. If one of them
+  is the leader, it first transfers the leadership.
+. Every host is restored to its first snapshot. This covers the configuration files, the data directory, and
+  whether *dh-etcd* is running and enabled. The data of a new node is moved aside under _/var/lib/etcd/dh_.
 
-## etcd's account
+If someone else has changed a file during the job, the file keeps that change, and the job reports it.
 
-etcd's account is the *User=* of _dh-etcd.service_, with the unit's groups. If there is no unit yet, or the unit starts a wrapper as root, the account
-is the owner of config.yaml; if that owner is root or DH_ADMIN_USER, it is the user _etcd_. If the vendor's script installs a unit with another user,
-that user gets the data directory, and a failed script is run once more.
+*dhetcd rollback* undoes a completed addition in the same way. It first runs the checks against the files as
+they would be after the rollback. It runs them again before it unlocks the hosts, and a new finding at that
+point fails the job.
+
+## The etcd user
+
+The _etcd user_ is the *User=* of _dh-etcd.service_, with the groups of that unit. If the unit does not exist
+yet, or starts a wrapper as root, it is the owner of _config.yaml_. If that owner is root or DH_ADMIN_USER, it
+is the user named "etcd".
+
+If the Deephaven script installs a unit with a different user, dhetcd gives the data directory to that user.
+If the script has failed, it is then run once more.
 
 # THE STEPS
 
+*dhetcd add* runs these steps in order. The steps from *add-learner* to *promote* are repeated for each node,
+as *add-learner-2* and so on. If one node fails, all new nodes are removed. Where a step corresponds to a
+command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
+
 *preflight*
-	Runs the checks of *dhetcd-doctor*(1). Clients and peers that already fail are a warning, and become the baseline. These refuse the job:
+	Runs the checks described in *dhetcd-doctor*(1). Clients and peer connections that are already broken
+	cause a warning, and later checks use this result as their baseline. The job is refused if:
 
-	- a member that is unhealthy, has different data, or lacks a single peer URL with an address
-	- an alarm, a learner, a database near its quota, a second cluster, or mixed minor versions
-	- a new node that is unreachable, lacks dhetcd or the vendor's scripts, or has etcd data
-	- a new node without etcd or its account (_etcd-missing_); with *WritePaths=* there it is a warning, since a script may install them
-	- a masked *dh-etcd*, a wrong clock, too little disk space, files that cannot be replaced, or HTTPS_PROXY between members
+	- a member is unhealthy, has different data, or does not have exactly one peer URL with an address
+	- the cluster has an alarm, a learner, a database close to its quota, or mixed minor versions
+	- a second cluster responds
+	- a new node is unreachable, is missing dhetcd or the Deephaven scripts, has etcd data, or has
+	  _etcd.service_ enabled
+	- a new node is missing etcd or the etcd user (_etcd-missing_). This is only a warning if the node has
+	  *WritePaths=* set, because a script might then install them.
+	- a host has a masked *dh-etcd*, a wrong clock, too little disk space, or files that cannot be
+	  replaced
+	- traffic between members would go through HTTPS_PROXY
 
-	Full-sized packets must pass port 2380 in both directions between new nodes and all others, and port 2379 from the job's host. On a new node
-	a temporary listener answers for up to 7 seconds. For a closed port, the refusal has the command of that host's firewalld or ufw.
+	The network is tested with full-sized packets. Port 2380 must be open in both directions between each
+	new node and every other host, and port 2379 must be reachable from the job's host. For this test, a
+	temporary listener runs on each new node for up to 7 seconds. If a port is blocked, the error includes
+	the firewalld or ufw command that opens it.
 
-	New nodes and members time 5 to 15 syncs of a nameless file in etcd's data directory, or in its nearest parent that exists. The warning
-	_disk-slow_ reports a node whose median is above 30 ms, and above three times that of the members. Such a node refuses the job if its median
-	is also above _heartbeat-interval_, and that of the members is not.
+	Each host measures its disk by syncing an unnamed file 5 to 15 times, in the etcd data directory or
+	its nearest existing parent. A new node gets the warning _disk-slow_ if its median exceeds both 30 ms
+	and three times the median of the members. The job is refused if that median also exceeds
+	_heartbeat-interval_, unless the members' median does too.
 
-	A new node with an enabled _etcd.service_ refuses the job. The warning _next-boot_ reports a member whose *dh-etcd* is not enabled, data on a
-	tmpfs or on a file system that nothing mounts at boot, and a disabled _dhetcd-recover.service_. Temporary firewall rules and addresses are not
-	detected.
+	The warning _next-boot_ reports problems that would appear after a reboot: a disabled *dh-etcd* on a
+	member, a disabled _dhetcd-recover.service_, or data on a tmpfs or on a file system that is not
+	mounted at boot. Temporary firewall rules and addresses are not detected.
 
 *lock*
-	Locks every host for this job, and takes its first snapshot.
+	Locks every host against other jobs, and takes the first snapshot of its configuration.
 
-*backup*: "an etcd backup is strongly recommended"
-	Saves a backup, which is kept even after a rollback. It leaves this host's etcd enough disk space. A failed connection is retried for 15 seconds.
+*backup*
+	Backs up the etcd data, as the Deephaven procedure recommends. The backup is kept even after a
+	rollback. The step leaves enough free disk space for the local etcd, and retries a failed connection
+	for 15 seconds.
 
-*generate*: "config_generator.sh --self-signed --servers …", "replace the newly generated passwords in the archive with the previously existing ones"
-	Runs on the job's host, once for all nodes, with the present configuration ID. Members keep their node numbers, and new nodes get free ones.
-	The configuration package gets the present passwords, and trusts the present members; see TRUST. The step fails if a new certificate is
-	invalid for the clients' _authority_, or if a member's _allowed-cn_ would refuse it.
+*generate*
+	Runs "config_generator.sh --self-signed --servers ..." on the job's host, once for all nodes, with the
+	current configuration ID. Members keep their node numbers, and new nodes get unused ones. The
+	generated passwords in the package are replaced with the current ones, and the package is made to
+	trust the current members; see TRUST.
+
+	The step fails if a new certificate is not valid for the _authority_ that the clients use, or if a
+	member's _allowed-cn_ would reject it.
 
 *add-early*
-	Adds the first learner before the members restart, because etcd adds no member for 5 seconds after a restart. This happens only with a new CA
-	and at least three members, and not in *dhetcd replace*. If a rollback has no quorum to remove the learner, it puts the members back first.
+	Adds the first learner before the members are restarted. This saves time, because etcd rejects new
+	members for 5 seconds after a restart. The step runs only if there is a new CA and the cluster has at
+	least three members, and never in *dhetcd replace*. If a rollback has no quorum to remove this
+	learner, it restores the members first.
 
 *trust-new-ca*
-	Needed only if a member would refuse the new node or its clients. Each member then also trusts the new CA, or self-signed certificate, and
-	restarts. The members restart one at a time; the leader comes last, after transferring its leadership. This step does the work of
-	*unpack* first, so that a packager that fails costs no restart.
+	Adds the new CA, or self-signed certificate, to those that each member trusts, and restarts the
+	member. The step is skipped if the members would already accept the new nodes and their clients.
+	Members restart one at a time. The leader goes last, after transferring its leadership. The work of
+	*unpack* is done first, so that a packager failure is detected before any restart.
 
-	A restarted etcd waits up to two election timeouts for a leader, even if it is the only member. With *EarlyElection=yes* and etcd 3.5 or later,
-	_dhetcd-etcd-election.service_ ends that member's wait: it sends _MsgTimeoutNow_ to the peer port, with the member's own certificate. That is
-	etcd's protocol between members, not its public API. If it fails, the usual timeout applies.
+	After a restart, etcd waits up to two election timeouts for a leader, even if it is the only member.
+	With *EarlyElection=yes* and etcd 3.5 or later, _dhetcd-etcd-election.service_ shortens this wait for
+	a single member. It sends _MsgTimeoutNow_ to the peer port, using the member's own certificate. This
+	message is part of etcd's internal peer protocol, not its public API. If it fails, the normal timeout
+	applies.
 
-*unpack*: "scp", "config_packager.sh etcd unpackage-server N", "unpackage-client"
-	Sends the configuration package to every host, and unpacks it on the new nodes. There _initial-cluster_ lists the members and the new nodes up
-	to this one, with the state _existing_; see also SETTINGS. On the members, *finish* is tried on copies.
+*unpack*
+	Copies the configuration package to every host. On the new nodes, it runs "config_packager.sh etcd
+	unpackage-server N" and "unpackage-client". Each new node gets the cluster state _existing_, and an
+	_initial-cluster_ that lists the members and the new nodes up to itself. It also inherits the members'
+	settings; see SETTINGS. On the members, the changes of *finish* are tested on copies.
 
-*add-learner*: "etcdctl.sh member add etcd-N --peer-urls=… --learner"
-	If etcd's answer is lost, the member list shows what happened.
+*add-learner*
+	Adds the node as a learner, which is a member without a vote. This corresponds to "etcdctl.sh member
+	add --learner". If the response is lost, the job reads the member list to find out whether the request
+	took effect.
 
-*start*: "enable_dh_etcd_systemd.sh" on the new node
-	This script runs on the host itself, and can write only unit files and _/etc/etcd/dh_. A rollback puts back the units with "etcd" in their name,
-	and removes the new ones. It keeps a copy of each file that it displaces; see *WritePaths=* in *dhetcd.conf*(5).
+*start*
+	Runs _enable_dh_etcd_systemd.sh_ on the new node. This script works on the real files, but can write
+	only unit files and _/etc/etcd/dh_. A rollback restores the units that have "etcd" in their name, and
+	removes new ones. It keeps a copy of each file that it displaces; see *WritePaths=* in
+	*dhetcd.conf*(5).
 
-	As long as data arrives, the job waits up to *SyncTimeoutSec=*, even if the script has given up, and suspends the unit's *TimeoutStartSec=*. A
-	learner that receives a raft snapshot often waits 7 seconds more, so the job restarts it once, unless the transfer took more than 3.5 seconds or
-	a running unit would stop with *dh-etcd*.
+	As long as the node is receiving data, the job waits for up to *SyncTimeoutSec=*, even if the script
+	has stopped waiting. The unit's *TimeoutStartSec=* is suspended during that time.
 
-*sync*: "Once the new node's RAFT INDEX is within one step"
-	Waits until the learner has caught up, and confirms that with a request through the leader's log.
+	After receiving a raft snapshot, a learner often pauses for another 7 seconds. The job avoids this
+	delay by restarting it once. It does not do so if the transfer took more than 3.5 seconds, or if
+	stopping *dh-etcd* would stop another running unit.
 
-	A new member of etcd 3.4.21 or 3.5.5 can drop the writes of every user but root until its restart, so the job restarts it. If its revision then
-	differs from the leader's, it has dropped a write already, and the job is rolled back. etcd 3.4.20 is refused, because a restart does not help.
+*sync*
+	Waits until the raft index of the learner has caught up with the leader, and confirms this with a
+	request that passes through the leader's log.
 
-*promote*: "etcdctl.sh member promote ID"
-	First comes the gate. Every host tries its client folders as *finish* will leave them, and every pair of future voters tries its peer ports.
-	The new node must have the members' settings and minor version. A new finding that lasts 10 seconds rolls the job back, and so does a check that
-	cannot be made.
+	In etcd 3.4.21 and 3.5.5, a new member can drop writes by users other than root until it is restarted,
+	so the job restarts it. If its revision then differs from the leader's, a write has already been
+	dropped, and the job is rolled back. etcd 3.4.20 is refused, because a restart does not help there.
 
-	Slow WAL syncs in the learner's own metrics are only a warning, by the limits of _disk-slow_.
+*promote*
+	Makes the learner a voter, like "etcdctl.sh member promote". The last promotion is
+	*the point of no return*. A rollback removes the learner immediately, so that a pending promotion
+	cannot take effect later.
 
-	If another node follows, and this promotion makes the number of voters even, the job spends etcd's 5 seconds here, before the node votes.
+	The promotion is preceded by a set of checks called the _gate_. Every host tests its client
+	directories as they will be after *finish*, and every pair of future voters tests its peer connection.
+	The new node must have the same settings and minor version as the members. The job is rolled back if a
+	new finding persists for 10 seconds, or if a check cannot be run. Slow WAL syncs in the learner's
+	metrics cause only a warning, with the thresholds of _disk-slow_.
 
-	The last promotion is *the point of no return*. A rollback removes the learner at once, so that a pending promotion cannot take effect later.
+	etcd requires a wait of 5 seconds before the next node can be added. If this promotion makes the
+	number of voters even, and another node follows, the job waits before promoting. This shortens the
+	time with an even number of voters.
 
-*finish*: "change initial-cluster-state back to new"
-	Every member's _initial-cluster_ lists all members, with the state _new_. Every host gets the new configuration package, and its clients get
-	the new endpoints and CA; see CLIENTS. A running etcd reads none of this.
+*finish*
+	On every member, sets _initial-cluster_ to the full member list, and _initial-cluster-state_ back to
+	_new_. Every host receives the new configuration package, and its clients receive the new endpoints
+	and CA; see CLIENTS. A running etcd does not read any of these files.
 
-*restart*: "systemctl restart dh-etcd"
-	Only with *--restart=always*, because etcd does not need it.
+*restart*
+	Restarts *dh-etcd* on each member, as the Deephaven procedure does. etcd does not need this, so the
+	step runs only with *--restart=always*.
 
-*verify*: "Checking the status of the cluster"
-	Checks the member list, health, alarms, and a key from before the job, and then runs all checks with the real files. If clients or peers are
-	newly broken, or the voters' data differs, for 15 seconds, the job has failed.
+*verify*
+	Checks the member list, health and alarms, and reads a key that existed before the job. It then runs
+	all checks against the real files. The job fails if a client or peer that used to work is broken for
+	15 seconds, or if the data on the voters differs for that long.
 
 *unlock*
-	A host that was left out and has returned gets the *finish* that it missed. The job records the changed files, and unlocks every host.
-
-The steps from *add-learner* to *promote* repeat for each node, as *add-learner-2* and so on. If one node fails, all are removed.
+	Records the changed files and unlocks every host. If a host was skipped and is reachable again, it
+	first receives the changes of *finish*.
 
 # REHEARSING
 
-*dhetcd rehearse* runs *preflight*, *lock*, *generate* and *unpack*, and continues after a problem where that is safe. It does not replace the new
-nodes' client folders. Then come:
+*dhetcd rehearse* runs *preflight*, *lock*, *generate* and *unpack*, but does not replace the client
+directories on the new nodes. Where it is safe, the rehearsal continues after a problem, so that it can report
+several at once. It then runs these steps:
 
 *scratch*
-	The new nodes get a config.yaml that lists only them, with a random token and an empty data folder. This scratch cluster has no passwords, so
-	no real client may reach it. It therefore uses port 12379, or else 22379 or 32379, if a client folder has an endpoint that is no member's, a node has
-	been a member before, or _cluster.cnf_ has hosts outside the job. Port 2379 is then tried without TLS. If a firewall blocks the other port, the
-	affected checks are listed as not tried.
+	Configures the new nodes as a temporary cluster of their own, with a random token and empty data
+	directories.
+
+	This scratch cluster has no passwords, so real clients must not reach it. That could happen if a
+	client directory has an endpoint that is not a member, if a node used to be a member, or if
+	_cluster.cnf_ lists hosts outside the job. In those cases, the scratch cluster uses client port 12379,
+	with 22379 and 32379 as fallbacks, and port 2379 is tested without TLS. If a firewall blocks the
+	alternative port, the affected checks are reported as not tested.
 
 *start*
-	The vendor's script starts etcd on all new nodes at once.
+	Runs the Deephaven script that starts etcd, on all new nodes at once.
 
 *gate*
-	The checks before a promotion, with the files that the addition would leave. Passwords are tried at the members.
+	Runs the checks that precede a promotion, against the files that the addition would produce. Passwords
+	are tested against the real members.
 
 *roll-back*
-	The ordinary rollback, which also deletes the scratch data. It also follows a crash.
+	Performs a normal rollback, and deletes the scratch data. This also happens after a crash.
 
-The time for the data is estimated by sending from the leader's host to each new node, for at most a second and 16 MiB.
+To estimate how long the data transfer will take, the rehearsal sends data from the leader's host to each new
+node, for at most one second and 16 MiB.
 
-No script runs on a new node that lacks Deephaven, etcd or its account; the rehearsal is then _partial_. Without *--installer-dir=* it also ends
-as refused, as the addition would. If no new node is ready, *scratch* and *start* are skipped, and the packager runs on copies on the job's host,
-or else on another member's, with that member's number. There it reaches neither systemd, monit, the network, another process nor etcd's data, so
-a packager that needs one of them fails. All that it writes is discarded, also in *WritePaths=*; only sudo keeps its logs. This guards against
-accidents, not against malice.
+## Partial rehearsals
+
+No script runs on a new node that is missing Deephaven, etcd or the etcd user. The rehearsal is then
+_partial_. Without *--installer-dir=*, it is also reported as refused, because the real addition would be.
+
+If none of the new nodes is ready, *scratch* and *start* are skipped. The packager then runs on copies on the
+job's host, or on another member, with that member's node number. It has no access to systemd, monit, the
+network, other processes or the etcd data, so a packager that needs any of these fails. Everything that it
+writes is discarded, even under *WritePaths=*, except for the sudo logs. This isolation protects against
+accidents, not against a malicious script.
 
 # THE INSTALLER
 
+*dhetcd grow* runs the first four of these steps before the addition, and the last one after it. See INSTALLER
+RUNS in *dhetcd-install*(1).
+
 *examine*
-	The first step of *dhetcd grow*: all checks that need no installer.
+	Runs all checks that are possible before the installer has run.
 
 *first-backup*
-	Saves etcd's data from before the installer, under an ID of its own.
+	Backs up the etcd data before the installer runs. This backup has its own ID.
 
-*prepare-installer*: "java -jar ./Installer-VERSION.jar"
-	Edits _cluster.cnf_ and runs the jar, if the next step is skipped.
+*prepare-installer*
+	Adds the nodes to _cluster.cnf_, and runs "java -jar ./Installer-VERSION.jar". If the first installer
+	run is needed, *install* does this instead.
 
-*install*: "./master_install.sh"
-	The first run, and the only step of *dhetcd install*.
+*install*
+	Runs _master_install.sh_ for the first time, if necessary. This is also the only step of
+	*dhetcd install*.
 
-*install-again*: "re-run the installer to complete the install"
-	The last step of *dhetcd grow*. It is skipped if the first run was complete.
-
-See *dhetcd-install*(1) for when the first run is skipped.
+*install-again*
+	Runs the installer to complete the installation. The step is skipped if the first run already
+	completed it.
 
 # REMOVING A MEMBER
 
-*dhetcd remove* checks that the other members are a healthy quorum (*remove-probe*), locks every host that answers (*remove-lock*), and saves a
-*backup*. *remove-member* is the point of no return; a leader first transfers its leadership. *remove-stop* stops and disables the member's etcd, and
-moves its data aside, if its host answers. *finish*, *remove-verify* and *unlock* follow.
+*dhetcd remove* runs these steps:
+
+. *remove-probe* checks that the other members form a healthy quorum.
+. *remove-lock* locks every reachable host.
+. *backup* saves the etcd data.
+. *remove-member* removes the member from etcd. A leader first transfers its leadership. This is the point of
+  no return.
+. *remove-stop* stops and disables etcd on the removed member and moves its data aside, if the host is
+  reachable.
+. *finish* updates the member lists and client endpoints.
+. *remove-verify* checks the remaining cluster.
+. *unlock* unlocks the hosts.
+
+A removal or replacement warns about each schedule stored on the departing host (_schedule-leaves_), and each
+timer for the departing member (_timer-left_).
 
 # REPLACING A MEMBER
 
-*dhetcd replace* has the steps of an addition, with *unpack* before *trust-new-ca*. *remove-member* and *remove-stop* remove a living member after
-*promote*. *remove-dead* removes a dead member before *add-learner*; if that member is running again, the job is rolled back instead.
+*dhetcd replace* runs the steps of an addition, with *unpack* before *trust-new-ca*. When the old member is
+removed depends on its state:
 
-With four members and a new CA, *remove-dead-early* removes the dead member before *trust-new-ca*, since each restart would otherwise stop all
-writes.
+- A running member is removed after *promote*, by *remove-member* and *remove-stop*.
+- A dead member is removed before *add-learner*, by *remove-dead*. If it is running again by then, the job is
+  rolled back instead.
+- With four members and a new CA, a dead member is removed before *trust-new-ca*, by *remove-dead-early*.
+  Otherwise each restart would pause all writes.
 
-In a removal and a replacement, the warning _schedule-leaves_ names each schedule on the host that leaves, and _timer-left_ each timer for that member.
-
-A member whose certificate has expired counts as dead, since no new node could connect to it. If it is the leader, stop it first.
-
-# TRIALS
-
-Before a restore, rescue or renewal depends on a member's etcd, it starts that etcd as a cluster of its own, in a private network with the host's
-addresses. The trial has the program, account and _Environment=_ of *dh-etcd.service*, the member's _config.yaml_ and certificates, and a copy of
-the future data. In a renewal, a working member gets empty data instead.
-
-The root client logs in, reads a key and, except in a renewal, writes one. Unless *--force* is given, the client folders must work as before, and
-the peer port must accept the member's own certificate. A failure ends the job before its point of no return; the whole log is in the journal of
-_dhetcd-trial-\*_. Defragmentations and renewals also try the start alone, before they stop a member.
-
-A trial does not cover the network, _listen-client-http-urls_, a wrapper around etcd, or the unit's other settings. If a member still fails after the point of no return,
-it is retried for _BudgetSec=_. With a quorum the job then leaves that member out, and ends as failed. A rollback does the same with an
-unreachable host.
+A member with an expired certificate counts as dead, because a new node could not connect to it. If that
+member is the leader, stop it first.
 
 # DEFRAGMENTING
 
-*dhetcd defrag* chooses the members (*defrag-probe*), locks their hosts, checks that each has *etcdutl* and can start etcd (*defrag-check*), and
-saves a *backup*. With *--compact*, *compact* discards old revisions.
+*dhetcd defrag* proceeds as follows:
 
-Then *defrag* takes one member at a time, the leader last. As etcd's user, the host defragments a copy of the stopped member's database, compares
-the hashes, and renames the copy into place. If there is no room for two copies, the first is a hard link. Online defragmentation is not used,
-because it can corrupt data before etcd 3.4.38 and 3.5.23. *disarm* clears the alarm NOSPACE, and *verify* follows.
+. *defrag-probe* selects the members to defragment, and the job locks their hosts.
+. *defrag-check* checks that each host has *etcdutl* and can start etcd.
+. *backup* saves the etcd data.
+. *compact* discards old revisions, if you passed *--compact*.
+. *defrag* stops one member at a time, with the leader last. Running as the etcd user, it defragments a copy
+  of the database, compares the hashes, and renames the copy into place. If there is not enough space for two
+  copies, the first is a hard link.
+. *disarm* clears the NOSPACE alarm.
+. *verify* checks the cluster.
 
-After a failure or crash, every member is started again, with its old database or the defragmented one. The job is rolled back, or has failed if it
-has already compacted.
+dhetcd does not use online defragmentation, because it can corrupt data before etcd 3.4.38 and 3.5.23.
+
+After a failure or a crash, every member is started again, with either its old database or the defragmented
+one. The job is reported as rolled back, or as failed if it has already compacted the data. A takeover always
+rolls back.
 
 # RENEWING CERTIFICATES
 
-*dhetcd renew* checks the members (*renew-probe*), locks their hosts, and runs *generate*. In *renew-prepare* each host unpacks the configuration
-package on copies, and unsuitable certificates refuse the job. After a *backup* comes the first phase, *renew-trust*.
+The first phase of *dhetcd renew* establishes trust in the new certificates:
 
-In the second phase, *renew-members* replaces one member's certificates and keys at a time, and every host then tries its clients and peers. For a
-moment the certificate's file is a link to the key's, so that one rename changes both. *renew-clients* does the same for client certificates.
-*renew-try* is the trial. *renew-gate* checks once more, and is the point of no return. *renew-finish* and *renew-retire* drop the old CA.
+. *renew-probe* checks the members, and the job locks their hosts.
+. *generate* creates the new certificates.
+. *renew-prepare* unpacks the configuration package on copies on each host. The job is refused if the
+  certificates are unsuitable.
+. *backup* saves the etcd data.
+. *renew-trust* makes the members and clients trust the new certificates.
 
-A member cannot rejoin alone if its certificate or CA has expired, or expires within 15 minutes. Nor can the job watch it if the root client's
-certificate has expired. In those cases only the trial tests the clients, and *renew-restart* restarts all members together after the point of no return.
-If etcd returns no member list, all hosts must agree on _initial-cluster_.
+The second phase puts them into use:
 
-A takeover completes a renewal if the history has the decision of *renew-gate*. It rolls back any other renewal, and any defragmentation.
+. *renew-members* replaces the certificates and keys of one member at a time, and every host then tests its
+  clients and peers. The certificate file is briefly a link to the key file, so that one rename replaces both.
+. *renew-clients* does the same for client certificates.
+. *renew-try* tests that each member can start; see TRIALS.
+. *renew-gate* runs the checks again. This is the point of no return.
+. *renew-finish* and *renew-retire* remove the old CA.
+
+A member cannot rejoin on its own if its certificate or CA has expired, or expires within 15 minutes.
+Likewise, the job cannot monitor the members if the certificate of the root client has expired. In these
+cases, the clients are tested only in the trial, and *renew-restart* restarts all members together after the
+point of no return. If etcd cannot provide a member list, _initial-cluster_ must be the same on all hosts.
+
+A takeover completes a renewal if the history shows that it passed *renew-gate*, and otherwise rolls it back.
 
 # OTHER JOBS
 
-*dhetcd prune-data* lists the folders (*prune-probe*), and locks the hosts. *prune-decide* is the point of no return, and *prune* deletes them.
+*dhetcd prune-data* proceeds as follows:
 
-*dhetcd abandon* finds the two sides (*abandon-probe*). *abandon-decide* records the decision in the history, and *abandon-stop* waits until the
-abandoned side has stopped.
+. *prune-probe* lists the directories to delete, and the job locks the hosts.
+. *prune-decide* is the point of no return.
+. *prune* deletes the directories.
+
+*dhetcd abandon* proceeds as follows:
+
+. *abandon-probe* identifies the two sides of the split.
+. *abandon-decide* records the decision in the history.
+. *abandon-stop* waits until the abandoned side has stopped.
+
+# TRIALS
+
+Before a restore, a rescue or a renewal relies on a member, it tests that the member's etcd can start. This
+_trial_ runs etcd as a single-member cluster, in a private network that has the addresses of the host. It uses
+the binary, user and *Environment=* of *dh-etcd.service*, the member's _config.yaml_ and certificates, and a
+copy of the data that the member will have. In a renewal, a working member is tested with empty data instead.
+
+The root client logs in and reads a key. Except in a renewal, it also writes one. Unless you pass *--force*,
+the client directories must work as they did before, and the peer port must accept the member's own
+certificate. A failed trial stops the job before its point of no return. The full log is in the journal of
+_dhetcd-trial-\*_.
+
+Defragmentations and renewals also run a shorter trial, which tests only the start, before they stop a member.
+
+A trial does not cover the real network, _listen-client-http-urls_, a wrapper around etcd, or the other
+settings of the unit. If a member fails after the point of no return, the job retries for *BudgetSec=*. If the
+cluster has a quorum, the job then continues without that member, and is reported as failed. A rollback treats
+an unreachable host in the same way.
 
 # OUTAGES
 
-The cluster takes no writes while a voter restarts that the quorum needs. *dhetcd plan* predicts that, and the job counts the living voters again
-before each restart, and records any outage. If a restart would cost the quorum only because another voter has stopped answering, the job waits 15
-seconds for that voter, and then fails the step without restarting.
+Writes pause while a voter that is needed for the quorum restarts. This is always the case in a cluster with
+one or two voters. *dhetcd plan* predicts such pauses. The job counts the responding voters again before each
+restart, and records any pause. If a restart would lose the quorum only because another voter has stopped
+responding, the job waits 15 seconds for that voter, and then fails the step without restarting.
 
-The predicted pause is an upper bound for a host that is not overloaded. For each restart it counts 2 seconds, two election timeouts, and a second
-for each 10 MiB of the database. It also counts etcd's wait for open watches; see *dhetcdd*(8). A Java client may take some
-seconds longer to reconnect.
+The predicted pause is an upper bound, provided that the host is not overloaded. For each restart, it is the
+sum of:
 
-A restart can cost a client its lease, and a dispatcher of Deephaven then ends all its workers. The plan and the job say which client is at risk:
-in a pause every one, and otherwise one that knows no other member. From 3.4.42, 3.5.28 and 3.6.9 on, etcd also refuses to renew a lease with a
-token that the member has forgotten, and jetcd logs in again only after another kind of call. So a client that only renews its lease can lose it
-in any restart or removal; whether a dispatcher makes other calls is not documented. A Java client that reconnects also loses a watch whose last
-event etcd has compacted.
+- 2 seconds
+- two election timeouts
+- one second per 10 MiB of database
+- the time that etcd waits for open watches; see STOPPING A MEMBER in *dhetcdd*(8)
+
+A Java client may need a few more seconds to reconnect.
+
+## Leases and watches
+
+A client can lose its lease during a restart. A Deephaven dispatcher that loses its lease terminates all of
+its workers. During a write pause, every client is at risk. Otherwise, only clients that know no other member
+are. *dhetcd plan* reports which case applies.
+
+Starting with 3.4.42, 3.5.28 and 3.6.9, etcd also refuses to renew a lease with an authentication token that
+the member no longer knows. jetcd logs in again only after a different kind of request. With these versions, a
+client that does nothing but renew its lease can lose it in any restart or removal. It is not documented
+whether a dispatcher makes other requests.
+
+A Java client that reconnects also loses any watch whose last event has been compacted.
 
 # THE INSTALLED ETCD
 
-A package update replaces etcd's program while the old one runs. A job that may restart a member is refused if that would start another minor
-version, because no rollback undoes an upgrade of the data. A stopped member is compared with one that runs; if none runs, the installed version
-is started.
+A package update can replace the etcd binary while the old version is still running. A job that may restart a
+member is refused if the restart would switch to a different minor version, because an upgrade of the data
+cannot be rolled back. For a stopped member, the binary is compared with a running member. If no member is
+running, the installed version is started.
 
-The binary is the first absolute word of *ExecStart=* that is an executable file named _etcd_, also inside the argument of *bash -c*. If there is
-none, as with a start script, dhetcd tries _/usr/local/bin/etcd_, or _/usr/bin/etcd_ if that does not exist. It accepts this guess only if the
-binary has the minor version of the running member. Otherwise the job warns that the version is unknown, and no new node counts as ready.
+To find the binary, dhetcd takes the first absolute path in *ExecStart=* that is an executable file named
+_etcd_. It also looks inside the argument of *bash -c*. If there is no such path, for example because the unit
+runs a start script, it tries _/usr/local/bin/etcd_, or _/usr/bin/etcd_ if the former does not exist. It
+accepts this guess only if the binary has the same minor version as the running member. Otherwise the job
+warns that the version is unknown, and no new node counts as ready.
 
-A job does not start an etcd of unknown version after the Deephaven installer has stopped it. An addition with the installer is therefore refused
-if the version is unknown, and monit either has a service with "etcd" in its name or cannot be queried. To fix that, name the binary in
-*ExecStart=*, or link it as _/usr/local/bin/etcd_.
+If the Deephaven installer stops an etcd of unknown version, the job will not start it again. An addition with
+the installer is therefore refused if the version is unknown and monit might supervise etcd. dhetcd assumes
+that it might if a monit service has "etcd" in its name, or if monit cannot be queried. To fix this, put the
+path of the binary in *ExecStart=*, or link it as _/usr/local/bin/etcd_.
 
 # THE DH-ETCD UNIT
 
-After starting etcd, a job waits until etcd is ready, which means that it has its data and has reached a quorum. With *Type=notify*, systemd reports
-that. With any other type, the host waits until etcd accepts a connection at one of its _listen-client-urls_. etcd may log these probes as rejected
-connections with the error "EOF". If etcd exits before it is ready, the start has failed, whatever *Restart=* says, and the job quotes etcd's errors
-from the journal. Errors that etcd writes only to a log file are not quoted.
+After starting etcd, a job waits until etcd is ready, which means that it has its data and has reached a
+quorum. With *Type=notify*, systemd reports this. With any other type, dhetcd waits until etcd accepts a
+connection at one of its _listen-client-urls_. etcd may log these probes as rejected connections with the
+error "EOF". Until etcd is ready, dhetcd reports the unit as _activating_, even if systemd shows
+a *Type=simple* unit as _active_.
 
-dhetcd calls the unit _activating_ while etcd waits for its first quorum, even if systemd shows a *Type=simple* unit as _active_.
+If etcd exits before it is ready, the start has failed, regardless of *Restart=*. The job then quotes the
+errors that etcd wrote to the journal. Errors that go only to a log file are not quoted.
 
 A job that may restart a member is refused if the member's unit has one of these settings:
 
@@ -291,56 +434,103 @@ A job that may restart a member is refused if the member's unit has one of these
 
 # A SEPARATE HTTP PORT
 
-With _listen-client-http-urls_, the client port serves only gRPC and has no _/metrics_. All jobs work with this setting, with these differences:
+If _listen-client-http-urls_ is set, the client port serves only gRPC, and _/metrics_ is not available there.
+All jobs support this setting, with these differences:
 
 - The quota is read from _config.yaml_ instead of from the running member.
-- There is no warning about a learner's slow WAL syncs. Preflight still measures the node's disk.
-- Connections between members are judged only by dhetcd's own tests of the peer ports, which *dhetcd cluster* does not run.
-- Without a quorum, recent etcd releases report their version only in the metrics. A job reads them at the HTTP URL if that uses TLS and is
-  reachable. Otherwise it warns that the installed version was not compared with the running one.
+- There is no warning about slow WAL syncs on a learner. Preflight still measures the disk of the node.
+- Connections between members are checked only by dhetcd's own peer port tests, which *dhetcd cluster* does
+  not run.
+- Without a quorum, recent etcd releases report their version only in the metrics. A job reads them from the
+  HTTP URL if it is reachable and uses TLS. Otherwise the job warns that it could not compare the installed
+  version with the running one.
 
 # SETTINGS
 
-A new node gets every key of the members' _config.yaml_, and loses the generated keys that the members lack. If the members differ, the majority
-decides. These keys are a member's own, and stay as generated: _name_, _data-dir_, _wal-dir_, _force-new-cluster_, all that end in _-urls_ or
-_-instance-id_ or begin with _initial-cluster_ or _discovery_, and the paths of its certificates, keys and trusted CAs.
+A new node inherits the settings in the members' _config.yaml_. Generated settings that the members do not
+have are removed. If the members disagree, the value of the majority is used.
 
-A _listen-\*-urls_ key is copied too if all members agree on it, and it names only their own address, loopback or all interfaces. If another
-process on a new node listens at such an address and port, preflight refuses the job (_port-in-use_).
+These settings are specific to each member, and keep their generated values:
 
-In _log-outputs_, a member's name, address and host name become the new node's. The directory must exist there when etcd starts: preflight warns
-about that, and a rehearsal on ready nodes tests it.
+- _name_, _data-dir_, _wal-dir_ and _force-new-cluster_
+- keys that end in _-urls_ or _-instance-id_
+- keys that start with _initial-cluster_ or _discovery_
+- the paths of certificates, keys and trusted CAs
 
-Files that the settings name are copied: the keys of _auth-token: jwt_, and the value of each key that ends in _-file_, up to 8 files and 640 KiB.
-A file keeps its path if that is unused and below _/etc/etcd/dh/latest_, or if the node has the same file there, outside _/etc/etcd/dh_. Otherwise the
-copy is _/etc/etcd/dh/latest/shared.KEY_. A copy belongs to etcd's account and has mode 0600; messages show only 12 digits of its SHA-256. A file that
-etcd's account cannot read is refused.
+As an exception, a _listen-\*-urls_ setting is copied if all members agree on it, and it contains only their
+own address, the loopback address or the wildcard address. If another process on a new node is already
+listening on such an address and port, preflight refuses the job (_port-in-use_).
+
+In _log-outputs_, the member's name, address and host name are replaced with those of the new node. The log
+directory must exist on the node before etcd starts. Preflight warns about this, and a rehearsal on ready
+nodes tests it.
+
+## Files that settings refer to
+
+The keys of _auth-token: jwt_ are copied to the new node, and so is the file of each setting that ends in
+_-file_. The limit is 8 files and 640 KiB. The job is refused if the etcd user cannot read one of them.
+
+A file keeps its path if that path is under _/etc/etcd/dh/latest_ and not in use. It also keeps a path outside
+_/etc/etcd/dh_ if the node already has an identical file there. Otherwise it is stored as
+_/etc/etcd/dh/latest/shared.KEY_. Copies belong to the etcd user and have mode 0600. Messages show only 12
+digits of a file's SHA-256 hash.
 
 # TRUST
 
-Peers trust the _trusted-ca-file_ of _peer-transport-security_, or everybody with _auto-tls_. Clients trust their _cacert_. dhetcd keeps the
-two apart, and needs no setting for one CA, two CAs, an intermediate CA, self-signed certificates, or one certificate for all.
+Peer trust and client trust are handled separately. Peers trust the _trusted-ca-file_ in
+_peer-transport-security_, or anyone if _auto-tls_ is set. Clients trust their own _cacert_ file. Without
+further configuration, dhetcd supports a single CA, two CAs, an intermediate CA, self-signed certificates, and
+one certificate shared by all members.
 
-dhetcd takes trust only from a member's own files and from *CAFile=*, never from a client folder, which belongs to another account. If
-_config.yaml_ is unreadable, those files are the certificates of root or of etcd's account below _/etc/etcd/dh/latest_. A new node's
-clients get a CA from those sources. If there is none, they get the member's certificate itself, and the job warns that their _cacert_ has to follow
-its renewal. A configuration package is refused if it has a CA that no member trusts and that was in another account's file before the job.
+dhetcd trusts only certificates from a member's own files and from *CAFile=*. It never trusts one from a
+client directory, because those directories belong to other users. If _config.yaml_ is unreadable, it uses the
+certificates under _/etc/etcd/dh/latest_ that belong to root or the etcd user. A configuration package is
+rejected if it contains a CA that no member trusts and that was in another user's file before the job.
 
-dhetcd marks each certificate that it adds to a file with a comment. *finish* drops such a certificate once it verifies no member; a running etcd
-trusts it until its next restart. Nothing is dropped while a member's host is unreachable, nor from a file that verifies client certificates.
+The clients on a new node receive a CA from the same sources. If none is found, they receive the member's
+certificate itself. The job then warns that their _cacert_ must be updated whenever that certificate is
+renewed.
+
+When dhetcd adds a certificate to a file, it marks it with a comment. The *finish* step removes marked
+certificates that no longer verify any member, although a running etcd keeps trusting them until it restarts.
+Nothing is removed while the host of a member is unreachable, or from a file that is used to verify client
+certificates.
 
 # CLIENTS
 
-A client's _endpoints_ is edited, never replaced: new nodes are appended with the file's own separator, and a leaving member is removed, by address
-or name. A folder that lists no member, and whose _cacert_ verifies none, is left alone. A new node that already had clients keeps their _endpoints_
-and _cacert_; missing members are added, and _https://ADDRESS:2379_ of other hosts is removed.
+The _endpoints_ file of a client is edited, never regenerated. New nodes are appended using the separator that
+the file already uses. A departing member is removed whether it is listed by address or by name. A client
+directory is left alone if it lists no member and its _cacert_ verifies none.
 
-A link stays a link, and its target is edited. Root's links may point anywhere except into _/usr_, the system's certificates and the member's files.
-Another account's links may point only to its own files below _/etc/sysconfig/deephaven/etcd_. Any other link refuses the job, except a _cacert_ that
-points to a file of root or of the member: then the job is rolled back if that file would have to change.
+If a new node already has clients, they keep their _endpoints_ and _cacert_ files. Missing members are added,
+and entries of the form _https://ADDRESS:2379_ for other hosts are removed.
 
-After a change of members, the configuration package on each host of the job matches the members.
+Symbolic links are preserved, and their targets are edited. The allowed targets depend on who owns the link:
+
+- A link owned by root may point anywhere except into _/usr_, the system certificates or the member's own
+  files.
+- A link owned by another user may point only to that user's files under _/etc/sysconfig/deephaven/etcd_.
+
+Any other link causes the job to be refused, with one exception. A _cacert_ may point to a file that belongs
+to root or to the member, but the job is rolled back if that file would have to change.
+
+After a membership change, the configuration package on every host of the job matches the new member list.
+
+# EXAMPLES
+
+List the steps that an addition would run on this cluster:
+
+```
+dhetcd plan 10.128.1.150 10.128.1.151
+```
+
+Show the log of one step of a job:
+
+```
+journalctl DHETCD_JOB=60a00d4f DHETCD_STEP=generate
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-backup*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1), *dhetcd-history*(7), *dhetcdd*(8)
+*dhetcd*(1), *dhetcd-install*(1), *dhetcd-backup*(1), *dhetcd-restore*(1), *dhetcd-rescue*(1),
+*dhetcd-history*(7), *dhetcdd*(8)

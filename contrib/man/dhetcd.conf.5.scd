@@ -2,186 +2,303 @@ dhetcd.conf(5)
 
 # NAME
 
-dhetcd.conf, dhetcd.conf.d - the configuration of dhetcd
+dhetcd.conf, dhetcd.conf.d - dhetcd configuration files
 
 # SYNOPSIS
 
-/etc/dhetcd/dhetcd.conf
+_/etc/dhetcd/dhetcd.conf_
 
-/etc/dhetcd/dhetcd.conf.d/\*.conf
+_/etc/dhetcd/dhetcd.conf.d/\*.conf_
 
 # DESCRIPTION
 
-The main file is read first, then the drop-ins (at most 256) in the order of their names. A later setting replaces an earlier one, and an empty
-value resets a name or path to its default. Names of sections and settings are not case-sensitive. *HostName=*, *HostPort=*, *Environment=*
-and *Answer=* are lists: each line adds to the list, and an empty value clears it. A comment begins with _#_ or _;_, at the start of a line or
-after a space or tab. A line has at most 198 characters; a backslash at its end continues it. Booleans and times are written as for systemd
-(_yes_, _90_, _5min_). Times run from 1 to 31622400 seconds unless stated otherwise.
+These files configure dhetcd on one host. All settings are optional. The main file is read first, followed by
+up to 256 drop-in files in order of their names. If a setting appears more than once, the last value is used.
+Note that *dhetcd-setup*(1) writes drop-ins, which override the main file.
 
-A job keeps the settings that its host had when it was requested; each host reads its own *DataDirectory=* and [SCRIPTS].
-An invalid value refuses the job. *dhetcd config* shows the effective values, and reports unknown settings and repeated lines that drop a value.
+A job uses the settings that were in effect on the job's host when it was requested. The exceptions
+are *DataDirectory=* and the [scripts] section, which each host reads from its own files. A job is refused if
+a value is invalid.
+
+Run *dhetcd config* to see the effective values. It also reports unknown settings, and values that are lost
+because a line is repeated. Notifications are configured in a separate file; see *dhetcd-monitor*(8).
+
+# SYNTAX
+
+- A file consists of section headers in square brackets and lines of the form _Name_=_value_. Section and
+  setting names are not case-sensitive.
+- A comment starts with "#" or ";", at the start of a line or after a space or tab.
+- A line can have up to 198 characters. A trailing backslash continues it on the next line.
+- Booleans and time spans are written as for systemd, for example _yes_, _90_ or _5min_. Unless stated
+  otherwise, a time span must be between 1 and 31622400 seconds.
+- An empty value resets a name or a path to its default.
+- *HostName=*, *HostPort=*, *Environment=* and *Answer=* are lists. Each line adds to the list, and an empty
+  value clears it.
 
 # [SSH]
 
-ssh never asks on a terminal, and refuses unknown host keys. Root's
-own ssh configuration also applies (_ProxyJump_, _HostName_, keys), except for the user and the port. Output of the remote
-login shell before the connection is established is ignored.
+This section controls how jobs log in to other hosts. ssh never prompts, and rejects unknown host keys.
+Anything that the remote login shell prints before the connection is established is ignored.
+
+Jobs do not use your own ssh configuration, so a jump host configured there does not help them. Normally, the
+hosts must reach each other's sshd directly. Jobs do read root's ssh configuration, except for the user and
+the port. If you need _ProxyJump_, _HostName_ or other keys, you must configure them for root on each host
+yourself.
 
 *User=*
-	The user on the other hosts. It must be root, or in the group *dhetcd-ssh* there, as the account *dhetcd-ssh* is. Default: root.
+	The user to log in as. It must be root, or be in the group *dhetcd-ssh* on the remote host, like the
+	user *dhetcd-ssh* that the package creates. Default: root.
 
 *IdentityFile=*
-	The private key; not Ed25519 if any host is in FIPS mode. Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, else _id_ecdsa_ or _id_rsa_ there,
-	else ssh's own.
+	The private key to log in with. Do not use an Ed25519 key if any host is in FIPS mode.
+	Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, then _id_ecdsa_ or _id_rsa_ in the same directory,
+	and otherwise the default keys of ssh.
 
 *KnownHostsFile=*
-	The host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
+	The file of trusted host keys. It is used in addition to _/etc/ssh/ssh_known_hosts_.
+	Default: _/etc/dhetcd/known_hosts_.
 
 *HostName=*
-	A node's etcd address, a space, and the name or address at which ssh reaches that host: "HostName=10.128.1.150 dh2-mgmt". One line for each host; all hosts can have the same lines. The host key is
-	looked up under that name, and *dhetcd trust* stores it there. On the command line, a name of the ssh address stands for the
-	etcd address. Default: none.
+	Use a different name or address for ssh than for etcd. The value is the etcd address of a node, a
+	space, and the ssh name or address. Use one line per host. All hosts can share the same lines.
+	Default: none.
 
-*Port=*, *HostPort=*
-	The port of sshd, and that of one host: "HostPort=10.128.1.150 2222". *dhetcd setup* writes the latter. Default: 22.
+	The host key is looked up under the ssh name, and *dhetcd trust* stores it under that name. On the
+	command line, a name for the ssh address can be used in place of the etcd address.
+
+*Port=*
+	The sshd port on the other hosts. Default: 22.
+
+*HostPort=*
+	The sshd port of one host, which overrides *Port=*. The value is the etcd address, a space, and the
+	port. *dhetcd setup* writes this setting. Default: none.
 
 *ConnectTimeoutSec=*
-	1 to 3600. Default: 10.
+	How long to wait for an ssh connection, from 1 to 3600 seconds. Default: 10.
 
 # [ETCD]
 
-*CAFile=*, *CertFile=*, *KeyFile=*
-	The CAs of the members' client port, and the certificate and key to log in with. Without *CAFile=*, dhetcd trusts the
-	certificates in the members' own files, and fetches them from their hosts. Set it if ssh does not reach those hosts, or to
-	give the clients of new nodes a CA that no member has in its files; see TRUST in *dhetcd-steps*(7). By default, the
-	certificate and key are found in the root client's folder by their content.
+*CAFile=*
+	The CA certificates used to verify the client port of the members. By default, dhetcd fetches the
+	certificates from each member's own files. Set this if those hosts cannot be reached over ssh, or if
+	the clients on new nodes need a CA that is not in any member's files. See TRUST in *dhetcd-steps*(7).
+
+*CertFile=*
+	The client certificate that dhetcd presents to etcd. By default, dhetcd looks for a file that contains
+	one in the root client directory.
+
+*KeyFile=*
+	The private key for the client certificate. By default, dhetcd looks for a file that contains one in
+	the root client directory.
 
 *DataDirectory=*
-	A directory that may hold etcd's data, besides _/var/lib/etcd_. etcd's account can edit config.yaml, so dhetcd moves a
-	*data-dir*, or changes its owner, only below these two. dhetcdd also needs the directory in _ReadWritePaths=_, in a drop-in.
-	A symbolic link below _/var/lib/etcd_ that is owned by root works as well. Default: none.
+	An additional directory that may contain etcd data. Because the etcd user can edit _config.yaml_,
+	dhetcd moves a _data-dir_ or changes its owner only if it is under _/var/lib/etcd_ or under this
+	directory. Default: none.
+
+	You must also add the directory to *ReadWritePaths=* in a drop-in for _dhetcdd.service_. A symbolic
+	link under _/var/lib/etcd_ that is owned by root can be used instead of this setting.
 
 # [JOB]
 
 *Restart=*
-	_needed_ or _always_: as *--restart=* of *dhetcd*(1). Default: needed.
+	Whether an addition restarts the members only when necessary (_needed_) or in every case (_always_).
+	The option *--restart=* overrides this. Default: needed.
 
 *SyncMargin=*
-	How many log entries a new node may be behind the leader to be promoted; 0 to 1000000000. Default: 1000.
+	How many log entries a learner may be behind the leader and still be promoted, from 0 to 1000000000.
+	Default: 1000.
 
 *SyncTimeoutSec=*
-	How long a new node may take to receive its data and catch up, and how long a backup may take. Default: 1800.
+	How long a new node may take to receive its data and catch up. This also limits the duration of a
+	backup. Default: 1800.
 
 *StepTimeoutSec=*
-	How long any other step may take on a host, and a starting node may receive no data. Default: 120.
+	How long any other step may take on one host. This also limits how long a starting node may go without
+	receiving data. Default: 120.
 
 *WaitTimeoutSec=*
 	How long a job may wait in the queue. Default: 86400.
 
-*MoveDataAside=*, *RequireOdd=*
-	As *--move-data-aside* and *--require-odd* of *dhetcd*(1). Default: no.
+*MoveDataAside=*
+	If enabled, existing etcd data on a new node is moved aside instead of causing a refusal, as with
+	*--move-data-aside*. Default: no.
+
+*RequireOdd=*
+	If enabled, an addition that would leave an even number of members is refused, as with
+	*--require-odd*. Default: no.
 
 *EarlyElection=*
-	Shortens the outage of a single member's restart by 1 to 2 seconds, without etcd's public API; see *trust-new-ca* in *dhetcd-steps*(7).
-	Default: no.
+	If enabled, the only member of a cluster is told to elect itself as soon as it has restarted. This
+	shortens the write pause by 1 to 2 seconds, but relies on an internal etcd protocol. See
+	*trust-new-ca* in *dhetcd-steps*(7). Default: no.
 
-*KeepJobs=*, *KeepDays=*
-	The record of a finished job is removed when *KeepJobs=* newer jobs (1 to 10000) have ended in the same state, or when it
-	ended more than *KeepDays=* days (1 to 36500) before the two newest jobs. Refused or canceled jobs therefore never displace a
-	successful one that could still be rolled back. Stuck jobs are kept. Defaults: 20 and 90.
+*KeepJobs=*
+	How many finished jobs to keep in each state, from 1 to 10000. Because states are counted separately,
+	refused or canceled jobs never displace a successful job that you might still want to roll back. Stuck
+	jobs are always kept. Default: 20.
 
-	A notification needs the record, so *KeepJobs=1* may lose the first of two quick refusals.
+	A notification needs the job record. With a value of 1, the first of two refusals in quick succession
+	may therefore go unreported.
 
-	A host applies its own values to its records and snapshots of other hosts' jobs.
+*KeepDays=*
+	A job record is also deleted if the job finished more than this many days before the two newest jobs.
+	The range is 1 to 36500. Default: 90.
+
+	Each host applies its own *KeepJobs=* and *KeepDays=* to the records and snapshots that it holds for
+	jobs of other hosts.
 
 *KeepBackups=*
-	How many manual backups and exports are kept, and for how many days nightly backups; 1 to 10000. See *dhetcd-backup*(1).
-	Default: 7.
+	How many manual backups and exports to keep, and for how many days to keep nightly backups. The range
+	is 1 to 10000. See REASONS AND RETENTION in *dhetcd-backup*(1). Default: 7.
 
 # [BACKUP]
 
 *Directory=*
-	An existing directory for the backups, which only root can write. The backups of expired jobs are removed at the next backup;
-	another installation's stay. By default backups are in _/var/lib/dhetcd_.
+	Where to store backups, instead of _/var/lib/dhetcd_. The directory must exist, and must be writable
+	only by root. Backups of expired jobs are deleted from it during the next backup. Backups of other
+	installations are left alone. Default: none.
 
 *Copies=*
-	How many other members get a copy of a nightly backup, at most; 0 to 16. Default: 2.
+	The maximum number of other members that receive a copy of each nightly backup, from 0 to 16.
+	Default: 2.
 
 *KeepWeeks=*
-	For how many weeks this host keeps the week's last nightly backup; 0 to 1000. Default: 4.
+	For how many weeks this host keeps the last nightly backup of each week, from 0 to 1000. Default: 4.
 
 # [RECOVER]
 
 *BudgetSec=*
-	How long a rollback, or a step after the point of no return, is retried before the job is stuck; and how long a learner may
-	fail to answer before its job is rolled back. 1 to 86400. Default: 300.
+	How long to retry a rollback, or a step after the point of no return, before the job becomes stuck.
+	This also limits how long a learner may be unresponsive before its job is rolled back. The range is 1
+	to 86400 seconds. Default: 300.
 
 *RetryBudgetSec=*
-	How long a stuck job is retried each time *dhetcd-recover.timer* elapses; 1 to 86400. At least one attempt is made.
-	Default: 30.
+	How long to retry a stuck job each time *dhetcd-recover.timer* fires, from 1 to 86400 seconds. At
+	least one attempt is always made. Default: 30.
 
 # [SCRIPTS]
 
+The Deephaven scripts run in a sandbox, as described in *dhetcd-steps*(7). Use this section if the scripts at
+your site need more than the sandbox provides.
+
 *WritePaths=*
-	More files and directories that the vendor's scripts may change, separated by spaces. A rollback puts them back. For a file, or a path
-	that does not exist yet, the parent directory is writable, but only the path itself is put back. Default: none.
+	A space-separated list of additional files and directories that the scripts may change. A rollback
+	restores them. For a file, or a path that does not exist yet, the whole parent directory becomes
+	writable, but only the listed path is restored. Default: none.
 
-	The generator and the packager write to copies of these directories, which are discarded if the script fails. The script that enables etcd writes
-	in place, and so does any script to a single file or a new directory. These paths are compared just before and after the script's run. A rollback
-	undoes every difference, even another program's, and keeps each file that it removes or replaces in _/var/lib/dhetcd/displaced/JOB_. Later
-	changes stay.
+	The generator and the packager write to copies of the listed directories, and the copies are discarded
+	if the script fails. Single files and new directories are written in place, and so is everything that
+	_enable_dh_etcd_systemd.sh_ writes.
 
-	If the script was interrupted, the second comparison takes place at the retry or the rollback. A file that was written after the host's
-	next boot stays.
+	Paths written in place are compared just before and just after the script runs. A rollback undoes
+	every difference, even one caused by another program, but not changes made later. The files that it
+	removes or replaces are saved in _/var/lib/dhetcd/displaced/JOB_. If the script was interrupted, the
+	second comparison happens during the retry or rollback, and files written after the next boot are
+	kept.
 
-	The logs of *sudo*(8) need no setting, and are never rolled back: _/var/log/sudo-io_, and the _logfile_ and _iolog_dir_ in _/etc/sudoers_
-	and the files that it includes.
+	You do not need to list the *sudo*(8) logs. They are always writable, and are never rolled back. This
+	covers _/var/log/sudo-io_, and any _logfile_ or _iolog_dir_ set in _/etc/sudoers_ or the files that it
+	includes.
 
 *CopyPaths=*
-	More directories of which the scripts get copies to write to, separated by spaces. Each must exist. What a script writes there is
-	discarded. Default: none.
+	A space-separated list of additional directories of which the scripts get writable copies. Each
+	directory must exist. Anything written to the copies is discarded. Default: none.
 
 *WritableByOthers=*
-	Whether the vendor's scripts may be owned by, or writable by, users other than root. Whoever can write _install_, _bin_ or _lib_ below
-	_/usr/illumon/latest_ can become root, so _no_ refuses such a host. Set _yes_ if, for example, DH_ADMIN_USER owns them and may run them with
-	*sudo* anyway. Default: no.
+	Whether to accept scripts that are owned or writable by a user other than root. Such a host is
+	normally refused, because anyone who can write to _install_, _bin_ or _lib_ under
+	_/usr/illumon/latest_ could become root. Enable this if, for example, DH_ADMIN_USER owns the scripts
+	and can already run them with sudo. Default: no.
 
 *LoginEnvironment=*
-	Whether the scripts get the variables of root's login on their host: those of _/etc/environment_, and those
-	that root's login shell exports. That shell runs interactively in the script's sandbox; if it fails or takes 5
-	seconds, it runs again non-interactively. _pam_env.conf_ is not read, *TMPDIR* is not passed on, and no variable is logged. The installer gets
-	the login of its own account. Default: yes.
+	Whether the scripts get root's login environment on their host. It consists of _/etc/environment_ and
+	the variables that root's login shell exports. The installer gets the login environment of its own
+	user. Default: yes.
 
-	Unless *WritableByOthers=* is set, the login is skipped if another account can change _/etc/environment_, _/etc/profile.d_ or the shell's startup
-	files; the files that those read are not checked. A folder that the login adds to *PATH* is dropped if another account can write it. The
-	script's output says so.
+	To collect the variables, dhetcd runs the shell interactively inside the sandbox. If that fails or
+	takes 5 seconds, it tries again non-interactively. _pam_env.conf_ is not read, *TMPDIR* is not passed
+	on, and variables are never logged.
+
+	Unless *WritableByOthers=* is enabled, the login is skipped if another user can modify
+	_/etc/environment_, _/etc/profile.d_ or the shell's startup files. Files that these read in turn are
+	not checked. A directory that the login adds to *PATH* is dropped if another user can write to it.
+	Both cases are noted in the script output.
 
 *Environment=*
-	More variables for the scripts and the installer, as _NAME_=_VALUE_, separated by spaces, with quotes around a value that has
-	spaces. $_NAME_ and ${_NAME_} stand for the value so far, and $$ for a dollar sign: "Environment=PATH=/opt/jdk/bin:$PATH".
-	Every account can read this file. Default: none.
+	Additional variables for the scripts and the installer, as a space-separated list of _NAME_=_VALUE_.
+	Quote values that contain spaces. $_NAME_ and ${_NAME_} expand to the current value of a variable, and
+	$$ is a literal dollar sign. Do not put secrets here, because every user can read this file.
+	Default: none.
 
 *Answer=*
-	A part of a script's question, " => ", and the line that is typed in reply: "Answer=Overwrite the package? => y". An empty
-	answer is the Enter key. For a secret, "file:_PATH_" stands for the first line of a file that only root can change; give it mode 0600. Answers are
-	not logged. A question without an answer reads the end of the input, and is shown with the script's output. A script that
-	keeps asking is stopped. The installer gets the same answers, but only files that its folder's owner can read. Default: none.
+	An answer to a prompt from a script or the installer, in the form "_PROMPT_ => _ANSWER_". _PROMPT_ is
+	any part of the prompt text. An empty _ANSWER_ just presses Enter. Answers are not logged.
+	Default: none.
+
+	For a secret, use "file:_PATH_" as the answer, which sends the first line of that file. Only root may
+	be able to modify the file, and it should have mode 0600. The installer can use such an answer only if
+	the owner of the installer directory can read the file.
+
+	A prompt that has no answer receives end-of-file, and is shown in the script output. A script that
+	keeps prompting is terminated.
 
 # [INSTALL]
 
 *Directory=*
-	The folder of the vendor's installer on this host. With it *dhetcd-add@.service*(8) runs the installer, and *grow* and *install* need no
-	*--installer-dir=*. No other verb, bus call or stored schedule uses it. Default: none.
+	The directory of the Deephaven installer on this host. Default: none.
+
+	If this is set, *dhetcd-add@.service*(8) runs the installer, which may stop Deephaven. So does a
+	_dhetcd-add@.timer_ that you configure yourself. The commands *grow*, *plan grow* and *install* use
+	this directory if you omit *--installer-dir=*.
+
+	The verbs *add*, *rehearse* and *schedule*, and a plain *plan*, do not take the installer from this
+	setting, and print a note about that. Stored schedules and D-Bus requests do not take it either.
+
+	The doctor checks the directory. Setup and job summaries also use it to work out which commands to
+	suggest.
 
 *TimeoutSec=*
-	How long one run of the vendor's installer may take before it is stopped. Default: 10800 (3 hours).
+	How long one installer run may take before it is terminated. Default: 10800.
 
 # [METRICS]
 
 *TextfileDirectory=*
-	The directory of *node_exporter*'s textfile collector. If it exists, the metrics of *dhetcd-monitor*(8) are
-	written there. It must not be below _/home_ or _/tmp_. An empty value disables the metrics. Default: _/var/lib/prometheus/node-exporter_.
+	The directory of the *node_exporter* textfile collector. If it exists, dhetcd writes the metrics
+	described in *dhetcd-monitor*(8) there. It must not be under _/home_ or _/tmp_. An empty value
+	disables the metrics. Default: _/var/lib/prometheus/node-exporter_.
+
+# EXAMPLES
+
+Put your settings in a drop-in such as _/etc/dhetcd/dhetcd.conf.d/95-local.conf_, and check them
+with *dhetcd config*.
+
+Reach one node through a management network, on a different port:
+
+```
+[ssh]
+HostName=10.128.1.150 dh2-mgmt
+HostPort=10.128.1.150 2222
+```
+
+Allow more time for a large database, and store backups on another disk:
+
+```
+[job]
+SyncTimeoutSec=2h
+
+[backup]
+Directory=/srv/dhetcd-backups
+```
+
+Add Java to the search path of the scripts, and answer a prompt:
+
+```
+[scripts]
+Environment=PATH=/opt/jdk/bin:$PATH
+Answer=Overwrite the package? => y
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcdd*(8)
+*dhetcd*(1), *dhetcd-setup*(1), *dhetcd-steps*(7), *dhetcdd*(8), *dhetcd-monitor*(8)

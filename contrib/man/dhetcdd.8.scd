@@ -2,173 +2,289 @@ dhetcdd(8)
 
 # NAME
 
-dhetcdd, dhetcdd.service, dhetcd-host, dhetcd-recover.service, dhetcd-recover.timer - the daemon of dhetcd on every host
+dhetcdd, dhetcdd.service, dhetcd-host, dhetcd-recover.service, dhetcd-recover.timer - the dhetcd daemon
 
 # SYNOPSIS
 
-/usr/libexec/dhetcd/dhetcdd
+_/usr/libexec/dhetcd/dhetcdd_
 
 # DESCRIPTION
 
-*dhetcdd* runs as root on every host. The system bus starts it when somebody calls *org.dhetcd1*. It opens no internet socket.
+*dhetcdd* runs as root on every host. The system bus starts it on demand when a client calls *org.dhetcd1*(5).
+It opens no network sockets. Other hosts reach it through ssh.
 
-On the job's host it keeps the queue, and starts a *dhetcd-worker*(8) for each job. It reads the outcome from the job's log once the worker's unit
-has ended, so it may be killed, restarted or upgraded at any time.
+On the host where a job is requested, the daemon manages the queue and starts a *dhetcd-worker*(8) for the
+job. It reads the result from the job log after the worker's unit has stopped. You can therefore kill, restart
+or upgrade the daemon at any time.
 
-On each host it checks a call's rights and the host's lock, and runs a call that only reads as a child process. Changes and the following tasks
-get sandboxed transient units:
+On every host that takes part in a job, the daemon receives the worker's requests, and checks the caller's
+permissions and the host lock. Read-only requests run in a child process, and changes run in transient units.
+
+# TRANSIENT UNITS
+
+These units are sandboxed, but need neither user namespaces nor an SELinux module. Their input and output are
+passed through files in _/run/dhetcd_. If one fails, the error includes its systemd status, such as
+_217/USER_, and its last journal line.
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
-	One change, which continues if the connection is lost. A repeated call waits for the unit, or gets its stored answer.
+	Makes one change to the host, and continues even if the connection is lost. If the worker repeats the
+	request, it waits for this unit or receives the stored result.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
-	One of the vendor's scripts; see *dhetcd-steps*(7). If systemd cannot set up the unit's mounts, the script is not run.
+	Runs a Deephaven script; see *dhetcd-steps*(7). The script is not run if systemd cannot set up the
+	mounts of the sandbox.
 
 *dhetcd-trial-*_PID_*.service*
-	A trial of this member's etcd, which can write only a copy of the data.
+	Starts this member's etcd in isolation. It can write only to a copy of the data.
 
 *dhetcd-survey-*_PID_*.service*
-	Tries each client folder as its owner, and the peer ports as etcd's account. It can write none of the host's files.
+	Tests each client directory as its owner, and the peer ports as the etcd user. It cannot write any of
+	the host's files.
 
 *dhetcd-connect-*_PID_*.service*
-	Opens TCP connections, as a user who owns nothing, and sends no data. It tests whether other hosts are reachable and, unless *dh-etcd* has
-	*Type=notify*, whether this host's etcd is ready. _/run/dhetcd/etcd-ready_ records the last invocation of *dh-etcd* that was ready.
+	Opens TCP connections as an unprivileged user, without sending data. It tests whether other hosts are
+	reachable. Unless *dh-etcd* has *Type=notify*, it also tests whether the local etcd is ready.
 
-*dhetcd-users-*_PID_*.service*, *dhetcd-users-private-*_PID_*.service*
-	Read DH_ADMIN_USER from the vendor's _dh_users_, as a user who owns nothing. The second unit runs only if the first could not read a file, and
-	if only root can change the vendor's scripts (see *WritableByOthers=*). It may read everything except the secrets that
-	_dhetcd-users-private-.service.d/unreadable.conf_ lists.
+*dhetcd-users-*_PID_*.service*
+	Reads DH_ADMIN_USER from Deephaven's _dh_users_ script, as an unprivileged user.
 
-*dhetcd-etcd-defrag-*_JOB_*-*_STEP_*.service*, *dhetcd-etcd-election.service*
-	Defragment a copy of the database, and carry out *EarlyElection=*, as etcd's account.
+*dhetcd-users-private-*_PID_*.service*
+	Reads DH_ADMIN_USER if the previous unit could not read a file. It runs only if the Deephaven scripts
+	can be modified by root alone; see *WritableByOthers=* in *dhetcd.conf*(5). It can read everything
+	except the secrets listed in _dhetcd-users-private-.service.d/unreadable.conf_.
 
-If one of these units fails, the message has its status, such as _217/USER_, and its last line in the journal. Their input and output are files in
-_/run/dhetcd_. No unit needs a user namespace or an SELinux module.
+*dhetcd-etcd-defrag-*_JOB_*-*_STEP_*.service*
+	Defragments a copy of the database, as the etcd user.
+
+*dhetcd-etcd-election.service*
+	Triggers an election for *EarlyElection=*, as the etcd user.
+
+*dhetcd-close-connections.service*
+	Closes the client connections of a stopping etcd; see STOPPING A MEMBER.
 
 # STOPPING A MEMBER
 
-Before a job stops *dh-etcd.service*, it blocks the unit with a drop-in. A start by anybody else, such as a watchdog, then fails with "Assertion
-failed". The job's own start, or its rollback, lifts the block. A plain restart changes no data, and is not blocked.
+## Blocking the unit
+
+Before a job stops *dh-etcd.service*, it installs a drop-in that prevents anyone else, such as a watchdog,
+from starting it. systemd reports such an attempt as a failed assertion. The job removes the block when it
+starts etcd again or rolls back. A plain restart changes no data, and needs no block.
 
 _/etc/systemd/system/dh-etcd.service.d/zz-dhetcd-restore.conf_
-	Blocks a member during a restore, rescue or removal, also across a reboot. If the job's lock is removed by hand or by *dhetcd doctor --fix*, the
-	file stays, because the member may have the wrong data or none. A later restore, rescue or addition of the host removes it.
+	Used during a restore, a rescue or a removal. This block survives a reboot. It also remains if the
+	lock is removed manually or by *dhetcd doctor --fix*, because the member may have the wrong data or
+	none. A later restore, rescue or addition of the host removes it.
 
 _/run/systemd/system/dh-etcd.service.d/zz-dhetcd-stopped.conf_
-	Blocks a member during a defragmentation or a rollback. A boot is safe at any moment of those, so this block ends with a reboot or an unlock.
+	Used during a defragmentation or a rollback. It is safe to reboot at any point in these, so the block
+	disappears with a reboot or when the host is unlocked.
 
-systemd also stops the units that have *Requires=*, *Requisite=*, *BindsTo=*, *PartOf=* or *StopPropagatedFrom=* on *dh-etcd*, directly or
-indirectly. *dhetcd plan* names them. The host notes them in _/var/lib/dhetcd/host/stopped-units.json_, and starts them again after etcd. A unit
-that has not started after 3 seconds causes only a warning. An interrupted *Type=oneshot* service is not run again. On a removed member these units
-stay stopped, with a warning.
+## Dependent units
 
-A stopping etcd closes its client listeners one after another. At each it waits 5 seconds and two election timeouts for open watches, taking no
-new call, and then closes them. *dhetcd-close-connections.service* ends that wait in every stop and restart by a job: about a quarter of a second
-after a listener has closed, it resets that listener's connections through *sock_diag*(7). etcd is not killed. A call that is still under way ends
-with an unknown outcome. etcd 3.5.8 to 3.5.17 does not wait at a TLS port that also serves HTTP, and is left alone there.
+Stopping *dh-etcd* also stops the units that depend on it, directly or indirectly,
+through *Requires=*, *Requisite=*, *BindsTo=*, *PartOf=* or *StopPropagatedFrom=*. *dhetcd plan* lists these
+units, and the job starts them again after etcd. If one has not started within 3 seconds, the job logs a
+warning and continues.
 
-The unit closes only sockets of etcd's account at the addresses of _listen-client-urls_ and _listen-client-http-urls_. It needs *CAP_NET_ADMIN*,
-and a kernel with *CONFIG_INET_DIAG_DESTROY*. If it is refused or masked, the host logs *ETCD_SLOW*, and the job waits for etcd.
+An interrupted *Type=oneshot* service is not run again. On a removed member, dependent units remain stopped,
+with a warning.
+
+## Open connections
+
+When etcd stops, it closes its client listeners one after another. For each listener, it waits 5 seconds plus
+two election timeouts for open watches before closing them, and accepts no new requests in the meantime.
+
+Whenever a job stops or restarts etcd, *dhetcd-close-connections.service* shortens this wait. About a quarter
+of a second after a listener has closed, it resets the connections of that listener through *sock_diag*(7).
+etcd is not killed. The outcome of any request still in progress is unknown to its client. etcd 3.5.8 to
+3.5.17 does not wait on a TLS port that also serves HTTP, so those connections are left alone.
+
+The unit closes only sockets that belong to the etcd user and are bound to an address in _listen-client-urls_
+or _listen-client-http-urls_. It requires *CAP_NET_ADMIN* and a kernel built with *CONFIG_INET_DIAG_DESTROY*.
+If the unit is masked or cannot close the sockets, the host logs *ETCD_SLOW*, and the job waits for etcd to
+stop by itself.
 
 # AFTER A CRASH
 
-If the worker dies, systemd starts the recovery, which completes the job or rolls it back. Temporary files are removed when the host is unlocked.
+If a worker dies, systemd immediately starts the recovery, which completes the job or rolls it back. Temporary
+files are deleted when the host is unlocked.
 
-*dhetcd-recover.service* runs *dhetcd recover --all* at boot, and every 5 minutes by *dhetcd-recover.timer*. systemd skips it if no job is
-unfinished. Either way it pulls in *dhetcd-history.service*. The package enables both units by _80-dhetcd.preset_; an upgrade leaves a disabled unit
-disabled.
+*dhetcd-recover.service* runs *dhetcd recover --all* at boot, and *dhetcd-recover.timer* repeats this every 5
+minutes. systemd skips the service if there is no unfinished job, but still pulls in *dhetcd-history.service*.
+The package enables the service and the timer through _80-dhetcd.preset_. If you disable them, an upgrade
+leaves them disabled.
 
-A job that can be neither completed nor rolled back within *BudgetSec=* is stuck. Hosts that are rolled back already are unlocked. Each run of the
-timer retries the job for *RetryBudgetSec=*; a retry that fails in the same way is logged at priority _info_. *systemctl edit
-dhetcd-recover.timer* changes its _OnCalendar=_.
+## Stuck jobs
 
-If there is a quorum, a job that has been stuck for twelve times *BudgetSec=* leaves out the hosts that block it, or skips its verification. It ends as
-failed, and those hosts catch up later. A restore, rescue, renewal or defragmentation does so at once instead of getting stuck. The job never leaves
-out its own host, or a host that answers but cannot be rolled back.
+A job becomes stuck if it can be neither completed nor rolled back within *BudgetSec=*. Hosts that have
+already been rolled back are unlocked. Each time the timer fires, the job is retried for *RetryBudgetSec=*. A
+retry that fails in the same way is logged at priority _info_. To change the interval, override *OnCalendar=*
+with *systemctl edit dhetcd-recover.timer*.
 
-A running job holds a shutdown inhibitor of *systemd-logind*(8), which refuses other users and warns root. A shutdown that goes ahead does not wait
-for the job, which is recovered at the next boot.
+If the cluster has a quorum, a job does not stay stuck indefinitely. After twelve times *BudgetSec=*, which is
+one hour by default, it continues without the hosts that are blocking it, or skips its verification. It is
+then reported as failed, and those hosts catch up later. A restore, rescue, renewal or defragmentation does
+this immediately instead of becoming stuck. However, a job never continues without its own host, or without a
+host that is reachable but cannot be rolled back.
 
-# FILES
+## Shutdown
 
-_/var/lib/dhetcd/jobs/JOB_
-	On the job's host: the request and its state (_job.json_); the log, to which each step is written before it runs (_log.jsonl_); the changed
-	files, without secrets (_changes.json_); and _open_, which exists while the job is unfinished.
-
-_/var/lib/dhetcd/host/JOB_
-	On every host of the job: its snapshots (_snapshots/STEP/files_), its plan for a takeover (_plan.json_), and how it ended (_outcome.json_). The
-	folder has etcd's keys, so only root can read it.
-
-_/var/lib/dhetcd/displaced/JOB/STEP_
-	The files that a rollback has displaced; see *WritePaths=* in *dhetcd.conf*(5). A step's second run of a script has _STEP.2_. Only
-	*dhetcd prune-data* deletes them.
-
-At an unlock and at its start, *dhetcdd* removes the records and snapshots beyond *KeepJobs=* or *KeepDays=*. It keeps those of the job that holds the
-lock, and any that it cannot read; see _/usr/share/doc/dhetcd/upgrading.md_.
-
-# REMOVAL
-
-Removing the package removes this host's schedules and metrics, and disables its timers. _/etc/dhetcd_, _/var/lib/dhetcd_ and _/var/lib/dhetcd-ssh_
-stay until the Debian package is purged; with RPM, delete them by hand. RPM renames an edited _dhetcd.conf_ to _dhetcd.conf.rpmsave_.
-The user, the groups, and this host's key in other hosts' _authorized_keys_
-always stay.
-
-No removal deletes a backup. A purge moves each to _/var/backups/dhetcd/JOB.snapshot_, which *dhetcd restore* accepts, and _JOB.configuration.tar_.
-
-# POLKIT ACTIONS
-
-Root may do everything. Others need a rule, and a denial is logged as *ACCESS_DENIED*. A job's action also allows its requester to cancel it. A rule
-can test the details in parentheses, as in _action.lookup("nodes") == "10.128.1.150"_. The detail *nodes*
-has the job's addresses in their order, separated by spaces, or else this host's address.
-
-*org.dhetcd1.add-node* (nodes; job when canceling)
-	*add* and *rehearse*.
-
-*org.dhetcd1.rollback* (nodes, job)
-	*rollback*, *recover*, and *cancel* of another user's job. *recover --all* has the nodes of all stuck jobs, and no job.
-
-*org.dhetcd1.remove-node* (nodes, kind), *org.dhetcd1.replace-node* (old, nodes, kind)
-	*remove*; *replace*.
-
-*org.dhetcd1.backup*, *org.dhetcd1.defrag*, *org.dhetcd1.renew* (nodes, kind)
-	The verbs of these names.
-
-*org.dhetcd1.restore* (nodes, kind)
-	*restore* and *prune-data*.
-
-*org.dhetcd1.rescue* (nodes, job)
-	*rescue* and *abandon*. The job is the stuck one that a rescue ends, or "".
-
-*org.dhetcd1.repair* (nodes)
-	*doctor --fix*, which changes the other members too.
-
-*org.dhetcd1.install* (dir, kind, nodes)
-	*install*, *grow*, and *rehearse --installer-dir=*, which all run programs as the owner of the installer's folder. They need no other action.
-
-*org.dhetcd1.schedule* (nodes, on)
-	*schedule* and *unschedule*.
-
-*org.dhetcd1.inspect*
-	*cluster*, *plan*, *doctor*, *history*, *backup --list*, resolving a name, a job's changed files and restricted evidence, and a worker's reading
-	of a host.
-
-*org.dhetcd1.host-manage* (method)
-	A worker's changes of a host. The preflight tests this right on every host.
+A running job holds a *systemd-logind*(8) inhibitor lock on the job's host, which prevents unprivileged users
+from shutting it down. The lock does not stop root, and root may see no warning, so check *dhetcd list* before
+you reboot. A shutdown does not wait for the job, which is recovered at the next boot.
 
 # OPERATORS AND HOSTS THAT ARE NOT ROOT
 
-_/usr/share/polkit-1/rules.d/60-dhetcd.rules_ grants rights to two groups. For polkit 0.105, see _/usr/share/doc/dhetcd/installing.md_.
+The rules in _/usr/share/polkit-1/rules.d/60-dhetcd.rules_ grant permissions to two groups. For polkit 0.105,
+see _installing.md_.
 
-The group *dhetcd* has the operators, and is empty at first. They have add-node, rollback, schedule, install, backup and inspect, and may start and
-stop *dhetcd-add@.service*(8). For another group, copy the rules to _/etc/polkit-1/rules.d_, and change the name in the copy.
+*dhetcd*
+	The group for operators, which is initially empty. It is granted the actions add-node, rollback,
+	schedule, install, backup and inspect, and may start and stop *dhetcd-add@.service*(8). To authorize
+	another group, copy the rules to _/etc/polkit-1/rules.d_ and change the group name in the copy.
 
-systemd does not tell polkit the mode of a request, so an operator can cancel other pending systemd jobs with *--job-mode=flush*. To prevent that, deny
-_org.freedesktop.systemd1.manage-units_ to the group; *dhetcd add* does not need it.
+	Operators must also be in the group *systemd-journal*. Without it, they cannot see the progress of a
+	job or read its log.
 
-The group *dhetcd-ssh* has host-manage and inspect, which equals root. Whatever polkit says, the bus refuses a worker's methods to all but root and this
-group. The user *dhetcd-ssh* is the account to which other hosts log in. It needs a shell for the forced command in its _authorized_keys_. dbus-daemon
-1.12 sees a new member of the group only after *systemctl reload dbus*.
+	systemd does not pass the job mode to polkit, so an operator could cancel other pending systemd jobs
+	with *--job-mode=flush*. To prevent this, deny _org.freedesktop.systemd1.manage-units_ to the group.
+	Operators can then still use *dhetcd add*.
+
+*dhetcd-ssh*
+	The group for logins from other hosts. It is granted host-manage and inspect, which is equivalent to
+	root access. Regardless of polkit, the bus allows only root and this group to call the host interface.
+	With dbus-daemon 1.12, run *systemctl reload dbus* after you add a user to the group.
+
+	Other hosts log in as the user *dhetcd-ssh*. This user needs a shell so that sshd can run the forced
+	command in its _authorized_keys_.
+
+# POLKIT ACTIONS
+
+Root is allowed everything. Other users need a polkit rule, and denials are logged as *ACCESS_DENIED*. The
+action that allows a job also allows its requester to cancel it.
+
+A rule can read the details listed for each action with _action.lookup()_. The detail _nodes_ contains the
+addresses of the job's nodes, in order and separated by spaces. For a job without nodes, it is the address of
+this host.
+
+*org.dhetcd1.add-node*
+	Allows *add* and *rehearse*. Details: _nodes_, and _job_ when canceling.
+
+*org.dhetcd1.rollback*
+	Allows *rollback*, *recover*, and canceling the job of another user. Details: _nodes_, _job_. For
+	*recover --all*, _nodes_ covers all stuck jobs, and there is no _job_.
+
+*org.dhetcd1.remove-node*
+	Allows *remove*. Details: _nodes_, _kind_.
+
+*org.dhetcd1.replace-node*
+	Allows *replace*. Details: _old_, _nodes_, _kind_.
+
+*org.dhetcd1.backup*
+	Allows *backup*. Details: _nodes_, _kind_.
+
+*org.dhetcd1.defrag*
+	Allows *defrag*. Details: _nodes_, _kind_.
+
+*org.dhetcd1.renew*
+	Allows *renew*. Details: _nodes_, _kind_.
+
+*org.dhetcd1.restore*
+	Allows *restore* and *prune-data*. Details: _nodes_, _kind_.
+
+*org.dhetcd1.rescue*
+	Allows *rescue* and *abandon*. Details: _nodes_, _job_. The latter is the stuck job that a rescue
+	supersedes, or an empty string.
+
+*org.dhetcd1.repair*
+	Allows *doctor --fix*, which can also change the other members. Details: _nodes_.
+
+*org.dhetcd1.install*
+	Allows *install*, *grow* and *rehearse --installer-dir=*, which need no other action. All three run
+	programs as the owner of the installer directory. Details: _dir_, _kind_, _nodes_.
+
+*org.dhetcd1.schedule*
+	Allows *schedule* and *unschedule*. Details: _nodes_, _on_.
+
+*org.dhetcd1.inspect*
+	Allows *cluster*, *plan*, *doctor*, *history* and *backup --list*. It is also needed to resolve node
+	names, to see the changed files and script output of a job, and for a worker to query a host.
+
+*org.dhetcd1.host-manage*
+	Allows a worker to change this host. Preflight tests this permission on every host. Details: _method_.
+
+# FILES
+
+_/var/lib/dhetcd/jobs/JOB/job.json_
+	The request and state of a job. The directory _jobs/JOB_ is on the job's host.
+
+_/var/lib/dhetcd/jobs/JOB/log.jsonl_
+	The job log. Each step is recorded here before it runs.
+
+_/var/lib/dhetcd/jobs/JOB/changes.json_
+	The files that the job changed, without secrets.
+
+_/var/lib/dhetcd/jobs/JOB/open_
+	Exists while the job is unfinished.
+
+_/var/lib/dhetcd/host/JOB/snapshots/STEP/files_
+	The configuration of this host before a step. The directory _host/JOB_ exists on every host of the
+	job. It contains etcd keys, so only root can read it.
+
+_/var/lib/dhetcd/host/JOB/plan.json_
+	The information that this host needs to take over the job.
+
+_/var/lib/dhetcd/host/JOB/outcome.json_
+	The result of the job.
+
+_/var/lib/dhetcd/host/stopped-units.json_
+	The dependent units that were stopped with etcd, and have to be started again.
+
+_/var/lib/dhetcd/displaced/JOB/STEP_
+	Files that a rollback removed or replaced; see *WritePaths=* in *dhetcd.conf*(5). If a step ran a
+	script twice, the second run uses _STEP.2_. Only *dhetcd prune-data* deletes these files.
+
+_/run/dhetcd/etcd-ready_
+	The last invocation of *dh-etcd* that was seen to be ready.
+
+When it starts, and whenever the host is unlocked, the daemon deletes the records and snapshots that have
+expired according to *KeepJobs=* and *KeepDays=*. It keeps those of the job that holds the lock, and any that
+it cannot read. See _upgrading.md_.
+
+# REMOVAL
+
+Removing the package deletes the schedules and metrics of this host, and disables its timers.
+
+The directories _/etc/dhetcd_, _/var/lib/dhetcd_ and _/var/lib/dhetcd-ssh_ remain until you purge the Debian
+package. With RPM, you have to delete them manually, and a modified _dhetcd.conf_ is renamed to
+_dhetcd.conf.rpmsave_. The user, the groups, and this host's key in _authorized_keys_ on other hosts always
+remain.
+
+Removal never deletes a backup. A purge moves each backup to _/var/backups/dhetcd_, as _JOB.snapshot_ and
+_JOB.configuration.tar_. You can pass the first file to *dhetcd restore*.
+
+# EXAMPLES
+
+Make the user alice an operator. She has to log in again afterwards:
+
+```
+usermod -aG dhetcd,systemd-journal alice
+```
+
+Allow operators to remove one particular member, with a rule in
+_/etc/polkit-1/rules.d/50-dhetcd-remove.rules_:
+
+```
+polkit.addRule(function(action, subject) {
+    if (action.id == "org.dhetcd1.remove-node" &&
+        action.lookup("nodes") == "10.128.1.150" &&
+        subject.isInGroup("dhetcd"))
+        return polkit.Result.YES;
+});
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-worker*(8), *dhetcd.conf*(5), *dhetcd-steps*(7), *dhetcd-monitor*(8), *org.dhetcd1*(5)
+*dhetcd*(1), *dhetcd.conf*(5), *org.dhetcd1*(5), *dhetcd-steps*(7), *dhetcd-monitor*(8), *dhetcd-worker*(8)
+
+The guides are in _/usr/share/doc/dhetcd_.
