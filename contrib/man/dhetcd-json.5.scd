@@ -2,140 +2,1257 @@ dhetcd-json(5)
 
 # NAME
 
-dhetcd-json - what dhetcd prints with --json=
+dhetcd-json - the JSON output of dhetcd
+
+# SYNOPSIS
+
+*dhetcd* *--json=*_pretty_|_short_ _VERB_ [_ARGUMENT_...]
 
 # DESCRIPTION
 
-With *--json=*, a verb prints one JSON value to standard output, and error messages to standard error. A verb that fails without one of the
-values below prints an object with *error* and *next*. Standard output stays empty after an invalid option. Capitalized names are methods of
-*org.dhetcd1*(5).
+With *--json=*, *dhetcd*(1) prints one JSON value to standard output. Error messages still go to standard
+error. If a verb fails without producing its normal result, it prints an error object instead; see ERRORS.
+After an invalid option, standard output is empty. The methods of *org.dhetcd1*(5) return the same objects.
 
-A verb that runs a job, and *watch*
-	The result of *GetJob* at the job's end. *watch* prints null if no job is running, *doctor --fix* the findings if there is nothing to fix,
-	and *recover --all* an array of jobs.
+Fields whose names end in "usec" are times in microseconds since the Unix epoch, unless stated otherwise.
+Hosts and nodes are IP addresses. A field marked _optional_ is absent if it does not apply, and an optional
+boolean is absent instead of false. Message texts are meant for people, so programs should test IDs and states
+instead.
 
-*cancel*, and any verb with *--no-block*; *unschedule*
-	An object with *job*; with *node*.
+# OUTPUT OF EACH VERB
+
+Any verb that runs a job
+	The job after it has finished; see JOBS. With *--no-block*, an object with only the job ID, as *job*.
+
+*watch*
+	The job after it has finished, or null if no job is running.
 
 *show*
-	The result of *GetJob*, with that of *GetChanges* as *changes* (null if the user may not see it).
+	The job, with the additional field *changes*; see CHANGED FILES.
 
-*list*; *history*; *cluster*; *doctor*
-	The result of *ListJobs*; of *GetHistory*; *cluster* of *Probe*; the array *findings* of *Examine*.
+*list*
+	An array of jobs in short form; see THE JOB LIST.
+
+*cancel*
+	An object with the job ID, as *job*.
+
+*recover --all*
+	An array of jobs.
 
 *plan*, *check*
-	The result of *Plan*, even if the job would be refused.
+	The plan, even if the job would be refused; see PLANS.
+
+*cluster*
+	The members and their health; see CLUSTER STATUS.
+
+*doctor*
+	An array of findings; see FINDINGS. With *--fix*, the repair job is printed instead, if there was
+	anything to fix.
+
+*history*
+	An array of changes, oldest first; see HISTORY ENTRIES.
 
 *backup --list*
-	An array of objects with *job*, *kind* (of that job), *usec*, *bytes*, *revision*, *sha256*, *path*, *host* (of the path), *reason*,
-	*keys* (or null), *state* (or null), *verified*, *damaged*, *ready* (its verification found nothing to repair), *held*, *fell_from*,
-	*made_by*, *cluster_id* (the configuration ID) and *copies*. Unknown values are omitted.
+	An array of backups; see BACKUPS.
 
 *schedule*
-	The result of *ListSchedules*. With _NODE_: an object with *node*, *on*, *dates_usec*, *window_usec* (0 without *--until*) and *rehearsal*
-	(the last one of these nodes, with *job*, *state*, *partial* and *ended_usec*; or null). The *state* of another host's rehearsal is "unknown". If the job
-	would be refused, the result of *Plan*.
+	Without nodes, an array of schedules. With nodes, a description of the new schedule, or the plan if
+	the job would be refused. See SCHEDULES.
+
+*unschedule*
+	An object with the address of the node, as *node*.
 
 *report*
-	An object with *job*, *lines*, *gaps*, *tolerance* and *changes*. *tolerance* is an array of periods with *from_usec*, *until_usec*,
-	*voters* and *tolerance*, which is negative without a quorum. It counts only the members that the job restarted or found dead.
+	The data behind the HTML report; see REPORTS.
 
 *config*
-	An array of objects with *section*, *key*, *value* and *source* (null: the default).
+	An array of settings; see SETTINGS.
 
 *trust*
-	An object with *host*, *changed* and the trusted *keys*, each with *type* and *fingerprint*; for several hosts, an array of them. With
-	*--list*, an array of objects with *host*, *type*, *fingerprint*, *is* and *file*.
+	The trusted keys; see HOST KEYS.
 
 *cnf*
-	*show* prints *path*, *nodes*, *host_key*, *generated* and *findings*. A node has *n*, *name*, *host*, *route*, *etcd*, *roles*, *addresses*,
-	and perhaps *unresolved*, the reason why it has no address. *check* prints an array of findings. *add* and *remove* print *path*, *changed*,
-	*diff* and *backup*.
+	The contents of the file, or the result of the edit; see CLUSTER.CNF.
+
+# ERRORS
+
+*error* (string)
+	The complete error message.
+
+*next* (array)
+	The suggested commands; see NEXT COMMANDS.
+
+*problem* (object)
+	The same error, divided into its parts; see PROBLEMS.
+
+# PROBLEMS
+
+A problem object keeps the causes of an error, the evidence and the advice separate. It is the field *problem*
+of a job, a refused plan or an error object. The fields *text*, *joined* and *next* are derived from *reasons*
+and *hints*.
+
+*reasons* (array)
+	One object for each cause:
+
+	*text* (string)
+		What went wrong, without advice.
+
+	*host* (string or null)
+		The host on which it happened, if the cause concerns one host.
+
+*hints* (array)
+	One object for each piece of advice:
+
+	*text* (string)
+		What to do.
+
+	*command* (string, optional)
+		The command to run.
+
+	*host* (string, optional)
+		The host on which to run the command.
+
+*evidence* (array)
+	Output quoted from other programs:
+
+	*source* (string)
+		The program that produced the output.
+
+	*host* (string)
+		The host on which it ran.
+
+	*lines* (array of strings)
+		Up to 8 lines of output.
+
+	*restricted* (boolean)
+		True for the output of a Deephaven script, which may contain secrets. Such evidence is
+		returned only to root, and to callers who have *org.dhetcd1.inspect* without entering a
+		password.
+
+*host* (string or null)
+	The host on which the problem occurred.
+
+*text* (string)
+	The causes and hints, combined into one message.
+
+*joined* (array of strings, optional)
+	If *text* contains several causes, the opening words of each one after the first. New programs should
+	use *reasons* instead.
+
+*next* (array)
+	The hints that have a command; see NEXT COMMANDS. Hints without a command are not included.
 
 # NEXT COMMANDS
 
-A job, a plan, a finding and an error have *next*, an array of the commands that their message advises. After a refused rollback, a job has the
-commands of that refusal.
+Jobs, plans, findings, errors and problems have an array *next* with the commands that dhetcd suggests. After
+a refused rollback, the commands of a job refer to that refusal.
 
-*command*
-	A line for root's shell, without *--yes*. A word in capitals, such as NEW, has to be replaced.
+The commands always come from dhetcd itself, never from quoted output. However, they are often alternatives,
+and some of them discard data. Show them to a person, and let a program run only commands that it recognizes.
 
-*host*
-	The address of the host on which to type it; null for the host that answered.
+*command* (string)
+	A command line for a root shell. It never includes *--yes*. A word in capitals, such as NEW, is a
+	placeholder.
 
-*text*
-	Its purpose or condition: "If it is permanently lost".
+*host* (string or null)
+	The host on which to run the command. Null means the host that returned the JSON.
 
-The commands are dhetcd's own, never taken from a quoted log. But they are often alternatives, and some discard data. Show them to a person; a
-program should run only those that it knows.
+*text* (string)
+	What the command is for, or when to use it.
+
+# JOBS
+
+A job object has the fields in this section and those under THE SUMMARY OF A JOB. For a job of another host,
+it has only the fields that this host knows.
+
+## The request
+
+*job* (string)
+	The job ID.
+
+*kind* (string)
+	The type of job. This is the name of a verb, "repair" for *doctor --fix*, or "verify-backup". An
+	addition that includes the installer has the kind "grow".
+
+*nodes* (array of strings)
+	The nodes that the job applies to.
+
+*options* (object)
+	The options of the job. See JOB OPTIONS in *org.dhetcd1*(5).
+
+*host* (string, optional)
+	The job's host, if it is not this one.
+
+*uid* (number)
+	The user ID of the calling process. For a unit, this is root.
+
+*user* (string)
+	The name of that user.
+
+*requested_by* (object)
+	Who requested the job; see REQUESTERS.
+
+*taken_over_by* (object, optional)
+	Who requested the takeover, if there was one; see REQUESTERS.
+
+*taken_over_from* (string, optional)
+	The original host of a job that this host has taken over.
+
+*queued_usec* (number)
+	When the job was requested.
+
+*unit* (string)
+	The transient unit in which the job runs.
+
+*units* (array of strings, optional)
+	The units whose journals show the job.
+
+## State
+
+*state* (string)
+	The current state. See JOB STATES in *dhetcd*(1). A job of another host is "locked" while it holds the
+	lock on this host, and "unknown" if this host does not know its result. A job whose record is damaged
+	or was written by a newer release is "unreadable".
+
+*text* (string)
+	What the job is doing, or its result.
+
+*ended_usec* (number)
+	When the job finished, or 0 if it has not.
+
+*position* (number)
+	The position in the queue, starting at 1. It is 0 if the job is not waiting.
+
+*reason* (string or null)
+	The cause of a failure or refusal, as recorded in the job log.
+
+*unreadable* (string, optional)
+	Why one of the job's records cannot be read.
+
+*cancel* (boolean)
+	Whether cancellation was requested.
+
+*spare_installer* (boolean, optional)
+	The job uses the installer and was canceled by *systemctl stop*, which never terminates the installer.
+
+*recover* (boolean)
+	Whether a retry of the stuck job is pending.
+
+*without* (string, optional)
+	The host that the recovery was told to leave out.
+
+## Rollback requests
+
+After *dhetcd rollback*, the fields *state*, *text* and *ended_usec* describe the rollback. If the rollback
+was refused, they are unchanged, *reason* gives the cause, and no notification is sent.
+
+*revert* (boolean)
+	Whether a rollback of the completed job was requested.
+
+*why_revert* (string, optional)
+	A description of that request.
+
+*own_end* (object, optional)
+	The *state*, *text* and *ended_usec* that the job had before a rollback was requested.
+
+*rollbacks* (array, optional)
+	The last 20 rollback requests, oldest first:
+
+	*requested_by* (object)
+		Who requested the rollback; see REQUESTERS.
+
+	*force* (boolean)
+		Whether *--force* was given.
+
+	*queued_usec* (number)
+		When it was requested.
+
+	*ended_usec* (number)
+		When it finished.
+
+	*state* (string)
+		Its final state.
+
+	*text* (string)
+		Its result as a message.
+
+## Steps and hosts
+
+In these objects, a value is null if it is unknown or the event has not happened.
+
+*steps* (array)
+	The steps that have started:
+
+	*step* (string)
+		The step name; see *dhetcd-steps*(7).
+
+	*state* (string)
+		"running", "done", "skipped", "failed", "undoing" or "undone". Backups and installer runs are
+		never undone.
+
+	*started_usec* (number)
+		When the step started.
+
+	*ended_usec* (number)
+		When the step finished.
+
+	*undo_usec* (number)
+		When its rollback started.
+
+	*undone_usec* (number)
+		When its rollback finished.
+
+	*why* (string)
+		Why the step failed or was skipped.
+
+	*hosts* (object)
+		Maps each host that the step changes to the SHA-256 hash of its files before the step.
+
+*hosts* (array)
+	The hosts that take part in the job:
+
+	*address* (string)
+		The address of the host.
+
+	*hostname* (string)
+		Its host name.
+
+	*name* (string)
+		Its etcd member name.
+
+	*before* (boolean)
+		Whether it was a member before the job.
+
+	*after* (boolean)
+		Whether it is a member after the job.
+
+*cluster_id* (string or null)
+	The Deephaven configuration ID, which is the directory that _/etc/etcd/dh/latest_ points to. This is
+	not the etcd cluster ID.
+
+*voters* (array or null)
+	The number of voters after each change to the member list:
+
+	*usec* (number)
+		The time of the change.
+
+	*voters* (number)
+		The number of voters.
+
+	*dead* (number)
+		How many of them the job considered lost.
+
+*restarts* (array or null)
+	Each restart of a voter:
+
+	*host* (string)
+		The restarted member.
+
+	*step* (string)
+		The step that restarted it.
+
+	*from_usec* (number)
+		When the restart began.
+
+	*until_usec* (number)
+		When the member had rejoined, or null if that was not observed.
+
+	*voters* (number)
+		The number of voters at the time.
+
+	*outage* (boolean)
+		Whether the quorum needed this member, so that writes paused.
+
+## Backups and snapshots
+
+*backup* (object or null)
+	The backup that the job made. It has the fields *path*, *bytes*, *revision*, *sha256* and *usec*; see
+	BACKUPS.
+
+*first_backup* (string, optional)
+	The ID of the backup taken before the installer ran.
+
+*snapshots* (object, optional)
+	Present as long as this host has configuration snapshots of the job:
+
+	*directory* (string)
+		The snapshot directory, which is the same on each host.
+
+	*hosts* (array of strings, optional)
+		The hosts that took snapshots.
+
+	*first* (string)
+		The path of the first snapshot on this host.
+
+	*package* (string, optional)
+		The path of the original configuration package in that snapshot.
 
 # THE SUMMARY OF A JOB
 
-*headline*
-	How the job ended, in one short line: "Job 6c0afaab was rolled back in step start (add 2 nodes)".
+## The result
 
-*warning*, *cause*, *causes*
-	The sentence about Deephaven with which the headline begins, if any. After a failure: *text* without its advice, as one line, which
-	*list* has too; and with one element for each finding.
+*headline* (string)
+	The result in one short line, as used in the mail subject.
 
-*consequence*, *failed_step*
-	What the state means for the cluster; the step that failed. Either may be null.
+*warning* (string, optional)
+	The warning about Deephaven or etcd that the headline starts with.
 
-*problem*
-	An object with *text*, *host* (where it happened, or null), *next* and *evidence*. Each piece of evidence has *source* (a program), *host*,
-	up to 8 *lines*, and *restricted*. The output of a vendor's script is restricted, because it may hold secrets. Only root, and callers who have
-	*org.dhetcd1.inspect* without a password, get such evidence. *joined*, also in a refused plan, has the first words of each further finding in the text.
+*cause* (string, optional)
+	Why the job did not succeed, in one line and without advice.
 
-*remains*
-	What stays behind, as tasks with *id*, *text* and *command*. The IDs are "data" (moved aside), "file" (changed by somebody else, and not rolled
-	back), "displaced" (changed while a script ran, rolled back, and kept as a copy) and "host" (left out).
+*causes* (array of strings, optional)
+	The same information, with one element per cause.
 
-*deephaven*
-	Absent if the job has not asked monit. *state* is "as-before", "stopped" or "unknown". *running* counts the processes that run as before, and
-	*recovered* those that were down before the job and are running now.
-	*missing*, *started* (by the job) and *outdated* (older than their client files) list processes, and *unchecked* lists hosts. An element has *host*,
-	and perhaps *name*, *status*, *command* and *unknown*. *not_started* says why the job has started none, and *outdated_known* whether monit could
-	tell of all processes. *configuration_server_down* is true if monit lists one, and none runs.
+*consequence* (string or null)
+	What the job state means for the cluster.
 
-	*missing* has only processes that ran before the job. *down* has every wanted service that is not OK; see *dhetcd-install*(1). Its elements also have
-	*condition*: "stopped", "unknown", "failing" (a test of monit), "starting" or "as-before" (no better before the job); and perhaps the *account* for
-	*dh_monit*, and *other_type* if it is no process. *unasked* lists the hosts on which the installer may have stopped Deephaven unseen. *downtime* has *from_usec* and *until_usec*, an upper
-	bound: the two are equal if the installer has stopped nothing, and the second is absent if a service was still down at the end.
-	If the installer has changed the version, *upgrade* has *from*, *to* and *hosts*.
+*failed_step* (string or null)
+	The step that failed.
 
-*etcd_trouble*
-	Present if etcd was not in order after a rollback or a run of the installer. *state* is "down", "degraded" or "unknown". *members* lists those
-	that are down, as *missing* lists processes.
+*problem* (object, optional)
+	The most recent result, divided into its parts; see PROBLEMS. Use *state*, not the presence of this
+	field, to detect a failure.
 
-*cnf_edited*, *cnf_restored*
-	True if the job has edited the installer's _cluster.cnf_, and if its rollback has restored that file. Otherwise absent.
+*next* (array)
+	The suggested commands; see NEXT COMMANDS.
 
-*installer_ran*
-	True if the job has started _master_install.sh_, whose changes are not in *changes*. Otherwise absent.
+*partial* (boolean, optional)
+	The job is a rehearsal that skipped steps for some or all nodes.
 
-*older_installer*
-	True if the job's installer was older than the installed Deephaven. Otherwise absent.
+*already_members* (array of strings, optional)
+	The requested nodes that were already members.
 
-*spare_installer*
-	True if the job was canceled by *systemctl stop* and uses the installer, which such a request never terminates. Otherwise absent.
+*account* (array)
+	The lines of the human-readable summary:
 
-*installer_overdue*
-	True while the installer of a running job has outlasted the window. *deephaven* then says what was down at the window's end.
+	*label* (string or null)
+		The label of the line. Null means that it continues the previous line.
 
-*unfinished_installation*
-	An object with *text* and the command *finish*; perhaps also with the command *give_up*, and with *host* if they are for another one.
+	*text* (string)
+		The text of the line.
 
-*snapshots*, *units*
-	While this host has snapshots of the job: their *directory*, the *hosts* that took some, this host's *first* one, and the original *package*
-	in it. The units whose journals show the job.
+	*command* (string, optional)
+		The part of the text that is a command.
 
-*partial*, *already_members*, *first_backup*
-	True for a rehearsal that has skipped steps, for one node or for all; the nodes that the job did not have to add; the ID of the backup from before the installer.
+	*detail* (boolean, optional)
+		The line is omitted by *dhetcd show --brief*.
 
-*account*
-	The lines that people read, each with *label*, *text*, and perhaps the *command* within that text. A line without a label continues the one before. *detail* marks the lines that
-	*dhetcd show --brief* omits.
+*left* (array or null)
+	The tasks that remain for the operator:
+
+	*id* (string)
+		The task ID, as listed in *dhetcd-install*(1).
+
+	*text* (string)
+		A description of the task.
+
+	*command* (string or null)
+		The command that performs it.
+
+	*host* (string, optional)
+		The host on which to run the command, if it is one particular other host.
+
+*remains* (array)
+	What the job left behind, in the same format as *left*. The IDs are:
+
+	- "data": a data directory that was moved aside
+	- "file": a file that someone else changed, and that was therefore not rolled back
+	- "displaced": a saved copy of a file that changed while a script ran, and was rolled back
+	- "host": a host that the job continued without
+
+## The installer
+
+*cnf_edited* (boolean, optional)
+	The job edited the installer's _cluster.cnf_.
+
+*cnf_restored* (boolean, optional)
+	The rollback reverted that edit.
+
+*installer_ran* (boolean, optional)
+	The job started _master_install.sh_. Changes made by the installer are not listed in *changes*.
+
+*older_installer* (boolean, optional)
+	The installer was older than the installed Deephaven version.
+
+*installer_overdue* (boolean, optional)
+	The installer is still running after the maintenance window. The field *deephaven* then shows what was
+	down when the window closed.
+
+*unfinished_installation* (object, optional)
+	Present if the installer has not run to completion:
+
+	*text* (string)
+		A description of the situation.
+
+	*finish* (string)
+		The command that finishes the installation.
+
+	*give_up* (string, optional)
+		The command that drops the new nodes instead.
+
+	*host* (string, optional)
+		The host on which to run these commands, if it is not this one.
+
+## The state of Deephaven and etcd
+
+*deephaven* (object, optional)
+	The state of the Deephaven services, if the job queried monit; see *dhetcd-install*(1). The arrays
+	contain service objects, which are described below.
+
+	*state* (string)
+		"as-before", "stopped" or "unknown".
+
+	*running* (number)
+		How many of the processes that ran before the job are running now.
+
+	*recovered* (number, optional)
+		How many processes were down before the job and are running now.
+
+	*missing* (array)
+		The processes that ran before the job and are not running now.
+
+	*down* (array, optional)
+		All services that are expected to run but are not OK, whether or not they ran before.
+
+	*started* (array)
+		The processes that the job started.
+
+	*not_started* (string, optional)
+		Why the job did not start any process.
+
+	*outdated* (array)
+		The processes that started before their client files were last changed.
+
+	*outdated_known* (boolean)
+		Whether that could be determined for all processes.
+
+	*unchecked* (array)
+		The hosts whose services could not be checked.
+
+	*unasked* (array, optional)
+		The hosts on which the installer may have stopped Deephaven without the job being able to see
+		it.
+
+	*configuration_server_down* (boolean, optional)
+		True if monit lists a configuration server, and none is running.
+
+	*downtime.from_usec* (number, optional)
+		The start of the period in which Deephaven may have been down.
+
+	*downtime.until_usec* (number, optional)
+		The end of that period. It equals the start if the installer stopped nothing, and is absent if
+		a service was still down when the job finished.
+
+	*upgrade.from* (string, optional)
+		The previous Deephaven version. The object *upgrade* is present only if the installer changed
+		the version.
+
+	*upgrade.to* (string, optional)
+		The new version.
+
+	*upgrade.hosts* (array of strings, optional)
+		The hosts on which the version changed.
+
+*etcd_trouble* (object, optional)
+	Present if etcd was not healthy after a rollback or an installer run:
+
+	*state* (string)
+		"down", "degraded" or "unknown".
+
+	*members* (array)
+		The members that are down, as service objects.
+
+## Service objects
+
+*host* (string)
+	The host of the service.
+
+*name* (string, optional)
+	The service name. It is absent if the object describes the whole host.
+
+*status* (string, optional)
+	The status that monit reports, or why it is unknown.
+
+*condition* (string, optional)
+	In *down*, one of "stopped", "starting", "unknown", "failing" (a monit test fails) and "as-before"
+	(the service was no better before the job).
+
+*command* (string, optional)
+	The command that starts or inspects the service on its host.
+
+*account* (string, optional)
+	The user who runs *dh_monit* on that host.
+
+*unknown* (boolean, optional)
+	monit did not respond, so the service may be running.
+
+*other_type* (boolean, optional)
+	The monit service is not a process, but for example a port or file check.
+
+# REQUESTERS
+
+The fields *requested_by* and *taken_over_by* record who made a request, for auditing. If several units share
+a job, the record identifies the first, and the journal lists all of them.
+
+*unit* (string or null)
+	The systemd unit that made the request.
+
+*user* (string or null)
+	The person behind the request. $SUDO_USER is never used, because it can be forged.
+
+	For a command, this is the owner of the login session, even under *sudo*. If there is no session, it
+	is the audit login ID of a root caller, and otherwise the caller. For a schedule, it is the person who
+	created the schedule.
+
+	For a unit, it is the operator whom _60-dhetcd.rules_ allowed to start the unit within the last 30
+	seconds, or the login user of a root *systemctl* that is waiting for the unit. It is null if a timer
+	started the unit, or if root used *systemctl --no-block*.
+
+# THE JOB LIST
+
+Each element has a subset of the fields described under
+JOBS: *job*, *kind*, *nodes*, *state*, *text*, *queued_usec*, *ended_usec*, *position* and *host*.
+Here, *host* is null for jobs of this host. The summary fields *cause* and *partial* are included where they
+apply.
+
+# CHANGED FILES
+
+The field *changes* is null if you are not allowed to see it. Otherwise it maps each host address to an array
+of the changes that a successful job made there:
+
+*what* (string)
+	The type of change, such as "new", "removed", "content", "owner" or "mode".
+
+*paths* (array of strings)
+	The affected files.
+
+*diff* (string or null)
+	The changed lines, without secrets.
+
+# PLANS
+
+*nodes* (array of strings)
+	The nodes that the job would apply to.
+
+*cluster* (object or null)
+	The current cluster; see CLUSTER STATUS.
+
+*refused* (boolean)
+	Whether the job would be refused.
+
+*cause* (string or null)
+	The message of the refusal.
+
+*problem* (object, optional)
+	The refusal, divided into its parts; see PROBLEMS.
+
+*joined* (array of strings, optional)
+	The opening words of each cause after the first; see PROBLEMS.
+
+*next* (array)
+	The suggested commands; see NEXT COMMANDS.
+
+*hazards* (array of strings)
+	The warnings and notes about the job.
+
+*remarks* (array of strings)
+	The subset of *hazards* that requires no action.
+
+*installs* (string, optional)
+	The Deephaven version of the installer.
+
+*without_etcd* (array of strings, optional)
+	The nodes that are missing etcd or the etcd user, if there is no other reason to refuse the job.
+
+## Estimates and steps
+
+These fields are present only if the job would not be refused.
+
+*seconds* (number)
+	The estimated duration, not counting the installer.
+
+*outage_seconds* (number)
+	An upper bound for the time during which etcd accepts no writes.
+
+*members_after* (number)
+	The number of members after the job.
+
+*steps* (array)
+	The planned steps:
+
+	*index* (number)
+		The position of the step, starting at 1.
+
+	*step* (string)
+		The step name.
+
+	*title* (string)
+		A short description.
+
+	*node* (string or null)
+		The node that the step is for. Null means the whole job.
+
+	*hosts* (array of strings)
+		The hosts involved.
+
+	*changes* (boolean)
+		Whether the step changes anything.
+
+	*skipped* (boolean)
+		Whether the step will be skipped.
+
+	*restarts* (array of strings)
+		The members that it restarts.
+
+	*perhaps* (boolean)
+		True if the restarts happen only under the condition given in *why*.
+
+	*why* (string or null)
+		An explanatory note.
+
+	*seconds* (number)
+		The estimated duration of the step.
+
+	*outage_seconds* (number)
+		An upper bound for its write pause.
+
+	*rollback* (string or null)
+		How the step is rolled back. Null means that it is not undone.
+
+	*point_of_no_return* (boolean)
+		Whether this step is the point of no return.
+
+# CLUSTER STATUS
+
+*cluster_id* (string or null)
+	The etcd cluster ID, in hexadecimal.
+
+*leader* (string or null)
+	The member ID of the leader.
+
+*voters* (number)
+	The number of voting members.
+
+*healthy_voters* (number)
+	How many voters are healthy.
+
+*working_voters* (number)
+	How many voters respond and have a leader, even if they are lagging or have an alarm.
+
+*quorum* (number)
+	How many voters are needed for a quorum.
+
+*fault_tolerance* (number)
+	How many more voters can fail without losing the quorum. Only voters that are connected to each other
+	count.
+
+*lost* (boolean)
+	Whether the quorum is lost.
+
+*login_refused* (boolean)
+	Whether etcd rejected the login of the root client.
+
+*alarms* (string or null)
+	The active etcd alarms.
+
+*alarms_explained* (string or null)
+	An explanation of those alarms.
+
+*list* (string)
+	Where the member list came from: "quorum", "one member", or "none" if etcd provided no list.
+
+*list_error* (string or null)
+	The error from reading the member list.
+
+*foreign_endpoints* (array of strings)
+	The endpoints at which a different cluster responds.
+
+*members* (array)
+	One member object for each member, as described below.
+
+*clients_behind* (array, optional)
+	The hosts with processes that started before some members were added:
+
+	*host* (string)
+		The address of the host.
+
+	*processes* (array of strings)
+		The affected processes.
+
+	*unknown_members* (array of strings)
+		The members that they do not know.
+
+	*text* (string)
+		The same information as a message.
+
+	*command* (string)
+		The command that restarts the processes.
+
+## Member objects
+
+*id* (string or null)
+	The member ID, in hexadecimal.
+
+*name* (string or null)
+	The member name.
+
+*address* (string or null)
+	The address of its host.
+
+*peer_url* (string or null)
+	Its peer URL.
+
+*endpoint* (string or null)
+	Its client URL.
+
+*role* (string)
+	"leader", "follower" or "learner". A voter that does not respond is shown as "voter", and an unknown
+	role as "?".
+
+*health* (string)
+	One of these values:
+
+	- "healthy"
+	- "lagging": the member is more than 1000 log entries behind
+	- "alarm": the member has an alarm
+	- "no leader": the member is running, but has no leader
+	- "no answer": the member does not respond
+	- "not started": the member was added, but has never run
+	- "other member": a different member responds at its address
+
+*answers* (boolean)
+	Whether the member responds.
+
+*error* (string or null)
+	Why it does not respond, or the errors that it reports.
+
+The remaining fields are present only if the member responds.
+
+*version* (string)
+	The etcd version.
+
+*db_size* (number)
+	The database size in bytes.
+
+*db_size_in_use* (number)
+	How many of those bytes are in use.
+
+*raft_term* (number)
+	The current raft term.
+
+*raft_index* (number)
+	The current raft index.
+
+*raft_applied_index* (number)
+	The index of the last log entry that the member has applied.
+
+*raft_lag* (number)
+	How many log entries the member is behind.
+
+*leader* (string or null)
+	The ID of the leader, according to this member.
+
+*certificate_expires_usec* (number or null)
+	When its server certificate expires.
+
+# FINDINGS
+
+*id* (string) ()
+	The finding ID, as listed in *dhetcd-doctor*(1).
+
+*severity* (string) ()
+	"error", "warning" or "note".
+
+*host* (string or null) ()
+	The affected host. Null means the whole cluster.
+
+*subject* (string, optional) ()
+	Distinguishes findings with the same ID on one host, for example by client directory.
+
+*cause* (string) ()
+	A general description of the problem.
+
+*evidence* (string) ()
+	What the check observed.
+
+*command* (string or null) ()
+	The command that fixes the problem.
+
+*where* (string or null) ()
+	The host on which to run that command. Null means this host.
+
+*fixable* (boolean) ()
+	Whether *dhetcd doctor --fix* can repair the problem.
+
+*next* (array) ()
+	The suggested commands; see NEXT COMMANDS.
+
+# HISTORY ENTRIES
+
+*entry* (string)
+	The entry ID; see *dhetcd-history*(7).
+
+*job* (string)
+	The job ID.
+
+*kind* (string)
+	The kind of job, "rollback", or "adoption" for a change made without dhetcd.
+
+*nodes* (array of strings)
+	The nodes that the job applied to.
+
+*usec* (number)
+	The time of the entry.
+
+*host* (string)
+	The job's host. After a takeover, this is the host that took over.
+
+*requested_by* (object)
+	Who requested the job; see REQUESTERS.
+
+*outcome* (string)
+	"succeeded", "failed" or "rolled-back". It is "decided" if the job passed its point of no return but
+	never finished.
+
+*installer_unknown* (boolean, optional)
+	A "grow" job added its nodes, but this host has no record of how the last installer run finished.
+
+*taken_over* (boolean)
+	Whether another host took over the job.
+
+*taken_over_by* (object, optional)
+	Who requested the takeover.
+
+*ended_job* (string or null)
+	The stuck job that this job superseded.
+
+*etcd_cluster_id* (string or null)
+	The etcd cluster ID after the job.
+
+*members* (array of strings)
+	The members after the job.
+
+*left* (array of strings)
+	The hosts that left the cluster.
+
+*missed* (array of strings)
+	The hosts that had missed a job.
+
+*unfinished* (string or null)
+	The work that remains for a later job, such as the second phase of a renewal.
+
+# BACKUPS
+
+Unknown values are omitted, except where null is mentioned.
+
+*job* (string)
+	The backup ID.
+
+*kind* (string)
+	The kind of job that made the backup.
+
+*reason* (string)
+	Why it was made. See REASONS AND RETENTION in *dhetcd-backup*(1).
+
+*made_by* (string)
+	The host that made it.
+
+*usec* (number)
+	When the data was read, by the clock of that host.
+
+*cluster_id* (string)
+	The Deephaven configuration ID.
+
+*revision* (number)
+	The etcd revision. The backup may also contain later writes.
+
+*keys* (number or null)
+	The number of keys.
+
+*bytes* (number)
+	The size of the data.
+
+*sha256* (string)
+	The SHA-256 hash of the data.
+
+*path* (string)
+	The path of _etcd.snapshot_.
+
+*host* (string)
+	The host that *path* refers to.
+
+*copies* (array of strings)
+	The hosts that have the backup, not counting copies known to be damaged.
+
+*state* (string or null)
+	"unverified", "verified", "verified,held", "verified,keys-fell" or "damaged". This field is added by
+	the command, and is not returned over D-Bus.
+
+*verified* (boolean)
+	Whether the backup has passed verification.
+
+*damaged* (boolean)
+	Whether verification found it to be damaged.
+
+*ready* (boolean)
+	Whether verification found nothing that a restore would have to repair.
+
+*held* (boolean)
+	Whether the backup is kept indefinitely, because the number of keys dropped after it.
+
+*fell_from* (string)
+	The ID of a nightly backup from the preceding week that has at least twice as many keys.
+
+# SCHEDULES
+
+## The list of schedules
+
+*nodes* (array of strings)
+	The nodes to add. The timer is named after the first.
+
+*options* (object)
+	The options of the job.
+
+*on* (string)
+	The calendar expression.
+
+*until* (string)
+	The end of the maintenance window, or an empty string.
+
+*uid* (number)
+	The user ID of the process that created the schedule.
+
+*requested_by* (object)
+	Who created the schedule; see REQUESTERS.
+
+*made_usec* (number, optional)
+	When the schedule was created, if that was recorded.
+
+*since_usec* (number)
+	The same as *made_usec* if that is known, and otherwise when the schedule file was written.
+
+*next_usec* (number)
+	The time of the next run. It is 0 if there is none, or it is unknown.
+
+*last* (object, optional)
+	The most recent scheduled time for which a job exists:
+
+	*date_usec* (number)
+		The scheduled time.
+
+	*job* (string)
+		The job ID.
+
+	*missed* (boolean)
+		Whether the run was missed.
+
+*timer* (string, optional)
+	The unit name, if this entry is a manually configured timer.
+
+*unreadable* (string, optional)
+	Why the stored schedule cannot be run.
+
+*calendar* (string, optional)
+	With *unreadable*, the *OnCalendar=* value of the timer.
+
+*fault* (string, optional)
+	Why the timer will not fire as expected:
+
+	- "no-time": it has no valid *OnCalendar=*
+	- "stopped": it is stopped or masked
+	- "not-armed": it has elapsed, and must be restarted to use its new time
+	- "expired": its time is in the past
+	- "random-delay": *RandomizedDelaySec=* separates it from other timers
+	- "overridden": a drop-in changes the scheduled time
+	- "blocked": it starts no job, because its node is part of a schedule
+
+## A new schedule
+
+*node* (string)
+	The first node.
+
+*on* (string)
+	The calendar expression.
+
+*dates_usec* (array of numbers)
+	The upcoming scheduled times.
+
+*window_usec* (number)
+	The length of the maintenance window in microseconds, or 0 without *--until=*.
+
+*rehearsal* (object or null)
+	The last rehearsal of these nodes, with the job fields *job*, *state*, *partial* and *ended_usec*. The
+	state is "unknown" if another host ran the rehearsal.
+
+# REPORTS
+
+*job* (object)
+	The job; see JOBS.
+
+*changes* (object)
+	The files that it changed; see CHANGED FILES.
+
+*lines* (array)
+	The journal entries of the job.
+
+*gaps* (array)
+	The periods in which etcd may have accepted no writes:
+
+	*host* (string or null)
+		The member that was restarted.
+
+	*from_usec* (number)
+		The start of the period.
+
+	*until_usec* (number)
+		The end of the period.
+
+*tolerance* (array)
+	The fault tolerance over time. Only members that the job restarted or found dead count as down.
+
+	*from_usec* (number)
+		The start of the period.
+
+	*until_usec* (number)
+		The end of the period.
+
+	*voters* (number)
+		The number of voters.
+
+	*tolerance* (number)
+		How many more voters could have failed. It is negative if there was no quorum.
+
+# SETTINGS
+
+*section* (string)
+	The section in *dhetcd.conf*(5).
+
+*key* (string)
+	The name of the setting.
+
+*value* (string)
+	The effective value.
+
+*source* (string or null)
+	The file and line that set the value. Null means that it is the default.
+
+# HOST KEYS
+
+For one host, *dhetcd trust* prints this object. For several hosts, it prints an array of them.
+
+*host* (string)
+	The host.
+
+*changed* (boolean)
+	Whether the stored keys were changed.
+
+*keys* (array)
+	The trusted keys, each with *type* and *fingerprint* as described below.
+
+With *--list*, it prints an array with one object for each key:
+
+*host* (string)
+	The host field of the _known_hosts_ line.
+
+*type* (string)
+	The ssh key type.
+
+*fingerprint* (string)
+	The SHA-256 fingerprint of the key.
+
+*is* (string)
+	"key" for a host key, "authority" for a certificate authority, or "revoked".
+
+*file* (string)
+	The file that contains the key.
+
+# CLUSTER.CNF
+
+## cnf show
+
+*path* (string)
+	The file that was read.
+
+*generated* (boolean)
+	Whether it has a generated section.
+
+*host_key* (string or null)
+	The node key that identifies the host.
+
+*findings* (array)
+	The problems in the file, as printed by *cnf check*.
+
+*nodes* (array)
+	The nodes in the file:
+
+	*n* (number)
+		The node number.
+
+	*name* (string or null)
+		The node name.
+
+	*host* (string or null)
+		Its host name.
+
+	*route* (string or null)
+		Its _INSTALLER_ROUTE_.
+
+	*etcd* (boolean)
+		Whether it is an etcd node.
+
+	*roles* (object)
+		Maps each role that the file sets to true or false.
+
+	*addresses* (array of strings)
+		The addresses that the node resolves to.
+
+	*unresolved* (string or null)
+		Why the node has no address.
+
+## cnf check
+
+The output is an array with one object for each problem.
+
+*is* (string)
+	"error" or "warning".
+
+*line* (number)
+	The line number.
+
+*text* (string)
+	A description of the problem.
+
+## cnf add and cnf remove
+
+*path* (string)
+	The file that was edited.
+
+*changed* (boolean)
+	Whether the file was written.
+
+*diff* (string, optional)
+	The changes. It is absent if they are not valid UTF-8.
+
+*backup* (string or null)
+	The path of the saved copy of the previous file.
+
+# EXAMPLES
+
+## Extracting fields
+
+Print the fault tolerance of the cluster:
+
+```
+dhetcd cluster --json=short | jq .fault_tolerance
+```
+
+Print each reason why an addition would be refused:
+
+```
+dhetcd plan --json=short 10.128.1.150 10.128.1.151 |
+    jq -r '.problem.reasons[]?.text'
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *org.dhetcd1*(5)
+*dhetcd*(1), *org.dhetcd1*(5), *jq*(1)

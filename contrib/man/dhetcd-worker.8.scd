@@ -2,60 +2,95 @@ dhetcd-worker(8)
 
 # NAME
 
-dhetcd-worker, dhetcd.slice - run a job
+dhetcd-worker, dhetcd.slice - run a dhetcd job
 
 # SYNOPSIS
 
-/usr/libexec/dhetcd/dhetcd-worker _VERB_ [_ARGUMENT_...]
+_/usr/libexec/dhetcd/dhetcd-worker_ _VERB_ [_ARGUMENT_...]
 
 # DESCRIPTION
 
-*dhetcdd*(8) starts this program in transient units in _dhetcd.slice_. It is internal.
+*dhetcd-worker* executes jobs on behalf of *dhetcdd*(8), in transient units in _dhetcd.slice_. It is an
+internal program that you should not run yourself. This page helps you identify its processes and units.
 
-If a connection is lost during a call, the worker reconnects for 15 seconds, and lets the last attempt run to its *ConnectTimeoutSec=*. It does
-not reconnect if ssh refuses the login, or during a shutdown.
+If the connection to a host is lost during a request, the worker tries to reconnect for 15 seconds. The last
+attempt may take up to *ConnectTimeoutSec=*. The worker does not reconnect if ssh rejects the login, or during
+a shutdown.
+
+# VERBS
 
 *run* _JOB_
-	The main process of _dhetcd-job-JOB.service_. Runs the job's steps. Before the point of no return, a failure or SIGTERM rolls the job back.
-	The installer runs in _dhetcd-installer-JOB-PROGRAM.service_, which ends with this unit.
+	Run the steps of a job, as the main process of _dhetcd-job-JOB.service_. Before the point of no
+	return, a failure or SIGTERM rolls the job back. The Deephaven installer runs in
+	_dhetcd-installer-JOB-PROGRAM.service_, which is stopped together with the job unit.
 
 *recover* _JOB_
-	That unit's *ExecStopPost=*. Completes or rolls back the job if it has not ended.
+	Complete or roll back the job if it has not finished. This is the *ExecStopPost=* command of the job
+	unit, so it also runs after a crash.
 
 *retry* _JOB_ [_SECONDS_ [_ADDRESS_]]
-	Retries a stuck job for _SECONDS_, or with 0 for *BudgetSec=*. The host at _ADDRESS_ is left out.
+	Retry a stuck job for _SECONDS_, or for *BudgetSec=* if _SECONDS_ is 0. If _ADDRESS_ is given,
+	continue without that host.
 
 *revert* _JOB_
-	Rolls back a finished addition.
+	Roll back a completed addition.
 
-*history*, *checks*
-	The main process of _dhetcd-history.service_; prints the ID and severity of each finding.
+*history*
+	Exchange the cluster history with the other hosts, in _dhetcd-history.service_.
+
+*checks*
+	Print the ID and severity of each possible finding.
 
 *probe* _REQUEST_
-	The main process of _dhetcd-probe-ID.service_, which answers *dhetcd cluster*, *plan* and *doctor* in a read-only sandbox. The request and the
-	answer are JSON.
+	Inspect the cluster for *dhetcd cluster*, *dhetcd plan* or *dhetcd doctor*. This runs in the read-only
+	sandbox _dhetcd-probe-ID.service_. The request and the response are JSON.
 
 *prove* _DIRECTORY_
-	The main process of _dhetcd-proof-ID.service_, which verifies a backup in a sandbox without a network.
+	Verify a backup. This runs in _dhetcd-proof-ID.service_, without network access.
 
 *elect* _CLUSTER-ID_ _MEMBER-ID_
-	The main process of _dhetcd-etcd-election.service_, which tells this host's etcd to start an election until the unit is stopped. The IDs are
-	hexadecimal.
+	Repeatedly tell the local etcd to start an election, until _dhetcd-etcd-election.service_ is stopped.
+	Both IDs are hexadecimal.
 
 *folder* _DIRECTORY_ _PART_
-	Checks the installer's folder with the rights of its owner. If _PART_ is "jar", the jar has to be there too.
+	Check the installer directory, with the permissions of its owner. If _PART_ is "jar", the installer
+	jar must be present too.
 
 *undo-cnf* _DIRECTORY_ _EDITED_ _ORIGINAL_
-	Replaces that folder's _cluster.cnf_, if its SHA-256 is _EDITED_, with the copy whose SHA-256 is _ORIGINAL_, without the generated part.
+	Revert the edit of _cluster.cnf_ in the installer directory. If the file has the SHA-256 hash
+	_EDITED_, it is replaced with the saved copy that has the hash _ORIGINAL_, without the generated
+	section.
 
 *terminal* _DEVICE_ _PROGRAM_ [_ARGUMENT_...]
-	Runs a program of the installer as in a login, with its output in the FIFO *$DHETCD_OUTPUT*. Unless _DEVICE_ is empty, the program gets a new
-	terminal, on which *Answer=* replies.
+	Run an installer program in a login environment, and write its output to the FIFO in *$DHETCD_OUTPUT*.
+	If _DEVICE_ is not empty, the program gets a new terminal, on which prompts are answered according to
+	*Answer=*.
 
 # EXIT STATUS
 
-*0* succeeded; *1* refused, failed, or not started; *2* invalid usage; *10* rolled back; *11* stuck or unfinished.
+*0*
+	The job succeeded.
+
+*1*
+	The job was refused, failed, or could not be started.
+
+*2*
+	The command line is invalid.
+
+*10*
+	The job was rolled back.
+
+*11*
+	The job is stuck or unfinished.
+
+# EXAMPLES
+
+Show the workers that are running on this host:
+
+```
+systemctl status dhetcd.slice
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcdd*(8), *dhetcd-steps*(7), *dhetcd.conf*(5)
+*dhetcd*(1), *dhetcd.conf*(5), *dhetcd-steps*(7), *dhetcdd*(8)

@@ -6,192 +6,433 @@ org.dhetcd1 - the D-Bus interface of dhetcdd
 
 # DESCRIPTION
 
-The service *org.dhetcd1* on the system bus has one object, */org/dhetcd1*. Its interface *org.dhetcd1.Manager* is this host's queue of jobs.
-Methods need the polkit action of the verb that they serve; see *dhetcdd*(8). For deprecated methods, see _/usr/share/doc/dhetcd/upgrading.md_.
+*dhetcdd*(8) provides the service *org.dhetcd1* on the system bus, with a single object, */org/dhetcd1*. Use
+the interface *org.dhetcd1.Manager* to request and inspect jobs on this host. The methods, signals and
+properties below belong to that interface, except for those listed under THE HOST INTERFACE. Deprecated
+methods are listed in _upgrading.md_.
 
-Every local user may call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands*, and receives the signal. Their texts may quote the last lines of
-*dh-etcd.service*. To restrict this, deny those methods and *receive_sender* in _/etc/dbus-1/system.d_.
+Results named _json_ are strings that contain JSON. The objects in them are described in *dhetcd-json*(5).
+Nodes must be given as IP addresses, which you can look up with *Resolve*.
+
+Each method requires the same polkit action as the corresponding verb. See POLKIT ACTIONS in *dhetcdd*(8). Any
+local user can call *ListJobs*, *GetJob*, *ListSchedules* and *GetCommands*, and receive the *JobChanged*
+signal. The texts in these may quote the last log lines of *dh-etcd.service*. To restrict access, deny those
+methods and *receive_sender* in a policy in _/etc/dbus-1/system.d_.
 
 # METHODS
 
+## Starting jobs
+
 *StartJob*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ job)
-	Requests a job, and returns before anything is changed. _kind_ is a verb of *dhetcd*(1) that runs a job, or "repair" for *doctor --fix*, or
-	"verify-backup". _nodes_ has 1 to 16 addresses for "add", "rehearse" and "grow", one for "remove", "replace" and "abandon", and otherwise
-	none. _flags_ must be 0. While another job is running or queued, "add", "rehearse", "backup" and "verify-backup" wait, and the other kinds are refused with *Busy*.
+	Requests a job and returns its ID, before anything has been changed.
 
-	The options mean what those of the command line mean. A kind refuses the options of others.
+	_kind_ is the name of a *dhetcd*(1) verb that runs a job, "repair" for *doctor --fix*, or
+	"verify-backup" for *backup --verify*. _nodes_ contains 1 to 16 addresses for "add", "rehearse" and
+	"grow", and one address for "remove", "replace" and "abandon". For other kinds it is empty. For
+	_options_, see JOB OPTIONS. _flags_ must be 0.
 
-	"add", "rehearse", "grow" and "replace":++
-*wait* (b, default true), *restart* (s), *move-data-aside* (b), *require-odd* (b), *until* (s); or *window* (t), its length in microseconds++
-*wait-timeout* (t): the longest wait in the queue, in microseconds++
-*gather* (b; only "add" and "grow"): queue, and let further nodes join the job, as in *dhetcd-add@.service*(8); a job that is refused because of another unit gets the option *incomplete*++
-*timer* (b; the same kinds): the date may repeat, as described there; a job that had nothing to do gets the option *idle*++
-*instance* (s; with *gather*): the name in the caller's unit, if that is not the node's address
-
-	"remove": *force* (b)++
-"replace": *force* (b), and *old* (s, required): the address of the member that leaves
-
-	"install", "grow" and "rehearse":++
-*installer-dir* (s, an absolute path), *no-ssh-check* (b), *ssh-agent* (s, the caller's socket)++
-*announced-version* (s; only "grow"): refuse if the installer brings neither this version nor the installed one++
-*downgrade* (b): allow an installer that is older than the installed version; true by default, except with *announced-version* and in a schedule++
-*expect* (s; only "install"): "success", the default, or "etcd-setup-check"
-
-	"restore", "rescue" and "verify-backup":++
-*from-snapshot* (s): a backup's ID or, for root, its absolute path
-
-	"restore":++
-*job* (s, the stuck job), *leave-out* (s), *others-are-off*, *without-authentication*, *force* (b)
-
-	"rescue":++
-*job* (s), *compact*, *without-authentication* (b)++
-*yes-i-lose-quorum* (b): without it the job is refused, and logs its plan
-
-	"defrag": *compact*, *force* (b)++
-"renew": *first-phase*, *continue*, *start-over*, *drop-names*, *partial*, *force* (b)++
-"prune-data": *of-job* (s)++
-"backup": *reason* (s), "nightly" or "export"
+	If another job is running or queued, the kinds "add", "rehearse", "backup" and "verify-backup" join
+	the queue. So does "grow" with the option *gather*. All other requests fail with *Busy*.
 
 *Plan*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ json)
-	Returns what *StartJob* would do: *cluster*, *nodes*, *refused*, *cause* (or null), *hazards*, and as *remarks* the hazards that need
-	no action. Unless the job would be refused, it also returns *steps*, *seconds*, *outage_seconds* and *members_after*. *installs* is the
-	installer's version of Deephaven. *without_etcd* has the nodes that lack etcd or its account, if nothing else refuses the job.
+	Returns what *StartJob* would do with the same arguments. See PLANS in *dhetcd-json*(5).
 
-*Probe*() → (_s_ json)++
-*ProbeMembers*() → (_s_ json)
-	Returns the members and their status as *cluster*, or *error* if this host has no root client. The result also has *cluster_id*,
-	*fault_tolerance* (of the voters that are connected to each other), *foreign_endpoints* (at which another cluster answers) and *login_refused*.
-	*clients_behind*, if present, has for each *host* the running *processes* that began before the *unknown_members* were added, a
-	*text* that says so, and the *command* that restarts them. That takes a login to each host, so *ProbeMembers* omits it.
-	A member that answers has *certificate_expires_usec*, or null.
+## Controlling jobs
 
-*Resolve*(_s_ name, _b_ member) → (_s_ json)
-	Returns the *address* of a host name or, with _member_, also of a member's name or ID; or *error*. All other methods take addresses.
-
-*ListBackups*() → (_s_ json)
-	Returns *backups*, as in *dhetcd-json*(5), and the *hosts* that were asked, each with *address* and *error* (or null); or *error*.
-
-*Examine*() → (_s_ json)
-	Returns the *findings* of *dhetcd-doctor*(1) and *cluster* (or null); or *error*.
-
-*Schedule*(_as_ nodes, _a{sv}_ options, _t_ flags, _s_ on, _s_ until)
-	Schedules an "add" for the calendar event _on_, with a window that ends at _until_ ("" for none), and returns once the timer runs. It also takes
-	the option *retry* (b). With *installer-dir* the job is a "grow", which also needs *org.dhetcd1.install*; *ssh-agent* is refused.
-
-*Unschedule*(_s_ node)
-	Removes the schedule that names this node, or stops and disables the node's timer.
-
-*AddScheduled*(_s_ node) → (_s_ job)
-	Starts the job that was scheduled with this first node, for *dhetcd-scheduled@.service*. It needs the action of the job's kind. The job of a due
-	date has the option *scheduled-for*. If the date was missed, the job also has *missed*, and is refused.
-
-*ListSchedules*() → (_s_ json)
-	Returns an array of objects with *nodes*, *options*, *on*, *until*, *uid*, *requested_by* and *next_usec* (0: unknown, or no date is left). *since_usec*
-	is when the schedule was made (*made_usec*) or its file was written. *last* is the newest date that has a job, with *date_usec*, *job* and
-	*missed*. A schedule that cannot run has the cause in *unreadable*, and its *calendar*. A timer with the admin's own date has its name in *timer*.
-	*fault* is present if the timer will not fire as expected: "no-time", "stopped", "not-armed", "expired", "random-delay", "overridden" or "blocked".
-
-*StopJob*(_s_ job) → (_b_ continues)
-	What *systemctl stop* requests; see *dhetcd-add@.service*(8). It needs the same authorization as *CancelJob*, returns at once,
-	and may be repeated. The result is true if the job continues for the sake of the installer.
+These methods return immediately, without waiting for the job.
 
 *CancelJob*(_s_ job)
-	As *dhetcd cancel*. This method and the next four return at once.
+	Cancels a job, like *dhetcd cancel*. A running installer is terminated.
+
+*StopJob*(_s_ job) → (_b_ continues)
+	Cancels a job as *systemctl stop* does, which never terminates the installer. Returns true if the job
+	continues so that the installer can finish. The call requires the same authorization as *CancelJob*,
+	and can be repeated. See STOPPING in *dhetcd-add@.service*(8).
 
 *RollbackJob*(_s_ job, _b_ force)
-	As *dhetcd rollback*. The job runs until it is "rolled-back" or "stuck"; after a refusal it has its former state.
+	Rolls back a completed addition, like *dhetcd rollback*. The job runs again until it is "rolled-back"
+	or "stuck". If the rollback is refused, the job returns to its previous state.
 
 *RecoverJob*(_s_ job, _s_ without)
-	Recovers a stuck job. Unless _without_ is "", the host at that address is left out.
+	Retries a stuck job. If _without_ is not empty, the job continues without the host at that address.
 
 *TakeOver*(_s_ job)
-	As *dhetcd recover --takeover*.
+	Takes over the job of a permanently lost host, like *dhetcd recover --takeover*.
 
 *RecoverAll*() → (_s_ json)
-	Retries all stuck jobs for *RetryBudgetSec=*, unless another job is running or queued. Returns an array of the jobs that are now running.
+	Retries all stuck jobs for *RetryBudgetSec=*, unless another job is running or queued. Returns an
+	array with the IDs of the jobs that are now running.
 
-*GetHistory*() → (_s_ json)
-	Returns an array of entries, oldest first. Each has *entry*, *job*, *kind* (a job's, "rollback" or "adoption"), *nodes*, *usec*, *host*,
-	*requested_by*, *outcome* ("succeeded", "failed", "rolled-back", or "decided" if the job never reached its end), *taken_over*, *ended_job*,
-	*etcd_cluster_id* and *unfinished*. It has the addresses of the resulting *members*, of those that *left*, and of those that had *missed* a job.
-	After a takeover it has *taken_over_by*, and *host* is the host that took over. *installer_unknown* is true if a "grow" has added its nodes, but
-	this host has no record of how its last installer run finished.
+## Inspecting jobs
 
 *ListJobs*() → (_s_ json)
-	Returns an array of objects with *job*, *kind*, *nodes*, *state*, *queued_usec*, *ended_usec* (0 until the end), *text*, *position* in the queue
-	(or 0), *host* (the job's host; null for this one), and for a rehearsal perhaps *partial*. Another host's job is "locked" while it holds this host's lock. A job with a damaged or
-	newer record is "unreadable".
+	Returns an array of the jobs known to this host. See THE JOB LIST in *dhetcd-json*(5).
 
 *GetJob*(_s_ job) → (_s_ json)
-	Returns *job*, *kind*, *nodes*, *options*, *uid*, *user*, *queued_usec*, *ended_usec*, *state*, *text*, *cancel*, *revert*, *why_revert*,
-	*recover*, *without*, *position*, *unit*, *reason*, *steps*, *backup*, *cluster_id* (the configuration ID) and *hosts*. *dhetcd-json*(5)
-	describes *next* and the fields of the summary. Another host's job has *host*, and only the fields that this host knows. *unreadable* names a
-	record that cannot be read.
-
-	*uid* and *user* are the caller, which is root for a unit. *requested_by* and *taken_over_by* are for the audit: each has the calling *unit* and
-	the person as *user*, and either may be null. The person is the owner of the caller's login session, even after *sudo*; or else root's audit login ID;
-	or else the caller. For a schedule the person is its maker. For a unit it is the operator whom _60-dhetcd.rules_ allowed to start it within the last
-	30 seconds, or the login of a waiting *systemctl* of root. No person is known after a timer, or root's *--no-block*. $SUDO_USER is never believed. If
-	units start together, the record names the first, and the journal names each.
-
-	Once a rollback was requested, *own_end* keeps the job's *state*, *text* and *ended_usec*. *rollbacks* has the last 20 requests, each with
-	*requested_by*, *force*, *queued_usec*, *ended_usec*, *state* and *text*. The job's own three fields are then the rollback's, unless the rollback was
-	refused: then *reason* has the cause, and nobody is notified.
-
-	A step has *step*, *state* ("running", "done", "skipped", "failed", "undoing" or "undone"), *started_usec*, *ended_usec*, *undo_usec*,
-	*undone_usec*, *why*, and *hosts*, which maps each changed host to the SHA-256 of its files before the step. A backup and a run of the installer
-	are never undone. The backup has *path*, *bytes*,
-	*revision* (it may contain later writes), *sha256* and *usec*. A host has *address*, *hostname*, *name* (as a member), and *before* and *after*:
-	whether it is a member. Unknown values are null.
-
-	These are arrays, or null. *left* has the tasks of *dhetcd-install*(1), each with *id*, *text* and *command*, and with *host* if the
-	command is for one other host. *voters* has each change of the
-	member list, with *usec*, *voters* and *dead*. *restarts* has each restart of a voter, with *host*, *step*, *from_usec*, *until_usec* (null if it was
-	not seen to rejoin), *voters*, and *outage* (whether the quorum needed it).
+	Returns the request, state, steps and summary of a job. See JOBS in *dhetcd-json*(5).
 
 *GetChanges*(_s_ job) → (_s_ json)
-	Returns the files that a successful job has changed, without secrets, as an array for each host's address. An element has *what* ("new", "removed",
-	"content", "owner", "mode" or similar), *paths* and *diff* (or null).
+	Returns the files that a successful job changed, without secrets. See CHANGED FILES in
+	*dhetcd-json*(5).
+
+*GetHistory*() → (_s_ json)
+	Returns an array of the changes to the cluster, oldest first. See HISTORY ENTRIES in *dhetcd-json*(5).
 
 *GetCommands*(_s_ message) → (_s_ json)
-	Given the text of an error that this daemon has just returned, returns it as *error*, with its commands as *next*.
+	Takes the message of a D-Bus error that the daemon has just returned, and returns an error object that
+	lists the suggested commands. See ERRORS in *dhetcd-json*(5).
+
+## Inspecting the cluster
+
+If one of these methods cannot produce its result, it returns an object with the field *error* instead.
+
+*Probe*() → (_s_ json)
+	Returns an object whose field *cluster* describes the members and their health. This host must have
+	the root client. See CLUSTER STATUS in *dhetcd-json*(5).
+
+*ProbeMembers*() → (_s_ json)
+	Like *Probe*, but omits *clients_behind*, which requires a login to each host.
+
+*Examine*() → (_s_ json)
+	Runs the checks of *dhetcd-doctor*(1). Returns an object with the array *findings*, and the cluster
+	status as *cluster*, which may be null.
+
+*ListBackups*() → (_s_ json)
+	Returns an object with the arrays *backups* and *hosts*. See BACKUPS in *dhetcd-json*(5). Each element
+	of *hosts* has the *address* of a host that was queried, and an *error* that is null if it responded.
+
+*Resolve*(_s_ name, _b_ member) → (_s_ json)
+	Resolves a host name, and returns an object with the field *address*. If _member_ is true, _name_ can
+	also be an etcd member name or ID.
+
+## Schedules
+
+*Schedule*(_as_ nodes, _a{sv}_ options, _t_ flags, _s_ on, _s_ until)
+	Schedules an "add" job, and returns once the timer is running. _on_ is a calendar expression. _until_
+	is the end of the maintenance window, or an empty string for no window. With the option
+	*installer-dir*, the job is a "grow", and the caller also needs *org.dhetcd1.install*.
+
+*Unschedule*(_s_ node)
+	Removes the schedule that contains this node, or stops and disables the node's timer.
+
+*ListSchedules*() → (_s_ json)
+	Returns an array of the schedules and manually configured timers. See SCHEDULES in *dhetcd-json*(5).
+
+*AddScheduled*(_s_ node) → (_s_ job)
+	Starts the job of the schedule whose first node is _node_. This method is called by
+	*dhetcd-scheduled@.service*, and requires the action for that kind of job.
+
+# JOB OPTIONS
+
+Each entry gives the name and D-Bus type of an option. An option that has the name of a command-line option
+has the same meaning; see *dhetcd*(1). It is an error to pass an option that does not apply to the kind of
+job.
+
+## Additions
+
+Unless noted otherwise, these options apply to "add", "rehearse", "grow" and "replace".
+
+*wait* (b)
+	If false, fail with *Busy* instead of joining the queue. The default is true.
+
+*wait-timeout* (t)
+	The maximum time to wait in the queue, in microseconds.
+
+*restart* (s)
+	When to restart the members: "needed" or "always".
+
+*move-data-aside* (b)
+	Move existing etcd data on a new node aside.
+
+*require-odd* (b)
+	Refuse the job if it would leave an even number of members.
+
+*until* (s)
+	The time of day at which the maintenance window closes.
+
+*window* (t)
+	The length of the maintenance window in microseconds, as an alternative to *until*.
+
+*gather* (b)
+	For "add" and "grow". Queue the job, and let further requests add their nodes to it. See SEVERAL NODES
+	in *dhetcd-add@.service*(8).
+
+*instance* (s)
+	With *gather*, the instance name of the calling unit, if it differs from the node address.
+
+*timer* (b)
+	For "add" and "grow". The request comes from a timer that may fire repeatedly. See THE TIMER in
+	*dhetcd-add@.service*(8).
+
+*old* (s)
+	Required for "replace", and valid only there. The address of the member to remove.
+
+*retry* (b)
+	Only for the *Schedule* method. Repeat the job at each matching time until it succeeds.
+
+## The installer
+
+Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
+
+*installer-dir* (s)
+	The absolute path of the installer directory. It is required for "install" and "grow", and is never
+	taken from _dhetcd.conf_.
+
+*no-ssh-check* (b)
+	Do not test the installer's ssh logins and sudo access.
+
+*ssh-agent* (s)
+	The path of the caller's ssh agent socket. The *Schedule* method rejects this option.
+
+*announced-version* (s)
+	For "grow". Refuse the job if the installer contains neither this Deephaven version nor the installed
+	one.
+
+*downgrade* (b)
+	Allow an installer that is older than the installed version. The default is true, except with
+	*announced-version* and in a schedule.
+
+*expect* (s)
+	For "install". Either "success", which is the default, or "etcd-setup-check".
+
+## Other jobs
+
+*force* (b)
+	For "remove", "replace", "restore", "defrag" and "renew". Override the same checks as *--force*.
+
+*from-snapshot* (s)
+	For "restore", "rescue" and "verify-backup". The ID of the backup. Root can also give an absolute
+	path.
+
+*job* (s)
+	For "restore" and "rescue". The ID of the stuck job to supersede.
+
+*without-authentication* (b)
+	For "restore" and "rescue". Leave authentication disabled if it is disabled in the backup.
+
+*leave-out* (s)
+	For "restore". A comma-separated list of members to exclude.
+
+*others-are-off* (b)
+	For "restore". Proceed even though most members are unreachable.
+
+*yes-i-lose-quorum* (b)
+	For "rescue". Without this option, the job logs its plan and is refused.
+
+*compact* (b)
+	For "defrag" and "rescue". Discard the old revisions of all keys.
+
+*first-phase* (b)
+	For "renew". Stop once the new certificates are trusted.
+
+*continue* (b)
+	For "renew". Run the second phase.
+
+*start-over* (b)
+	For "renew". Discard an earlier first phase.
+
+*drop-names* (b)
+	For "renew". Accept certificates with fewer names or key usages.
+
+*partial* (b)
+	For "renew". Renew expired certificates even though some members are unavailable.
+
+*of-job* (s)
+	For "prune-data". Delete only the data that this job moved aside.
+
+*reason* (s)
+	For "backup". Either "nightly" or "export".
+
+## Options set by the daemon
+
+The daemon may add these to the options in a job record.
+
+*scheduled-for*
+	The scheduled time for which the job was created.
+
+*missed*
+	The scheduled run was missed, so the job is refused.
+
+*incomplete*
+	The job is refused because another unit that was started with it failed or sent no request.
+
+*idle*
+	The job was requested by a timer, and had nothing to do.
 
 # THE HOST INTERFACE
 
-*org.dhetcd1.Host* is internal, and may change without notice, except for the last method below. A method takes a JSON object, or a job's ID alone, and returns a JSON
-object. An error may have a second string, the JSON of its _problem_; see *dhetcd-json*(5).
+Workers use the interface *org.dhetcd1.Host* to inspect and change each host. It is internal and may change
+without notice, except for the manual use of *Unlock* described below.
 
-*Describe*, *Examine*, *Recall*, *ReadHistory*, *CheckRestore*, *ListBackups*, *Compare* and *Changes* read only. All others need
-*org.dhetcd1.host-manage*:
+Each method takes a JSON object, or just a job ID, and returns a JSON object. An error may carry a second
+string that contains a problem object; see PROBLEMS in *dhetcd-json*(5). The read-only methods
+require *org.dhetcd1.inspect*, and all others require *org.dhetcd1.host-manage*.
 
-- *Lock*, *Unlock* and *TakeLock* decide which job may change this host.
-- *AdminUser*, *TryConnect*, *TryLogins*, *ScriptOutput*, *Survey* and *Settings* report the owner of the vendor's files, reachable ports and hosts, a
-  script's output, the state of clients and peers, and the shared settings. With _after\_undo_, *Describe* and *Survey* see the files as a rollback would
-  leave them.
-- *DescribeDeephaven* reports Deephaven's version and processes, and *StartProcesses* starts some, or the member of an unlocked host.
-- *Deliver*, *Snapshot*, *Generate*, *Unpack*, *Configure*, *Enable*, *PrepareDataDirectory*, *FillDataDirectory*, *OwnDataDirectory*, *Defragment*,
-  *Renew*, *Restore*, *TryMember*, *TryUnpack*, *PruneData*, *ManageUnit* and *Undo* do the steps of the job that holds the lock. *Standby* does nothing.
-- *DeliverBackup*, *StoreCopy* and *FetchCopy* carry backups in parts of 2 MiB, as an array of bytes after the JSON. *ManageBackups* accepts a copy, or prunes.
-- *WriteHistory* and *NoteHistory* pass on the history. *RevokeKey* removes a key of *dhetcd setup*. *SetTimer* makes a schedule, and is refused to
-  *dhetcd-ssh*.
+## Read-only methods
 
-Root may call one method by hand:
+*Describe*
+	Reports the configuration and state of the host. With _after\_undo_, it describes the files as they
+	would be after a rollback.
+
+*Examine*
+	Like *Describe*, with the additional information that the doctor needs.
+
+*Recall*
+	Reports what the host knows about a job, and which job holds the lock.
+
+*ReadHistory*
+	Reads the host's copy of the cluster history.
+
+*CheckRestore*
+	Reports which binary would be used to restore a backup.
+
+*ListBackups*
+	Lists the backups on the host.
+
+*Compare*
+	Compares the host with the snapshot of a step.
+
+*Changes*
+	Lists the files that a job has changed.
+
+## Locking
+
+*Lock*
+	Locks the host for a job, so that no other job can change it.
+
+*TakeLock*
+	Transfers the lock to the host that is taking over the job.
 
 *Unlock*(_s_ request)
-	Unlocks this host if the given job has locked it. Use it only if that job has permanently ended, and its host can no longer unlock this one. The job's
-	changes stay, and so does a block of etcd's start in _/etc_; see *dhetcdd*(8).
+	Unlocks the host if the given job has locked it.
 
-	busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host Unlock s JOB
+	Root can call this method manually; see EXAMPLES. Do so only if the job will never continue, and its
+	host can no longer unlock this one. The changes made by the job remain, and so does any drop-in under
+	_/etc_ that blocks etcd from starting. See STOPPING A MEMBER in *dhetcdd*(8).
+
+## Privileged queries
+
+*AdminUser*
+	Reports DH_ADMIN_USER.
+
+*TryConnect*
+	Tests whether ports on other hosts are reachable.
+
+*TryLogins*
+	Tests which members this host can log in to.
+
+*ScriptOutput*
+	Reads the output of a Deephaven script from the journal.
+
+*Survey*
+	Tests the client directories and peer connections. With _after\_undo_, it uses the files as they would
+	be after a rollback.
+
+*Settings*
+	Reports the settings that a new node inherits from this member.
+
+*DescribeDeephaven*
+	Reports the installed Deephaven version and its services.
+
+## Job steps
+
+Only the job that holds the lock can call these methods.
+
+*Snapshot*
+	Saves the configuration of the host before a step.
+
+*Generate*
+	Runs _config_generator.sh_ on copies of the configuration.
+
+*Deliver*
+	Receives the configuration package.
+
+*Unpack*
+	Runs _config_packager.sh_ on a new node, and installs the result.
+
+*TryUnpack*
+	Runs _config_packager.sh_ in isolation, and discards the result.
+
+*Configure*
+	Edits the existing etcd and client configuration.
+
+*Enable*
+	Runs the Deephaven script that installs and starts _dh-etcd.service_.
+
+*ManageUnit*
+	Controls _dh-etcd.service_ through systemd.
+
+*PrepareDataDirectory*
+	Provides an empty data directory with the right owner.
+
+*FillDataDirectory*
+	Puts data into the prepared directory.
+
+*OwnDataDirectory*
+	Gives the data directory to the etcd user.
+
+*Defragment*
+	Stops etcd, defragments its database, and starts it again.
+
+*Renew*
+	Performs this host's part of a certificate renewal.
+
+*DeliverBackup*
+	Receives the backup to restore. Backups are transferred in parts of 2 MiB, as a byte array that
+	follows the JSON argument.
+
+*Restore*
+	Performs this host's part of a restore.
+
+*TryMember*
+	Starts the member's etcd in isolation.
+
+*PruneData*
+	Deletes data that earlier jobs moved aside.
+
+*Undo*
+	Rolls back the job's changes to this host.
+
+*Standby*
+	Does nothing.
+
+## Other methods
+
+*StartProcesses*
+	Starts Deephaven services that the installer stopped. On an unlocked host, it can also start etcd.
+
+*StoreCopy*
+	Receives one part of a copy of a backup.
+
+*FetchCopy*
+	Returns one part of a stored backup.
+
+*ManageBackups*
+	Accepts a received copy, or deletes expired backups.
+
+*WriteHistory*
+	Updates the host's copy of the cluster history.
+
+*NoteHistory*
+	Updates the local state of the history exchange.
+
+*RevokeKey*
+	Removes an ssh key that *dhetcd setup* authorized.
+
+*SetTimer*
+	Creates or removes a schedule and its timer. The user *dhetcd-ssh* cannot call this method.
 
 # SIGNALS
 
 *JobChanged*(_s_ job, _s_ state, _s_ text)
-	The state is "queued", "running", "succeeded", "refused", "canceled", "rolled-back", "failed", "stuck" or "rescued". All but the first two are
-	final, except that a stuck job may be recovered and a successful one rolled back.
+	Reports a change to a job. _state_ is "queued", "running", "succeeded", "refused", "canceled",
+	"rolled-back", "failed", "stuck" or "rescued"; see JOB STATES in *dhetcd*(1). All states except the
+	first two are final, although a stuck job can be recovered and a successful one can be rolled back.
 
 # PROPERTIES
 
 *Version* (_s_, constant)
+	The dhetcd version of the daemon.
 
 *RunningJob* (_s_, emits changes)
 	The ID of the running job, or an empty string.
@@ -199,19 +440,45 @@ Root may call one method by hand:
 # ERRORS
 
 *org.dhetcd1.Error.Refused*
-	The input is invalid, or the request does not apply; nothing was changed.
+	The arguments are invalid, or the request does not apply in the current state. Nothing was changed.
 
 *org.dhetcd1.Error.Busy*
 	Another job is running or queued.
 
 *org.dhetcd1.Error.NoSuchJob*
+	This host knows no job with that ID.
 
 *org.dhetcd1.Error.TakenOver*
-	Only from *org.dhetcd1.Host*: another host has taken the job over, or has ended it.
+	Another host has taken over or finished the job. Only the host interface returns this error.
 
 *org.dhetcd1.Error.Failed*
-	The text has the cause and the next command.
+	Any other failure. The message gives the cause and what to do next.
+
+# EXAMPLES
+
+List the jobs:
+
+```
+busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Manager ListJobs
+```
+
+Rehearse the addition of two nodes, with one option:
+
+```
+busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Manager \\
+    StartJob 'sasa{sv}t' rehearse 2 10.128.1.150 10.128.1.151 \\
+    1 require-odd b true 0
+```
+
+As root, release the lock of a job that will never continue. Read the description of *Unlock* first:
+
+```
+busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host \\
+    Unlock s 60a00d4f
+```
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcdd*(8)
+*dhetcd*(1), *dhetcd-json*(5), *dhetcdd*(8), *busctl*(1)
+
+The guides are in _/usr/share/doc/dhetcd_.
