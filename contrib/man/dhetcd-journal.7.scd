@@ -99,6 +99,9 @@ An entry has only the fields that apply to it.
 *DHETCD_CALLER_UNIT*
 	The systemd unit of the denied caller.
 
+*DHETCD_COMMAND*
+	A command that the message suggests. The field is repeated for each command.
+
 *ERRNO*
 	The error number, as listed in *errno*(3).
 

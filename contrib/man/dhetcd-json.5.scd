@@ -112,6 +112,12 @@ and *hints*.
 	*host* (string, optional)
 		The host on which to run the command.
 
+	*comment* (string, optional)
+		A shell comment that is printed after the command.
+
+	*verbatim* (boolean, optional)
+		The hint comes from an earlier release, and its text already includes the command.
+
 *evidence* (array)
 	Output quoted from other programs:
 
@@ -654,6 +660,9 @@ of the changes that a successful job made there:
 
 *hazards* (array of strings)
 	The warnings and notes about the job.
+
+*hazard_commands* (array of strings, optional)
+	The commands that appear in *hazards*.
 
 *remarks* (array of strings)
 	The subset of *hazards* that requires no action.
