@@ -941,7 +941,7 @@ static const struct {
           "has no etcd yet, although the installer has run",
           { { "after_installer", "true" }, { "hosts.2.survey.etcd", "{'no_program':true}" } } },
         { MOMENT_PREFLIGHT,
-          "has no account for etcd yet, although",
+          "has no user for etcd yet, although",
           { { "after_installer", "true" }, { "hosts.2.survey.etcd", "{'no_account':true}" } } },
         { MOMENT_GATE, NULL, {} },
         { MOMENT_REMOVAL, NULL, { { "leaving", "162" } } },
@@ -975,10 +975,10 @@ static const struct {
           "dhetcd rescue 0badcafe",
           { { "hosts.0.facts.lock", "{'job':'0badcafe'}" }, { "hosts.0.facts.unit.load_state", "'loaded'" } } },
         { MOMENT_PREFLIGHT,
-          "the file system of /var/lib/etcd/dh; see on",
+          "the file system of /var/lib/etcd/dh. For details, run on",
           { { NEW "data_parent_free_bytes", "1000" } } },
         { MOMENT_PREFLIGHT,
-          "the file system of /var/lib/etcd/dh/c12345678; see on",
+          "the file system of /var/lib/etcd/dh/c12345678. For details, run on",
           { { NEW "data_directories", "{'c12345678':{'state':'empty','free_bytes':1000}}" } } },
         { MOMENT_PREFLIGHT, NULL, { { NEW "data_directory", "{'path':'/old','free_bytes':0}" } } },
         { MOMENT_PREFLIGHT,
@@ -1022,9 +1022,7 @@ static const struct {
         { MOMENT_PREFLIGHT, NULL, { { "hosts.2.skew", "-5" } } },
         { MOMENT_PREFLIGHT, "20 s behind this host's, so new certificates", { { "hosts.2.skew", "-20" } } },
         { MOMENT_PREFLIGHT, "does not have the address itself", { { NEW "addresses", "[]" } } },
-        { MOMENT_PREFLIGHT,
-          "the vendor's dh_users does not exist",
-          { { NEW "vendor_scripts", "{'dh_users':false}" } } },
+        { MOMENT_PREFLIGHT, "the script dh_users does not exist", { { NEW "vendor_scripts", "{'dh_users':false}" } } },
         { MOMENT_PREFLIGHT, NULL, { { "hosts.2.survey.etcd.version", "'3.5.5'" } } },
         { MOMENT_PREFLIGHT,
           "3.4.20 drops the writes",
@@ -1317,7 +1315,7 @@ static void test_running_clients(void **state) {
         }
 
         note = messages_of("clients-behind", MOMENT_DOCTOR, (const Change[CHANGES_MAX]){ RUNS(99, ""), ADDED });
-        assert_refusal(0, note, "db_dis began before the addition of 10.0.0.2");
+        assert_refusal(0, note, "db_dis started before the addition of 10.0.0.2");
 }
 
 static void test_first_night_after_an_addition(void **state) {
@@ -1694,14 +1692,15 @@ static const char *commands_of(Pool **pool, Error *fix) {
         return text;
 }
 
-/* A comment begins where the shell would find one. The evidence may quote what other accounts have named. */
+/* A "#" in a command does not start its comment. The evidence may quote what other accounts have named. */
 static void test_commands_of_a_finding(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
 
-        assert_string_equal(commands_of(&pool, error_new("true # if so; %s", advise("or", "dhetcd list"))),
-                            "[10.0.0.2|true|if so; or: dhetcd list][|dhetcd list|or]");
-        assert_string_equal(commands_of(&pool, error_new("rm -r %s # it's old", SHELL_QUOTED("/a # b's # c"))),
-                            "[10.0.0.2|rm -r '/a # b'\\''s # c'|it's old]");
+        assert_string_equal(commands_of(&pool, error_new("true", advise_text("if so"), advise("or", "dhetcd list"))),
+                            "[10.0.0.2|true|if so][|dhetcd list|or]");
+        assert_string_equal(
+                commands_of(&pool, error_new("rm -r %s", SHELL_QUOTED("/a # b's # c"), advise_text("it's old"))),
+                "[10.0.0.2|rm -r '/a # b'\\''s # c'|it's old]");
         assert_string_equal(commands_of(&pool, error_new("ls \"/a # b\"")), "[10.0.0.2|ls \"/a # b\"|]");
 }
 

@@ -31,10 +31,10 @@ static void test_commands_survive_prefixes(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ Error *why = NULL;
 
-        (void) fail(&why, -EIO, "no access; %s. %s", advise("run", "setfacl -m u:%s:r /a", "etcd"),
+        (void) fail(&why, -EIO, "no access", advise("run", "setfacl -m u:%s:r /a", "etcd"),
                     advise_on("10.0.0.2", PURPOSE("If %s is lost, run", "10.0.0.3"), "timedatectl set-ntp true"));
         (void) fail_prefix(&why, -EIO, "start");
-        assert_string_equal(why->text, "start: no access; run: setfacl -m u:etcd:r /a. If 10.0.0.3 is lost, run on "
+        assert_string_equal(why->text, "start: no access. run: setfacl -m u:etcd:r /a. If 10.0.0.3 is lost, run on "
                                        "10.0.0.2: timedatectl set-ntp true");
         assert_string_equal(data_of(&pool, why), "- [|setfacl -m u:etcd:r /a|run]"
                                                  "[10.0.0.2|timedatectl set-ntp true|If 10.0.0.3 is lost, run]");
@@ -52,7 +52,7 @@ static void test_other_arguments_are_as_for_printf(void **state) {
 }
 
 static void test_failure_is_never_success(void **state) {
-        assert_int_equal(fail(NULL, -EIO, "%s", advise("see", "df")), -EIO);
+        assert_int_equal(fail(NULL, -EIO, "full", advise("see", "df")), -EIO);
         assert_int_equal(fail(NULL, 0, "a mistake"), -ENOTRECOVERABLE);
         assert_int_equal(fail_prefix(NULL, 1, "a mistake"), -ENOTRECOVERABLE);
 }
@@ -60,13 +60,13 @@ static void test_failure_is_never_success(void **state) {
 /* The same words are a command only where dhetcd has advised them. */
 static void test_other_text_is_no_command(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ Error *advised = error_new("oops; %s", advise("run", "dhetcd rescue"));
+        _cleanup_free_ Error *advised = error_new("oops", advise("run", "dhetcd rescue"));
         _cleanup_free_ Error *named = error_new("%s cannot be read", advised->text);
         _cleanup_free_ Error *quoted = error_new("etcd said %s", quote(NULL, "etcd", advised->text));
 
         assert_true(error_advises(advised, "dhetcd rescue"));
         assert_string_equal(data_of(&pool, named), "- ");
-        assert_string_equal(data_of(&pool, quoted), "- <|etcd|oops; run: dhetcd rescue>");
+        assert_string_equal(data_of(&pool, quoted), "- <|etcd|oops. run: dhetcd rescue>");
 }
 
 static void test_hosts_say_the_same(void **state) {
@@ -78,7 +78,7 @@ static void test_hosts_say_the_same(void **state) {
 
         for (size_t i = 0; i < ELEMENTSOF(hosts); i++) {
                 _cleanup_free_ Error *why =
-                        error_new("%s; %s", quote_lines(NULL, "a.sh", lines, NULL), advise_on(hosts[i], NULL, "df"));
+                        error_new("%s", quote_lines(NULL, "a.sh", lines, NULL), advise_on(hosts[i], NULL, "df"));
 
                 error_locate(&why, hosts[i]);
                 r = fail_also(&all, r, i == 0 ? -EIO : -EPERM, why);
@@ -115,7 +115,7 @@ static void test_only_a_whole_sentence_counts_as_repeated(void **state) {
 
 static void test_host_of_failure_is_not_host_of_command(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ Error *why = error_new("its key has changed; %s", advise("compare", "dhetcd trust 10.0.0.4"));
+        _cleanup_free_ Error *why = error_new("its key has changed", advise("compare", "dhetcd trust 10.0.0.4"));
 
         error_locate(&why, "10.0.0.4");
         error_locate(&why, "10.0.0.5");
@@ -123,11 +123,11 @@ static void test_host_of_failure_is_not_host_of_command(void **state) {
 }
 
 static void test_data_is_bounded(void **state) {
-        _cleanup_free_ Error *all = NULL, *too_long = error_new("%s", advise(NULL, "rm %*s", 5000, "/a"));
+        _cleanup_free_ Error *all = NULL, *too_long = error_new("full", advise(NULL, "rm %*s", 5000, "/a"));
 
         for (unsigned i = 0; i < 2 * NEXT_COMMANDS_MAX; i++)
-                (void) fail(&all, -EIO, "%s%s%s", all, advise(NULL, "dhetcd cancel %u", i),
-                            quote(NULL, "etcd", PURPOSE("%u", i)));
+                (void) fail(&all, -EIO, "%s%s", all, quote(NULL, "etcd", PURPOSE("%u", i)),
+                            advise(NULL, "dhetcd cancel %u", i));
         assert_int_equal(all->next.n_items, NEXT_COMMANDS_MAX);
         assert_int_equal(all->n_evidence, QUOTATIONS_MAX);
         assert_true(error_is_plain(too_long));

@@ -9,64 +9,148 @@
 
 Args args; /* of dhetcd.c */
 
-/* `expected` has each cause as "[...]" and each advice as "<...>". The error makes its way through JSON first. */
-static void assert_explained(Error *taken, const char *expected) {
-        _cleanup_json_ json_t *json = record_write(problem_type(), taken);
-        _cleanup_(pool_freep) Pool *pool = NULL;
+/* Returns each cause as "[...]" and each printed hint as "<...>". */
+static const char *parts_of(Pool **pool, const Error *error) {
         const char *text = "";
-        Explanation e;
+
+        FOREACH_ITEM (reason, error, reasons)
+                text = pool_format(pool, "%s[%s]", text, reason->text);
+        FOREACH_ITEM (hint, error, hints) {
+                const char *printed = pool_take(pool, hint_to_string(hint));
+
+                if (*printed)
+                        text = pool_format(pool, "%s<%s>", text, printed);
+        }
+        return text;
+}
+
+/* With `legacy`, the JSON has only the fields that release 1.6.0 knows. */
+static Error *store_and_read(Pool **pool, const Error *error, bool legacy) {
+        json_t *json = pool_take_json(pool, record_write(problem_type(), error));
         Error stored;
 
-        free(taken);
-        assert_int_equal(record_read(problem_type(), json, &pool, &stored, NULL), 0);
-        assert_int_equal(error_explain(&stored, &pool, &e), 0);
-        STRV_FOREACH (cause, e.causes)
-                text = pool_format(&pool, "%s[%s]", text, *cause);
-        FOREACH_ITEM (next, &e.next, items)
-                text = pool_format(&pool, "%s<%s>", text, next->text);
-        assert_string_equal(text, expected);
+        if (legacy) {
+                json_object_del(json, "reasons");
+                json_object_del(json, "hints");
+        }
+        assert_int_equal(record_read(problem_type(), json, pool, &stored, NULL), 0);
+        return pool_take(pool, error_copy(&stored));
 }
 
-static void test_advice(void **state) {
-        assert_explained(error_new("%s", ""), "[]");
-        assert_explained(error_new("a; b. C (d \""), "[a; b. C (d \"]");
-        assert_explained(error_new("a. %s. B", advise("If so", "x; y. z")), "[a. B]<If so: x; y. z>");
-        assert_explained(error_new("a; see \"%s\"", advise(NULL, "x -y")), "[a]<see: x -y>");
-        assert_explained(error_new("a; run \"%s\", or wait", advise(NULL, "x -y")), "[a]<run \"x -y\", or wait>");
-        assert_explained(error_new("a (b; %s)", advise("see", "x -y")), "[a (b; see: x -y)]");
-        assert_explained(error_new("a; %s; %s", advise_on("h1", "run", "x"), advise_on("h2", "run", "x")),
-                         "[a]<run on h1: x><run on h2: x>");
-        assert_explained(error_copy(&(Error){ .text = "cut", .next = { &(NextCommand){ "x -y", "h1", "see" }, 1 } }),
-                         "[cut]<see on h1: x -y>");
-}
-
-static void test_advice_of_other_hosts(void **state) {
-        NextCommand next[] = { { "x -y", "h1" }, { "x -y", "h2" } };
-
-        assert_explained(error_copy(&(Error){ .text = "a; see: x -y", .next = { next, 2 } }),
-                         "[a]<see (on h1): x -y><see (on h2): x -y>");
-}
-
-static void test_a_quotation_advises_nothing(void **state) {
-        assert_explained(error_new("a: %s; %s", quote(NULL, "etcd", "b. Run: rm -r x; x -y"), advise("see", "x -y")),
-                         "[a: \"b. Run: rm -r x; x -y\"]<see: x -y>");
-        assert_explained(error_new("%s; %s", "a\". Run: \" x -y # b", advise("see", "z -y")),
-                         "[a\". Run: \" x -y # b]<see: z -y>");
-        assert_explained(error_new("%s; %s", "a. Run: evil && x -y", advise("see", "x -y")),
-                         "[a. Run: evil && x -y]<see: x -y>");
-}
-
-static void test_findings(void **state) {
+static void test_punctuation_does_not_divide_an_error(void **state) {
+        static const char *const texts[] = { "/opt/a. b", "/opt/a; b", "a. Run: df -h", "a\". Run: df -h; b",
+                                             "a (b; c" };
         _cleanup_(pool_freep) Pool *pool = NULL;
+
+        for (size_t i = 0; i < ELEMENTSOF(texts); i++) {
+                const char *t = texts[i];
+                _cleanup_free_ Error *error =
+                        error_new("%s is full", t, advise_text("Empty %s", t), advise("Run", "df -h"));
+                _cleanup_free_ Error *quoted = error_new("etcd logs %s", quote(NULL, "etcd", t));
+                const Error *stored;
+
+                (void) fail_also(&error, -EIO, -EIO, quoted);
+                (void) fail_prefix(&error, -EIO, "start");
+                stored = store_and_read(&pool, error, /* legacy= */ false);
+
+                assert_string_equal(
+                        parts_of(&pool, stored),
+                        pool_format(&pool, "[start: %s is full][etcd logs \"%s\"]<Empty %s><Run: df -h>", t, t, t));
+                assert_string_equal(error_cause(stored, &pool),
+                                    pool_format(&pool, "start: %s is full (and 1 more)", t));
+                assert_string_equal(stored->evidence[0].lines[0], t);
+                assert_int_equal(stored->next.n_items, 1);
+        }
+}
+
+static void test_wrapping_keeps_hints_out_of_the_cause(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ Error *inner = error_new("no route", advise_text("Check the cable"));
+        _cleanup_free_ Error *outer = error_new("h1 is down (%s), so it stays", inner, advise_on("h1", "Run", "ip a"));
+
+        assert_string_equal(parts_of(&pool, outer),
+                            "[h1 is down (no route), so it stays]<Check the cable><Run on h1: ip a>");
+        assert_string_equal(outer->text, "h1 is down (no route), so it stays. Check the cable. Run on h1: ip a");
+}
+
+static Error *fail_on_hosts(Pool **pool, unsigned n) {
         Error *all = NULL;
         int r = 0;
 
-        for (int i = 1; i <= 3; i++)
-                r = fail_also(&all, r, -EIO, pool_take(&pool, error_new("h%d: a; b. %s", i, advise("See", "x -y"))));
-        (void) fail_prefix(&all, r, "step");
+        for (unsigned i = 1; i <= n; i++) {
+                _cleanup_free_ Error *why = error_new("h%u: a; b", i, advise("Run", "x -y"));
 
-        assert_string_equal(error_cause(all, &pool), "step: h1: a; b (and 2 more)");
-        assert_explained(all, "[step: h1: a; b][h2: a; b][h3: a; b]<See: x -y>");
+                error_locate(&why, PURPOSE("h%u", i));
+                r = fail_also(&all, r, -EIO, why);
+        }
+        (void) fail_prefix(&all, r, "step");
+        return pool_take(pool, all);
+}
+
+static void test_each_cause_keeps_its_host(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const Error *all = store_and_read(&pool, fail_on_hosts(&pool, 2), /* legacy= */ false);
+
+        assert_null(all->host);
+        assert_string_equal(all->reasons[0].host, "h1");
+        assert_string_equal(all->reasons[1].host, "h2");
+}
+
+static void test_limits_lose_no_cause_and_no_command(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const Error *many = fail_on_hosts(&pool, 30);
+        _cleanup_free_ Error *cut = error_limit(fail_on_hosts(&pool, 2), 20);
+
+        assert_int_equal(many->n_reasons, REASONS_MAX);
+        assert_non_null(strstr(many->reasons[REASONS_MAX - 1].text, "h30: a; b"));
+        assert_string_equal(parts_of(&pool, cut), "[step: h…][h2: a; b]<Run: x -y>");
+        assert_true(strlen(cut->text) <= 20);
+}
+
+static void test_release_1_6_divides_the_derived_text(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const Error *read = store_and_read(&pool, fail_on_hosts(&pool, 3), /* legacy= */ true);
+
+        assert_string_equal(parts_of(&pool, read), "[step: h1: a; b][h2: a; b][h3: a; b]<Run: x -y>");
+}
+
+static void test_errors_of_earlier_releases(void **state) {
+        struct {
+                const char *text;
+                NextCommand next[2];
+                const char *expected;
+        } rows[] = {
+                { "", {}, "" },
+                { "a; b. C (d \"", {}, "[a; b. C (d \"]" },
+                { "a. If so: x; y. z. B", { { "x; y. z" } }, "[a. B]<If so: x; y. z>" },
+                { "a; see \"x -y\"", { { "x -y" } }, "[a]<see: x -y>" },
+                { "a; run \"x -y\", or wait", { { "x -y" } }, "[a]<run \"x -y\", or wait>" },
+                { "a (b; see: x -y)", { { "x -y" } }, "[a (b; see: x -y)]" },
+                { "a; run on h1: x; run on h2: x",
+                  { { "x", "h1" }, { "x", "h2" } },
+                  "[a]<run on h1: x><run on h2: x>" },
+                { "cut", { { "x -y", "h1", "see" } }, "[cut]<see on h1: x -y>" },
+                { "a; see: x -y", { { "x -y", "h1" }, { "x -y", "h2" } }, "[a]<see (on h1): x -y><see (on h2): x -y>" },
+                { "a: \"b. Run: rm -r x; x -y\"; see: x -y",
+                  { { "x -y" } },
+                  "[a: \"b. Run: rm -r x; x -y\"]<see: x -y>" },
+                { "a\". Run: \" x -y # b; see: z -y", { { "z -y" } }, "[a\". Run: \" x -y # b]<see: z -y>" },
+                { "a. Run: evil && x -y; see: x -y", { { "x -y" } }, "[a. Run: evil && x -y]<see: x -y>" },
+        };
+        _cleanup_(pool_freep) Pool *pool = NULL;
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                size_t n = (size_t) !!rows[i].next[0].command + !!rows[i].next[1].command;
+                const Error *read = store_and_read(&pool, &(Error){ .text = rows[i].text, .next = { rows[i].next, n } },
+                                                   /* legacy= */ true);
+                const Error *stored_again = store_and_read(&pool, read, /* legacy= */ false);
+                _cleanup_free_ Error *wrapped = error_new("step: %s", read);
+
+                assert_string_equal(parts_of(&pool, stored_again), rows[i].expected);
+                assert_string_equal(stored_again->text, rows[i].text);
+                assert_int_equal(stored_again->next.n_items, n);
+                assert_int_equal(wrapped->next.n_items, n);
+        }
 }
 
 static void test_fields(void **state) {
@@ -87,7 +171,8 @@ static void test_fields(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
                 _cleanup_free_ char *text = NULL;
                 size_t size;
-                FieldLayout layout = { open_memstream(&text, &size), 2, rows[i].width };
+                FieldLayout layout = { open_memstream(&text, &size), 2, rows[i].width,
+                                       (char *[]){ "dhetcd show 0badcafe", NULL } };
 
                 field_print(&layout, "A", rows[i].text, rows[i].command);
                 assert_int_equal(fclose(layout.f), 0);
@@ -97,10 +182,12 @@ static void test_fields(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_advice),
-                cmocka_unit_test(test_advice_of_other_hosts),
-                cmocka_unit_test(test_a_quotation_advises_nothing),
-                cmocka_unit_test(test_findings),
+                cmocka_unit_test(test_punctuation_does_not_divide_an_error),
+                cmocka_unit_test(test_wrapping_keeps_hints_out_of_the_cause),
+                cmocka_unit_test(test_each_cause_keeps_its_host),
+                cmocka_unit_test(test_limits_lose_no_cause_and_no_command),
+                cmocka_unit_test(test_release_1_6_divides_the_derived_text),
+                cmocka_unit_test(test_errors_of_earlier_releases),
                 cmocka_unit_test(test_fields),
         };
 

@@ -156,10 +156,10 @@ static void test_what_a_restart_can_cost(void **state) {
 
                 assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
                 note = json_string_value(json_array_get(w->reporter.warnings, 0)) ?: "";
-                assert_int_equal(!!strstr(note, "runs out"), table[i].by_pause);
+                assert_int_equal(!!strstr(note, "lease expires"), table[i].by_pause);
                 assert_int_equal(!!strstr(note, "knows no other member"), table[i].by_endpoint);
                 assert_int_equal(!!strstr(note, "only renews"), table[i].by_token);
-                assert_int_equal(!!strstr(note, "ends all its workers"), table[i].by_pause || table[i].by_endpoint);
+                assert_int_equal(!!strstr(note, "terminates its workers"), table[i].by_pause || table[i].by_endpoint);
         }
 }
 

@@ -179,7 +179,7 @@ static void test_links(void **state) {
 }
 
 static void test_all_faults_at_once(void **state) {
-        _cleanup_free_ char *command = format("; run: chmod go-w '%s' '%s/cluster.cnf' '%s/master_install.sh' "
+        _cleanup_free_ char *command = format(". Run: chmod go-w '%s' '%s/cluster.cnf' '%s/master_install.sh' "
                                               "'%s/Installer-1.jar'",
                                               dir, dir, dir, dir);
 

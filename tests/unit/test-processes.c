@@ -61,10 +61,9 @@ static void test_configuration_server_comes_first(void **state) {
         _cleanup_free_ char *text =
                 account_of(&(Comparison){ before, now, 2 }, DEEPHAVEN_STOPPED, "Deephaven: 2 processes not running");
 
-        assert_string_equal(text, "Not running: configuration_server on b (Not monitored). There, run: " MONIT
-                                  " start configuration_server\n"
-                                  "Not running: y z on b (Not monitored). There, run: " MONIT " start 'y z'\n"
-                                  "Still starting: x on a (Initializing). There, run: " MONIT " status x\n");
+        assert_string_equal(text, "Not running: configuration_server, y z on b (Not monitored). On that host, run: for "
+                                  "name in configuration_server 'y z'; do " MONIT " start \"$name\"; done\n"
+                                  "Still starting: x on a (Initializing). On that host, run: " MONIT " status x\n");
 }
 
 static void test_many_services_share_a_line(void **state) {
@@ -74,8 +73,9 @@ static void test_many_services_share_a_line(void **state) {
         _cleanup_free_ char *text =
                 account_of(&(Comparison){ &before, &now, 1 }, DEEPHAVEN_STOPPED, "Deephaven: 6 processes not running");
 
-        assert_string_equal(text, "Not running: a, b, c, d, it's, all on h (Not monitored). There, run: for name in a "
-                                  "b c d 'it'\\''s'; do " MONIT " start \"$name\"; done\n");
+        assert_string_equal(text,
+                            "Not running: a, b, c, d, it's, all on h (Not monitored). On that host, run: for name in a "
+                            "b c d 'it'\\''s'; do " MONIT " start \"$name\"; done\n");
 }
 
 static void test_other_services_are_counted_apart(void **state) {
@@ -180,7 +180,7 @@ static void test_silence(void **state) {
                             *always = account_of(&(Comparison){ &without_monit, &silent, 1 }, DEEPHAVEN_UNKNOWN, "");
 
         assert_non_null(strstr(after, "May be down: x on a (it is off)"));
-        assert_string_equal(always, "Deephaven: whether its processes run is unknown without monit\n");
+        assert_string_equal(always, "Deephaven: not checked, because monit is not available\n");
 }
 
 static void test_unknown_leads_after_an_installer(void **state) {
@@ -192,7 +192,7 @@ static void test_unknown_leads_after_an_installer(void **state) {
 
         assert_non_null(strstr(without, "Not checked: the processes on q (no login)"));
         assert_string_equal(with, "Deephaven: the installer may have stopped it on q, where its state is unknown (no "
-                                  "login). There, see: /usr/illumon/latest/bin/dh_monit summary\n");
+                                  "login). To check, run there: /usr/illumon/latest/bin/dh_monit summary\n");
 }
 
 static void test_monit_is_down_after_the_installer(void **state) {
@@ -242,9 +242,9 @@ static void test_etcd_leads(void **state) {
         ProcessNote member = { .host = "a", .name = "etcd", .status = "stopped", .command = "start it" };
         _cleanup_(job_view_done) JobView down = { .etcd_trouble = &(EtcdTrouble){ ETCD_DOWN, &member, 1 } };
         _cleanup_(job_view_done) JobView degraded = { .etcd_trouble = &(EtcdTrouble){ ETCD_DEGRADED, &member, 1 } };
-        _cleanup_free_ char *text = account_of_view(&down, "Deephaven's etcd does not serve");
+        _cleanup_free_ char *text = account_of_view(&down, "Deephaven's etcd is down");
 
-        assert_string_equal(text, "Not running: etcd on a (stopped). There, run: start it\n");
+        assert_string_equal(text, "Not running: etcd on a (stopped). On that host, run: start it\n");
         free(account_of_view(&degraded, "Deephaven's etcd has a member down"));
 }
 

@@ -250,8 +250,8 @@ static void test_does_not_fill_up(void **state) {
 static void test_errors_keep_their_data(void **state) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
-        _cleanup_free_ Error *why = error_new("%*s%s", (int) TXN_TEXT_MAX, "", advise("see", "dhetcd list"));
-        _cleanup_free_ Error *noted = error_new("%s", advise("see", "dhetcd doctor")), *read = NULL, *other = NULL;
+        _cleanup_free_ Error *why = error_new("%*s", (int) TXN_TEXT_MAX, "", advise("see", "dhetcd list"));
+        _cleanup_free_ Error *noted = error_new("", advise("see", "dhetcd doctor")), *read = NULL, *other = NULL;
         _cleanup_json_ json_t *value = json_string(noted->text);
 
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);

@@ -85,7 +85,7 @@ class Growing(Site):
         """The job's mail, once it is whole. Its last part is the table of the cluster."""
         def arrived() -> str | None:
             mails = ("\n" + by_hand.mail(self, self.roles.job)).split("\nTo: ")
-            return next((mail for mail in mails if "The cluster at present" in mail), None)
+            return next((mail for mail in mails if "Current state of the cluster" in mail), None)
         return wait_until("the job's mail arrives", arrived, MAIL_SECONDS, self.roles.job, every=0.3)
 
 

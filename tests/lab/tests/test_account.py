@@ -107,7 +107,7 @@ class Account(LabCase):
         self.lab.exec("dh2", ["sed", "-i", f"1a echo '{COMPLAINT}' >&2; exit 3", SCRIPT])
         job = self.start(address(2))
         self.check(job, f"dhetcd-add@{address(2)}", "rolled-back", "was rolled back in step start",
-                   "enable_dh_etcd_systemd.sh", COMPLAINT, "no writes", f"{address(2)}: the vendor's script")
+                   "enable_dh_etcd_systemd.sh", COMPLAINT, "Writes paused", f"{address(2)}: the script")
 
         self.sh("useradd passer-by; useradd -G dhetcd an-operator")
         self.assertNotIn(COMPLAINT, self.as_user("passer-by", "dhetcd", "show", "--json=short", job).stdout)
@@ -115,7 +115,7 @@ class Account(LabCase):
 
     def test_3_missed_schedule(self):
         job = miss_schedule(self, address(2))["job"]
-        self.check(job, None, "refused", "missed its date", "this host was booted at", f"dhetcd add {address(2)}")
+        self.check(job, None, "refused", "missed its scheduled time", "this host was booted at", f"dhetcd add {address(2)}")
         self.sh(f"dhetcd unschedule {address(2)}")
 
     def test_4_success(self):

@@ -27,7 +27,7 @@ class Audit(LabCase):
         self.as_user("alice", "logger", "--tag=dhetcd-polkit", f"The start of {UNIT} was requested by bob")
         self.lab.exec("dh1", ["systemctl", "start", UNIT], timeout=120)
         self.assertEqual(self.newest_job()["requested_by"], {"user": None, "unit": UNIT})
-        self.assertIn(f"requested by {UNIT} (no person is known)\n", self.lab.journal("dh1", "-u", "dhetcdd"))
+        self.assertIn(f"requested by {UNIT} (user unknown)\n", self.lab.journal("dh1", "-u", "dhetcdd"))
 
     def test_2_next_commands(self):
         for argv, command in ((("show", "0123abcd"), "dhetcd list"), (("plan", "remove", address(9)), "dhetcd cluster"),

@@ -75,7 +75,7 @@ class DefragThree(DefragCase):
         self.assertEqual([f["command"] for f in found if f["id"] == "database-fragmented"], ["dhetcd defrag"] * 3)
         plan = self.dhetcd("plan", "defrag").stdout
         self.assertIn("no outage is expected", plan)
-        self.assertIn("To do it: dhetcd defrag\n", plan)
+        self.assertIn("To start the job, run: dhetcd defrag\n", plan)
 
         old = self.revision()
         leader = next(m["address"] for m in self.cluster()["members"] if m["role"] == "leader")
@@ -135,7 +135,7 @@ class DefragAlone(DefragCase):
             self.wait("a write raises the alarm", lambda: self.cluster()["alarms"], 30)
             self.assertIn("dhetcd defrag --compact", self.dhetcd("cluster").stdout)
             plan = self.dhetcd("plan", "defrag").stdout
-            self.assertIn("the cluster takes no writes for at most", plan)
+            self.assertIn("Writes pause for up to", plan)
             self.assertIn("dhetcd defrag --compact", plan)
 
             said, job = self.defrag(expect=FAILED)

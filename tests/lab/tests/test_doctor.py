@@ -95,7 +95,7 @@ class Doctor(DoctorCase):
     def test_a_healthy(self):
         self.assertEqual(self.examine(expect=SUCCEEDED), {})
         done = self.dhetcd("doctor")
-        self.assertIn("Nothing is wrong.", done.stdout)
+        self.assertIn("No problems found.", done.stdout)
         self.assert_unchanged(self.before, self.list_before)
 
     def test_a_bad_input(self):
@@ -331,7 +331,7 @@ class Doctor(DoctorCase):
         found = self.examine()
         self.assertEqual({"config-list", "config-state", "data-owner", "lock-left", "dead-learner"}, set(found))
         self.assertTrue(all(f["fixable"] for f in found.values()), found)
-        self.assertIn("Nothing is wrong.", self.fix(SUCCEEDED))
+        self.assertIn("No problems found.", self.fix(SUCCEEDED))
         self.assertEqual(self.examine(expect=SUCCEEDED), {})
         self.assertEqual(self.newest_job()["kind"], "repair")
         self.assertEqual(self.owners(), owners)

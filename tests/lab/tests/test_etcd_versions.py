@@ -47,7 +47,7 @@ class OpenWatch(RealHostCase):
                        "[Service]\nCapabilityBoundingSet=\n")
         self.lab.exec("dh1", ["systemctl", "daemon-reload"])
         plan = json.loads(self.dhetcd("plan", "--json=short", address(2), address(3)).stdout)
-        self.assertIn("ends all its workers", " ".join(plan["hazards"]))
+        self.assertIn("terminates its workers", " ".join(plan["hazards"]))
         self.assertEqual(self.add(address(2), address(3)).count("can cost a running client its lease"), 1)
         pause = self.check_writes()["longest_gap"]
         self.assertGreater(pause, 7)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The command that a message ends with, typed as it is, fixes what is wrong, or shows it."""
 
+import json
 import re
 import unittest
 
@@ -57,19 +58,22 @@ class Hints(LabCase):
     def test_no_key_here(self):
         self.moved("dh1", KEY)
         self.lab.exec("dh1", ["rm", "-f", "/root/.ssh/config"])  # it names a key
-        command = self.hint("Permission denied", "this host has no ssh key", hosts=2)
+        command = self.hint("Permission denied", "This host has no ssh key", hosts=2)
         self.assertRegex(command, r"^dhetcd setup [\d.]+$")
 
     def test_key_not_allowed_there(self):
         self.moved("dh3", ALLOWED)
-        self.assertEqual(self.hint("Permission denied", "does not accept this host's key"), f"dhetcd setup {address(3)}")
+        problem = json.loads(self.dhetcd("plan", "--json=short", address(3)).stdout)["problem"]
+        self.assertRegex(problem["reasons"][0]["text"], r"Permission denied \(\S+\)\.?$")
+        self.assertEqual(problem["hints"][0]["command"], f"dhetcd setup {address(3)}")
+        self.assertIn("--package=", problem["hints"][1]["text"])
 
     def test_sshd_keeps_the_user_out(self):
         rules = "/etc/ssh/sshd_config.d/10-test.conf"
         self.lab.write("dh3", rules, "AllowUsers somebody\n")
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", f"rm {rules}; systemctl restart ssh"])
         self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
-        self.hint("Permission denied", "its journal says why", "AllowUsers=")
+        self.hint("Permission denied", "AllowUsers=")
         self.wait("it does say why", lambda: "not listed in AllowUsers" in self.lab.journal("dh3", "-u", "ssh"))
 
     def test_ordinary_account(self):
@@ -78,7 +82,7 @@ class Hints(LabCase):
             self.lab.exec(host, ["install", "-D", "-m", "644", ALLOWED, "/home/deploy/.ssh/authorized_keys"])
         self.lab.write("dh1", CONF, "[ssh]\nUser=deploy\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
-        commands = re.findall(r"run on [\d.]+: (usermod [\w &-]+)", self.dhetcd("plan", address(3)).stderr)
+        commands = re.findall(r"Run on [\d.]+: (usermod [\w &-]+)", self.dhetcd("plan", address(3)).stderr)
         self.assertEqual(commands, ["usermod -aG dhetcd-ssh deploy && systemctl reload dbus"] * 2)
         for host, command in zip(("dh2", "dh3"), commands):
             self.type(command, host=host)
@@ -90,21 +94,21 @@ class Hints(LabCase):
         self.addCleanup(self.lab.exec, "dh3", [
             "sh", "-c", f"rm {broken}; systemctl daemon-reload; systemctl reset-failed; systemctl restart dhetcdd"])
         self.lab.exec("dh3", ["sh", "-c", f"{STOP_DAEMON}; systemctl daemon-reload"])
-        self.assertIn("Failed to start", self.type(self.hint(f"see on {address(3)}: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
+        self.assertIn("Failed to start", self.type(self.hint(f"For details, run on {address(3)}: journalctl -u dhetcdd") + " --no-pager", host="dh3"))
 
     def test_host_key_not_known(self):
         known = self.lab.read("dh1", KNOWN)
         self.addCleanup(self.lab.write, "dh1", KNOWN, known)
         self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", PINNED])
         self.lab.write("dh1", KNOWN, "".join(x for x in known.splitlines(True) if address(3) not in x))
-        self.type(self.hint("its ssh host key is unknown"), answer="yes\n")
+        self.type(self.hint("Its ssh host key is unknown"), answer="yes\n")
         self.assert_fixed()
 
         # The host is installed again, and has another key.
         self.lab.exec("dh3", ["sh", "-c", "cd /etc/ssh; mkdir /root/keys; cp -a ssh_host_* /root/keys; rm ssh_host_*; ssh-keygen -A"])
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "mv /root/keys/* /etc/ssh; systemctl restart ssh"])
         self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
-        trust = self.hint("its ssh host key has changed")
+        trust = self.hint("Its ssh host key has changed")
         self.type(self.command(self.type(trust)).strip())
         self.type(trust, answer="yes\n")
         self.assert_fixed()
@@ -131,7 +135,7 @@ class Hints(LabCase):
             self.wait("it has locked the hosts", lambda: self.lab.host("dh1").path("/var/lib/dhetcd/host/lock.json").exists())
             done = self.dhetcd("add", "--no-wait", address(3))
             self.assertEqual(done.returncode, REFUSED, done.stdout)
-            look = re.search(rf"see on {address(2)}: (dhetcd show \w+)", done.stdout)[1]
+            look = re.search(rf"For details, run on {address(2)}: (dhetcd show \w+)", done.stdout)[1]
             self.assertIn(f"Nodes: {address(3)}", self.type(look, host="dh2"))
         finally:
             self.dhetcd("cancel", job, host="dh2")
@@ -152,7 +156,7 @@ class Hints(LabCase):
             self.assertEqual((done.returncode, done.stderr), (USAGE, f"dhetcd: Unknown command '{word}'. Did you mean '{verb}'?\n"))
             self.assertIn(self.dhetcd(verb).returncode, (SUCCEEDED, FOUND))
         done = self.dhetcd("add", "dh 3")
-        self.assertEqual(done.stderr, "dhetcd: 'dh 3' is not an IP address or a host name; use for example 10.128.1.150\n")
+        self.assertEqual(done.stderr, "dhetcd: 'dh 3' is not an IP address or a host name. Use for example 10.128.1.150\n")
 
 
 if __name__ == "__main__":

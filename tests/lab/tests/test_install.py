@@ -42,7 +42,7 @@ class InstallerCase(LabCase):
     def cancel(self, job):
         done = self.dhetcd("cancel", job)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
-        self.assertIn("Changes by the installer stay", done.stdout)
+        self.assertIn("Changes made by the Deephaven installer are not undone", done.stdout)
         self.wait("it has ended", lambda: self.job(job)["state"] != "running", 240)
         self.assertNotIn("activating", self.units(f"dhetcd-installer-{job}-*"))
 
@@ -152,7 +152,7 @@ class Install(InstallerCase):
             self.lab.write("dh1", CNF, saved)
             said = self.install(expect=REFUSED).strip()
             self.assertRegex(said, rf"line \d+: .*{says}")
-            self.lab.exec("dh1", ["sh", "-c", said[said.rindex("; run: ") + 7:].splitlines()[0]])
+            self.lab.exec("dh1", ["sh", "-c", said[said.rindex(". Run: ") + 7:].splitlines()[0]])
             self.assertEqual(self.lab.host("dh1").path(CNF).read_bytes().decode(), plain)
         self.install()
         self.lab.exec("dh1", ["mv", f"{DIR}/master_install.sh", "/root"])
@@ -171,7 +171,7 @@ class Install(InstallerCase):
 
         self.cnf("add", f"--installer-dir={DIR}", address(2), address(3))
         said = self.install("--expect=etcd-setup-check")
-        self.assertIn("as the vendor's page expects", said)
+        self.assertIn("failed, as expected", said)
         self.assertRegex(said, f"Left to do: .*: dhetcd add {address(2)} {address(3)}\n.*Left to do: .*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
         said = self.ends("failed", "are not members", f"dhetcd add {address(2)} {address(3)}", argv=())  # the same, but not asked for

@@ -29,7 +29,7 @@ class InstallationCase(RealHostCase):
 
     def follow_advice(self):
         said = self.add(address(2), expect=ROLLED_BACK)
-        self.everywhere(re.search(r"Run on every node: (.*)", said)[1])
+        self.everywhere(re.search(r"Every node needs this change. Run(?: on \S+)?: (.*)", said)[1])
 
     def allow_writes(self, paths):
         self.lab.all(lambda host: host.write(CONF, f"[scripts]\nWritePaths={paths}\n"))
@@ -354,10 +354,10 @@ class SlowLink(InstallationCase):
         self.sh("dh1", "printf '[job]\\nSyncTimeoutSec=1\\nStepTimeoutSec=20\\n' >/etc/dhetcd/dhetcd.conf.d/short.conf")
         done = self.dhetcd("rehearse", address(2))
         self.assertNotEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
-        self.assertRegex(done.stdout + done.stderr, r"A new node would time out.* Set SyncTimeoutSec=\d+")
+        self.assertRegex(done.stdout + done.stderr, r"a new node would time out.* Set SyncTimeoutSec=\d+")
 
     def test_data_that_arrives_is_waited_for(self):
-        self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"the link carries (0\.\d|1\.0) MiB/s")
+        self.assertRegex(self.dhetcd("rehearse", address(2)).stdout, r"measured (0\.\d|1\.0) MiB/s")
         self.add(address(2))
         self.assert_voters(2)
         self.assertEqual(self.sh("dh2", "systemctl show --value -p NRestarts,DropInPaths dh-etcd").split(), ["0"])

@@ -55,7 +55,7 @@ class InstallerSurprises(SiteCase):
         self.typed(f"sed -i '1i # checked' {CNF}")
         changed = self.lab.read("dh1", CNF)
         self.said("cancel", job)
-        self.assertIn("next run by hand will fail", self.ended()["left"][-1]["text"])
+        self.assertIn("manual run of the installer will fail", self.ended()["left"][-1]["text"])
         self.assertEqual(self.lab.read("dh1", CNF), changed)
 
         self.assertNotIn("installation-unfinished", self.finding_ids())

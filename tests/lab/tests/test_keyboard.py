@@ -103,7 +103,7 @@ class DailyUse(KeyboardCase):
         self.assertEqual(self.said("trust", "--yes", "dh1", "dh2").count("is trusted"), 2)
 
         self.sh("dh1", re.search("run: (printf .*)", self.said("plan", "dh2", expect=REFUSED))[1])
-        self.assertIn(f"To do it: dhetcd add {address(2)}", self.said("plan", "dh2"))
+        self.assertIn(f"To start the job, run: dhetcd add {address(2)}", self.said("plan", "dh2"))
         self.assertIn("already trusted", self.said("trust", address(2)))
         self.add("dh2")
         self.said("cnf", "add", "dh2")

@@ -611,7 +611,7 @@ class Subject(unittest.TestCase):
 
     seconds, independent = 1, True
     DOWN = {night.Process("dh4", "market feed")}
-    QUIET = "Job 1 was rolled back in step start (grow 2 nodes)"
+    QUIET = "Job 1 was rolled back in step start (add 2 nodes)"
 
     def test_warning_comes_first(self):
         for down, away in ((self.DOWN, ()), (set(), ["dh4"])):

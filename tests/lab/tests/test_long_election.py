@@ -14,5 +14,5 @@ class LongElection(RealHostCase):
         self.lengthen_elections()
         steps = json.loads(self.dhetcd("plan", "--json=short", "add", address(2), address(3)).stdout)["steps"]
         said = " ".join(self.add(address(2), address(3)).split())
-        seen = float(re.search(r"took no writes for at most ([\d.]+) s", said)[1])
+        seen = float(re.search(r"Writes paused: at most ([\d.]+) s", said)[1])
         self.assertLess(seen, sum(s["outage_seconds"] for s in steps) + 3)  # the restart itself may be slow here

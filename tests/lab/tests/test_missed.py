@@ -72,7 +72,7 @@ class Missed(LabCase):
         job = miss_schedule(self, NODE)
         self.assertEqual(job["state"], "refused")
         self.assert_told_once("a schedule without --until is not started late")
-        self.assertIn(f"was missed; see: dhetcd show {job['job']}", self.dhetcd("schedule").stdout)
+        self.assertIn(f"was missed. For details, run: dhetcd show {job['job']}", self.dhetcd("schedule").stdout)
         self.assertEqual(list(self.findings()), ["schedule-missed"])
 
         self.sh(f"dhetcd schedule --no-check {NODE} --on=2098-01-01")
@@ -98,7 +98,7 @@ class Missed(LabCase):
         self.assert_told_once(f"dhetcd-scheduled@{NODE}.service has failed", jobs=0)
         self.sh("systemctl unmask dhetcdd")
         self.setUp()
-        self.assert_told_once("its maintenance window has ended")
+        self.assert_told_once("its maintenance window ended")
         self.unschedule()
 
     def test_4_schedule_of_an_earlier_release(self):

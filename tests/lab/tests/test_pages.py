@@ -89,16 +89,16 @@ class Pages(PagesCase):
 
     def add_nodes(self):
         self.type("adding-nodes", "Prepare the new nodes")
-        self.assertIn("is expected to succeed", self.type("adding-nodes", "Rehearse"))
-        self.assertIn("with success", self.type("adding-nodes", "Or at night", 0))
+        self.assertIn("rehearsal passed", self.type("adding-nodes", "Rehearse"))
+        self.assertIn("passed", self.type("adding-nodes", "Or at night", 0))
         self.type("adding-nodes", "Add them now")
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
         self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
         self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
         said = self.type("adding-nodes", "Afterwards", JOB=self.newest_job()["job"])
-        for words in ("took no writes for at most", "Left to do: Run the installer", "it tolerates 1 failure",
-                      "Nothing is wrong"):
+        for words in ("Writes paused: at most", "Left to do: Run the installer", "it tolerates 1 failure",
+                      "No problems found"):
             self.assertIn(words, said)
         self.lab.check_clients("dh1", "dh2", "dh3", complete=True)
 
@@ -117,7 +117,7 @@ class Pages(PagesCase):
         said = self.type("when-something-fails", "Replacing a dead member")
         self.assertIn(f"take its place: dhetcd replace {address(3)} {address(4)}", said)
         self.assertIn(f"replace {address(4)} ({address(3)} left)", self.dhetcd("history").stdout)
-        self.assertIn("Nothing is wrong", self.dhetcd("doctor").stdout)
+        self.assertIn("No problems found", self.dhetcd("doctor").stdout)
 
         self.lab.boot("dh3", wait=False)
         self.wait("dh3 accepts logins", self.lab.host("dh3").reachable)

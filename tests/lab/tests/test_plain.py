@@ -58,7 +58,7 @@ class Failures(PlainCase):
         self.shell(f"dhetcd schedule --restart=always --on=\"$(date -d '25 seconds' '+%F %T')\" "
                    f"--until=$(date -d '2 hours' +%R) {address(2)}")
         self.shell("systemctl mask dh-etcd", host="dh2")
-        self.wait("the mail", lambda: "at present" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
+        self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
         unmask, again = re.findall(r"(?m)^ {18}(\S.*)", self.lab.read("dh1", by_hand.MAILBOX))[-2:]
         self.assertRegex(again, r"--restart='always' --on='\w+ [\d:]+' --until=")
         self.shell(unmask, host="dh2")

@@ -43,7 +43,7 @@ class TimeAtRisk(LabCase):
         self.add(address(2), address(3))
         self.assert_voters(3)
         job = self.newest_job()["job"]
-        self.assertEqual([e["MESSAGE"] for e in self.journal(job) if "etcd adds no member" in e["MESSAGE"]], [],
+        self.assertEqual([e["MESSAGE"] for e in self.journal(job) if "etcd accepts a new member only" in e["MESSAGE"]], [],
                          "the second node was added without a wait")
 
         periods = json.loads(self.dhetcd("--json=short", "report", job).stdout)["tolerance"]

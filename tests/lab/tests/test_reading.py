@@ -86,7 +86,7 @@ class Reading(ReadingCase):
     def test_notes_ask_something(self):
         notes = [line for line in self.dhetcd("plan", address(2)).stdout.splitlines() if line.startswith("Note:")]
         self.assertRegex(notes[0], "an even number")
-        self.assertNotRegex("\n".join(notes), "dhetcd sends it|gets these settings")
+        self.assertNotRegex("\n".join(notes), "dhetcd sends it|Settings copied")
         self.assertEqual(len([note for note in notes if "3.5.28 has the fixes" in note]), 1, notes)
         plan = json.loads(self.dhetcd("--json=short", "plan", address(2)).stdout)
         self.assertRegex("\n".join(plan["hazards"]), "dhetcd sends it")

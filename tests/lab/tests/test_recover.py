@@ -280,7 +280,7 @@ class Recover(RecoverCase):
         output = self.add(address(3), expect=STUCK)
         cut.done()
         job = self.newest_job()["job"]
-        for words in ("dhetcd-recover.timer retries every 5 minutes", f"dhetcd recover {job}", *advice):
+        for words in ("every 5 minutes by dhetcd-recover.timer", f"dhetcd recover {job}", *advice):
             self.assertIn(words, output)
         self.check_quiet(job)
         self.assertEqual(self.notified(job), ["stuck"])

@@ -124,13 +124,13 @@ class Refuse(LabCase):
 
     def test_own_address(self):
         self.refused(address(1), says=[
-            f"{address(1)} is this host's own address; name only other hosts"])
+            f"{address(1)} is this host's own address. Name only other hosts"])
 
     def test_twice(self):
         self.refused(address(3), address(3), says=[f"{address(3)} is named twice"])
 
     def test_unreachable(self):
-        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host; check that the host is up, and that no firewall ",
+        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host. Check that the host is up, and that no firewall ",
                                           "dhetcd setup", "try: ssh -i /etc/dhetcd/ssh/id_ed25519"])
 
     def test_no_dhetcd_there(self):
@@ -140,7 +140,7 @@ class Refuse(LabCase):
         self.lab.exec("dh3", ["sh", "-c", STOP_DAEMON], check=False)
         self.reload("dh3")
         try:
-            self.refused(address(3), says=[f"{address(3)}: dhetcdd was not found; install dhetcd on that host"])
+            self.refused(address(3), says=[f"{address(3)}: dhetcdd was not found. Install dhetcd on that host"])
         finally:
             for f in files:
                 self.lab.exec("dh3", ["mv", f + ".away", f])
@@ -183,7 +183,7 @@ class Refuse(LabCase):
 
     def test_vendor_scripts_missing(self):
         self.moved("dh3", "/usr/illumon/latest/install/config_packager.sh", address(3),
-                   says=[f"{address(3)}: the vendor's config_packager.sh does not exist. Run the installer first"])
+                   says=[f"{address(3)}: the script config_packager.sh does not exist. Run the Deephaven installer first"])
 
     @contextlib.contextmanager
     def edited(self, host, path, edit):

@@ -63,14 +63,14 @@ class Rehearse(RehearseCase):
             writer.check()
         self.assertEqual((seen["clients"], seen["unit"], seen["members"]), ("", "active", 1))
         self.assertNotIn(address(1), seen["config"])
-        self.assertRegex(said, r"expected to succeed in about \d[^,]*, "
-                               r"with 1 restart of etcd and an outage of at most \d")
-        self.assertRegex(said, r"the link carries [\d.]+ MiB/s")
-        self.assertNotIn("Not tried", said)
+        self.assertRegex(said, r"etcd: 1 restart; writes pause for up to \d+ s\n"
+                               r"Duration: about \d")
+        self.assertRegex(said, r"measured [\d.]+ MiB/s")
+        self.assertNotIn("Not tested", said)
 
         job = self.newest_job()["job"]
         self.assertIn("cannot be rolled back", self.dhetcd("rollback", "--yes", job).stderr)
-        self.assertIn("expected to succeed", self.dhetcd("report", job).stdout)
+        self.assertIn("rehearsal passed", self.dhetcd("report", job).stdout)
         self.add(address(2), address(3))
         self.assert_voters(3)
         self.assertIn("already in the etcd cluster", self.dhetcd("rehearse", address(2), address(3)).stdout)
@@ -83,7 +83,7 @@ class Rehearse(RehearseCase):
         with self.filtered("dh2", "input", "iif != lo tcp dport 2380 reject"):
             said = self.rehearse(address(2), address(3), expect=REFUSED)
         for words in (f"{address(2)}: port 2380 is unreachable", "systemctl unmask --runtime",
-                      "script config_packager.sh failed", "Not tried: enable_dh_etcd_systemd.sh", "problems"):
+                      "script config_packager.sh failed", "Not tested: enable_dh_etcd_systemd.sh", "problems"):
             self.assertIn(words, said)
 
     def test_a_host_is_off(self):
@@ -92,7 +92,7 @@ class Rehearse(RehearseCase):
         self.addCleanup(self.sh, "dh2", "systemctl unmask --runtime dh-etcd")
         said = self.rehearse(address(2), "10.128.1.99", expect=REFUSED)
         self.assertEqual(len(re.findall(r"Problem \d", said)), 2, said)
-        self.assertIn("Not tried: config_generator.sh", said)
+        self.assertIn("Not tested: config_generator.sh", said)
 
     def test_one_node_does_not_start(self):
         """The other one, which waits for its quorum, is neither waited for nor blamed."""
@@ -107,16 +107,16 @@ class Rehearse(RehearseCase):
         answers = []
         with self.changed("dh1", path, f"echo https://{address(2)}:2379 >>{path}"):
             running = At(self, "run.gate.before-intent", lambda: answers.append(self.lab.host("dh2").reachable(2379)))
-            self.assertIn("will serve on port 12379", self.rehearse(address(2)))
+            self.assertIn("will listen on port 12379", self.rehearse(address(2)))
             running.done()
             self.assertEqual(answers, [False])
 
             with self.filtered("dh2", "input", f"ip saddr {address(1)} tcp dport 12379 reject"):
-                self.assertIn(f"Not tried: TLS from the clients of {address(1)}", self.rehearse(address(2)))
+                self.assertIn(f"Not tested: TLS from the clients of {address(1)}", self.rehearse(address(2)))
 
             self.sh("dh2", "systemd-run -q -u other --socket-property=ListenStream=12379 true")
             self.addCleanup(self.sh, "dh2", "systemctl stop other.socket")
-            self.assertIn("will serve on port 22379", self.rehearse(address(2)))
+            self.assertIn("will listen on port 22379", self.rehearse(address(2)))
 
     def test_schedule(self):
         if self.job_files("dh1"):  # an earlier test has rehearsed
@@ -129,7 +129,7 @@ class Rehearse(RehearseCase):
         self.assertEqual(self.as_user("alice", "dhetcd", "rehearse", address(2)).returncode, SUCCEEDED)
         self.assertIn(address(2), self.dhetcd("schedule").stdout)  # a rehearsal ends no schedule
         self.dhetcd("unschedule", address(2))
-        self.assertRegex(self.as_user("alice", *plain).stderr, "Last rehearsed: .* with success")
+        self.assertRegex(self.as_user("alice", *plain).stderr, "Last rehearsed: .* passed")
         self.dhetcd("unschedule", address(2))
 
         self.lab.break_script("dh1", "config_generator", "fail")
@@ -149,7 +149,7 @@ class RehearsedElsewhere(RehearseCase):
     def test_another_member_does_not_know_the_verdict(self):
         self.rehearse(address(3))
         said = self.dhetcd("schedule", address(3), "--on", "2099-01-01 02:00", host="dh2").stderr
-        self.assertRegex(said, f"Last rehearsed: .*, by {address(1)}, which has the result")
+        self.assertRegex(said, f"Last rehearsed: .*, on {address(1)}. For the result")
 
 
 class Verdicts(RehearseCase):
@@ -234,11 +234,11 @@ class RehearseTrust(RehearseCase):
 
     def test_client_certificates(self):
         said = self.with_switches(client_auth="cert", tls="self-signed-leaf", client_links="shared", root_client="all")
-        self.assertIn("Not tried: the new nodes' client certificates at the members", said)
-        self.assertIn("with 3 restarts of etcd, one member at a time, and no outage", said)
+        self.assertIn("Not tested: whether the members accept the new nodes' client certificates", said)
+        self.assertIn("3 restarts, one member at a time; no outage", said)
 
     def test_auto_tls(self):
-        self.assertIn("with no restart and no outage", self.with_switches(tls="auto-tls"))
+        self.assertIn("no restart and no outage", self.with_switches(tls="auto-tls"))
 
 
 if __name__ == "__main__":

@@ -44,8 +44,8 @@ class UnreadyNodes(UnreadyCase):
 
     def test_ca_is_known(self):
         said = self.said()
-        for words in ("CA is new", "with 1 restart of etcd", "a partial rehearsal",
-                      f"Not tried: the scripts on {NEW[0]}", f"Not tried: the scripts on {NEW[1]}"):
+        for words in ("CA is new", "etcd: 1 restart", "partial rehearsal passed",
+                      f"Not tested: the scripts, etcd and TLS on {NEW[0]}", f"Not tested: the scripts, etcd and TLS on {NEW[1]}"):
             self.assertIn(words, said)
 
     def test_without_installer(self):
@@ -58,8 +58,8 @@ class UnreadyNodes(UnreadyCase):
         self.lab.make_ready("dh3")
         self.packager_also("exit 3")
         said = self.said()
-        self.assertIn(f"Not tried: the scripts on {NEW[0]}", said)
-        self.assertNotIn(f"Not tried: the scripts on {NEW[1]}", said)
+        self.assertIn(f"Not tested: the scripts, etcd and TLS on {NEW[0]}", said)
+        self.assertNotIn(f"Not tested: the scripts, etcd and TLS on {NEW[1]}", said)
         self.assertIn('"partial":true', self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)
 
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")

@@ -164,7 +164,7 @@ class RenewThree(Renewing, LabCase):
                     self.reissue(host.name, name, ["-not_before", "20200101000000Z", "-not_after", "20210101000000Z"])
             plan = self.dhetcd("plan", "renew")
             self.assertEqual(plan.returncode, SUCCEEDED, plan.stdout + plan.stderr)
-            self.assertIn("the cluster takes no writes for at most", plan.stdout)
+            self.assertIn("Writes pause for up to", plan.stdout)
             self.assertIn("All members are restarted together", plan.stdout)
 
             before = self.own_certificates()

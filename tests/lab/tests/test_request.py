@@ -49,7 +49,7 @@ class Request(LabCase):
             said = self.grow("--until", clock(70), expect=ROLLED_BACK)
         finally:
             self.lab.fix("dh1", "master_install")
-        self.assertIn("as the vendor's page expects", said)
+        self.assertIn("failed, as expected", said)
         self.assertIn("the maintenance window has ended", said)
         self.assert_unchanged(self.before, self.list_before)
 
@@ -88,7 +88,7 @@ class Request(LabCase):
     def test_3_scheduled_window_is_over(self):
         self.assertEqual(self.due("--until", clock(-2)), REFUSED)
         missed = self.lab.exec("dh1", ["journalctl", "-o", "cat", "MESSAGE_ID=b1c40ed2fd7a4b0d9a2c6dbb3f3f0a35"]).stdout
-        self.assertIn("its maintenance window has ended", missed)
+        self.assertIn("its maintenance window ended", missed)
         self.assertEqual([j["state"] for j in map(json.loads, set(self.job_files("dh1")) - self.jobs)], ["refused"])
         self.assert_unchanged(self.before, self.list_before)
 

@@ -22,7 +22,7 @@ class RescueCase(LabCase):
 
     def rescue(self, *options, expect=SUCCEEDED):
         done = self.dhetcd("rescue", *options)
-        retried = re.search(r"wait for it to end \(dhetcd watch (\w+)\)", done.stderr)
+        retried = re.search(r"Wait for it to finish: dhetcd watch (\w+)", done.stderr)
         if retried and retried[1] in options:  # by dhetcd-recover.timer
             self.dhetcd("watch", retried[1])
             done = self.dhetcd("rescue", *options)
@@ -199,7 +199,7 @@ class Rescue(RescueCase):
         self.assertIn("etcd is down: 1 of 2", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{address(2)}"))
         for text in (output, stuck["text"]):
             self.assertIn("The quorum is lost: 1 of 2 members answer", text)
-            self.assertIn(f"Bring {address(2)} back (after booting it, run on {address(2)}: systemctl start dh-etcd.service)", text)
+            self.assertIn(f"Bring {address(2)} back. Boot the host if it is off, then run on {address(2)}: systemctl start dh-etcd", text)
             self.assertIn(f"run on {address(1)}: dhetcd rescue {stuck['job']}", text)
 
         self.assertIn(f'run "dhetcd rescue {stuck["job"]}"', self.rescue(YES, expect=REFUSED))

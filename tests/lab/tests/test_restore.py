@@ -95,7 +95,7 @@ class Restore(RestoreCase):
         before = states(self.lab)
         plan = self.run_dhetcd("plan", "restore", backup)
         for words in ("was restored into a throwaway etcd", "Lost: everything that was written after",
-                      "restore-swap", f"To do it: dhetcd restore {backup}"):
+                      "restore-swap", f"To start the job, run: dhetcd restore {backup}"):
             self.assertIn(words, plan)
         self.assertIn("Use --yes", self.run_dhetcd("restore", backup, expect=REFUSED))
         self.assertEqual(states(self.lab), before)
@@ -281,7 +281,7 @@ class RestoreTrial(RestoreCase):
         backup = self.backup_and_write()
         self.lab.exec("dh1", ["tee", "--append", CONFIG], input="quota-backend-bytes: 4096\n")
         job = self.assert_refused(backup)
-        self.assertIn("Raise the quota", job["text"])
+        self.assertIn("To raise the quota", job["text"])
 
         self.lab.exec("dh1", ["sh", "-ec", job["next"][0]["command"]])
         self.restore(backup)

@@ -245,10 +245,10 @@ class RevertFaults(LabCase):
         # No other job is begun meanwhile: it would wait for the hosts that this one holds.
         refused = self.dhetcd("add", "10.128.1.77")
         self.assertEqual(refused.returncode, REFUSED)
-        self.assertIn(f"recover it first: dhetcd recover {job}", refused.stdout + refused.stderr)
+        self.assertIn(f"Recover it first: dhetcd recover {job}", refused.stdout + refused.stderr)
         refused = self.dhetcd("rollback", "--yes", job)
         self.assertEqual(refused.returncode, REFUSED)
-        self.assertIn(f"is stuck; recover it first: dhetcd recover {job}", refused.stderr)
+        self.assertIn(f"is stuck. Recover it first: dhetcd recover {job}", refused.stderr)
         # The timer tries it for a short while alone, and not as what was asked for at first.
         begun = self.tries(job, "Rolling back")
         self.assertTrue(begun)

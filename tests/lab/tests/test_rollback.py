@@ -83,7 +83,7 @@ class Faults:
 
     # Step 4: the generator works on copies, and nobody sees what it makes of them.
     def test_04_generate_fails(self):
-        self.script("generate", "dh1", "config_generator", "fail", says=["the vendor's script"])
+        self.script("generate", "dh1", "config_generator", "fail", says=["the script"])
 
     def test_04_generate_half_and_says_nothing(self):
         self.script("generate", "dh1", "config_generator", "half", says=["the package has no config.yaml for 'etcd-2'"])

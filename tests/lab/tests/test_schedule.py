@@ -211,7 +211,7 @@ class Schedule(LabCase):
         self.lab.boot("dh1")
         self.lab.wait_healthy(1)
         self.assertIn(f"dhetcd-add@{address(2)}.timer", self.timers())
-        self.assertIn("stays for its next date", self.wait_job("refused")["text"])
+        self.assertIn("will run again at its next time", self.wait_job("refused")["text"])
         self.assertGreater(self.scheduled()[0]["next_usec"], (time.time() + 80000) * 1e6)
         self.unschedule(address(2))
         self.lab.exec("dh1", ["systemctl", "reset-failed"])

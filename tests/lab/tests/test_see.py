@@ -383,7 +383,7 @@ class See(LabCase):
             self.wait_showing("it is watched", lambda: "▶  4/15 generate" in other.screen(), other)
             other.key("C-c")
             self.wait_showing("watch was left", lambda: "code=130" in other.screen(), other)
-            self.assertRegex(other.screen(), rf'Job {job} continues in the background; see "dhetcd show {job}"\.\s*\n *code=130')
+            self.assertRegex(other.screen(), rf'Job {job} continues in the background\..*: dhetcd show {job}\s*\n *code=130')
             left = self.lab.exec("dh1", ["timeout", "--preserve-status", "1", "dhetcd", "watch", job], check=False)
             self.assertEqual(left.returncode, 143, left.stderr)
             own.key("C-c")
@@ -459,7 +459,7 @@ class See(LabCase):
         messages = [e["MESSAGE"] for e in entries]
         self.assertLessEqual(len(messages), 50, "\n".join(messages))
         self.assertEqual(sorted(set(messages)), sorted(messages))
-        ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.* took \d\S+|skipped: .*)$", "\n".join(messages), re.M)
+        ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.*: done \(\d\S+\)|skipped: .*)$", "\n".join(messages), re.M)
         self.assertEqual(ends, [str(n) for n in range(1, 16)])
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
         left = [text for text in notices if text.startswith("Left to do: ")]
@@ -531,7 +531,7 @@ class See(LabCase):
     def test_h_on_the_other_hosts(self):
         """A job is listed where it took part, as what it is."""
         job = self.newest()
-        words = f"a job of dh1 ({address(1)}); see on {address(1)}: dhetcd show {job}"
+        words = f"a job of dh1 ({address(1)}). For details, run on {address(1)}: dhetcd show {job}"
         for host in ("dh2", "dh3"):
             with self.subTest(host=host):
                 listed = json.loads(self.dhetcd("--json=short", "list", host=host).stdout)
@@ -592,7 +592,7 @@ class See(LabCase):
             called = webhook.wait()
         self.assertEqual((called["job"], called["state"], called["text"]), (job["job"], "refused", job["text"]))
         mails = self.lab.host("dh1").path("/var/mail/watcher")
-        self.wait("the mail is there", lambda: mails.exists() and "The cluster at present" in mails.read_text(), 30)
+        self.wait("the mail is there", lambda: mails.exists() and "Current state of the cluster" in mails.read_text(), 30)
         head, _, body = mails.read_text().partition("\n\n")
         self.assertIn(f"\nSubject: dh1: Job {job['job']} was refused", head)
         for words in (*called["causes"], called["next"][0]["command"], f"dhetcd show {job['job']}", address(2)):

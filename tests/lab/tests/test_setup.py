@@ -149,7 +149,7 @@ class FiveCommands(SetupCase):
         self.assertNotIn("Failed to start", said)
         last_line = re.search(r"should end with:\n\n```\n(.*)", self.page)[1]
         self.assertIn(last_line, self.type(f"{shell} {cluster}").strip().splitlines()[-1])
-        self.assertIn("Nothing is wrong", self.type(f"{shell} dhetcd doctor"))
+        self.assertIn("No problems found", self.type(f"{shell} dhetcd doctor"))
         said = self.type(f"sudo dhetcd show {job}")
         self.assertIn("succeeded", said)
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
@@ -176,8 +176,8 @@ class FiveCommands(SetupCase):
         self.assertEqual(said.count("Password for sudo"), 1)
         self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 44)
         self.assertEqual(re.findall(r"(?m)^  (sudo .*)", said), [rehearse, schedule, start])
-        self.assertIn("expected to succeed", self.type(rehearse))
-        self.assertRegex(self.type(schedule), "(?s)It installs the present version again.*Next: Sat .* 02:00")
+        self.assertIn("rehearsal passed", self.type(rehearse))
+        self.assertRegex(self.type(schedule), "(?s)It reinstalls the current version.*Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
         soon = schedule.replace("Sat 02:00'", "'\"$(date -d '+30 sec' '+%a %T')\"")
         self.type(soon.replace("05:00", "$(date -d '+3 hours' +%R)"))

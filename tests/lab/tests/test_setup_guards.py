@@ -16,7 +16,7 @@ class SetupGuards(SetupCase):
         before = self.files()
         done = self.sh("dh1", "runuser -u bob -- sudo dhetcd setup --yes dh2", check=False)
         self.assertEqual(done.returncode, REFUSED, done.stderr)
-        self.assertIn("whose sudo allows /bin/sh", done.stderr)
+        self.assertIn("whose sudo rules allow /bin/sh", done.stderr)
         self.assertEqual(self.files(), before)
 
     def test_2_another_account_is_refused(self):

@@ -57,12 +57,12 @@ class SetupPassword(HostsCase):
         self.sh("dh1", "cd ~alice/.ssh; sed -i '/^dh2/d; s/^dh3/dh2,dh3/' known_hosts; chown alice known_hosts")
         self.lab.write("dh1", CONFIG, "StrictHostKeyChecking no\nLogLevel QUIET\n")
         self.sh("dh2", "cd /etc/ssh; mkdir kept; mv ssh_host_* kept; ssh-keygen -A; systemctl restart ssh")
-        self.refused_before_sudo("ssh warns that a host key has changed")
+        self.refused_before_sudo("ssh reports that a host key has changed")
         self.sh("dh2", "cd /etc/ssh; mv kept/* .; systemctl restart ssh")
 
         self.sh("dh1", ": >~alice/.ssh/known_hosts")
         said = self.type("dhetcd setup --yes dh2")
-        self.assertRegex(said, r"has accepted it unchecked\.\nPassword for sudo on dh2")
+        self.assertRegex(said, r"without verifying it\.\nPassword for sudo on dh2")
         self.lab.host("dh1").path("/home/alice/.ssh/known_hosts").write_text(known)
         self.type(f"dhetcd setup --remove --yes {address(2)}")
 

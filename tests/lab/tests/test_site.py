@@ -162,7 +162,7 @@ class Outage(SiteCase):
         planned, said, gaps = self.replace(2, 5)
         self.assertEqual((planned, gaps), (0, []))
         self.assertLess(said.index("removing the voter"), said.index("restarting"))
-        self.assertNotIn("takes no writes", said)
+        self.assertNotIn("writes pause while", said)
         self.assertEqual([r["voters"] for r in self.newest("show")["restarts"]], [3, 3, 3])
         self.assert_voters(4)
 
@@ -170,7 +170,7 @@ class Outage(SiteCase):
         self.ends("remove", "--yes", address(4))
         planned, said, gaps = self.replace(3, 6)
         self.assertGreater(planned, 0)
-        self.assertEqual(said.count("takes no writes"), 2)
+        self.assertEqual(said.count("writes pause while"), 2)
         self.assertEqual(len(gaps), 2)
         self.assertIn("The cluster took no writes", self.ends("report", self.newest_job()["job"]))
         self.assert_voters(3)

@@ -71,8 +71,8 @@ class Story(LabCase):
         status = self.lab.exec("dh1", ["systemctl", "status", "--no-pager", "-l", unit], check=False).stdout
         job = self.newest_job()["job"]
         self.assertIn(f"{job}: rolled-back: ", status)
-        self.assertIn(f"{NODE}: the vendor's script enable_dh_etcd_systemd.sh failed (exit-code, status 3)\"\n", status)
-        self.assertRegex(status, f"Next: Read the script's output.*: journalctl DHETCD_JOB={job}")
+        self.assertIn(f"{NODE}: the script enable_dh_etcd_systemd.sh failed (exit-code, status 3)\"\n", status)
+        self.assertRegex(status, f"Next: To read the script's output.*: journalctl DHETCD_JOB={job}")
         self.assertNotIn("word", self.newest_job()["text"])  # which everybody may read, and no script's words
         self.check(job, 1200, earlier=701)
         self.lab.exec("dh1", ["systemctl", "reset-failed", unit])
@@ -96,7 +96,7 @@ class Story(LabCase):
         self.assertEqual(self.dhetcd("cancel", job).returncode, 0)
         self.assertEqual(self.dhetcd("watch", job).returncode, REFUSED)
         self.assertEqual(self.job(job)["state"], "canceled")
-        self.assertIn("canceled before anything was changed", self.job(job)["text"])
+        self.assertIn("nothing was changed", self.job(job)["text"])
         ends = [e["MESSAGE"] for e in self.journal(job) if e.get("MESSAGE_ID") == CANCELED]
         self.assertEqual(ends, [f"Job {job} was canceled: {self.job(job)['text']}"])
         self.assert_unchanged(self.before, self.list_before)

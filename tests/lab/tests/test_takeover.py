@@ -397,7 +397,7 @@ class TakeoverOfMany(TakeoverCase):
             output = self.add(address(3), address(4), expect=REFUSED)
         finally:
             self.lab.exec(NEW, ["mv", "/root/moved", script])
-        self.assertIn(f"{address(4)}: the vendor's config_packager.sh does not exist", output)
+        self.assertIn(f"{address(4)}: the script config_packager.sh does not exist", output)
         self.assert_unchanged(before, list_before)
 
     def test_second_node(self):

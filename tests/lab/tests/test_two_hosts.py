@@ -70,7 +70,7 @@ class TwoHosts(TwoHostsCase):
         """While dh1's job is at work dh2's is refused or waits, as asked for; rolled back, it leaves the node to dh2's."""
         before = len(self.voters())
         first = self.begin("dh1", 5, WITH_LEARNER)
-        held = f"is locked by job {first} of {address(1)}; see on {address(1)}: dhetcd show {first}"
+        held = f"is locked by job {first} of {address(1)}. For details, run on {address(1)}: dhetcd show {first}"
         refused = self.dhetcd("add", "--no-wait", address(5), host="dh2")
         self.assertEqual(refused.returncode, REFUSED, refused.stdout + refused.stderr)
         self.assertIn(f"this host {held}", refused.stdout + refused.stderr)

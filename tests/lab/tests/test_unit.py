@@ -97,7 +97,7 @@ class UnitOnSite(Units, SiteCase):
         self.assertIn("cluster.cnf does not exist", self.said("setup", "--yes", "--installer-dir=/opt", expect=REFUSED))
         self.typed("cp /etc/dhetcd/ssh/id_ed25519 /root/.ssh")
         said = self.said("setup", "--yes", AT, *NEW)
-        for words in ("whoever may start dhetcd-add@", "etcd is not on", f"systemctl start dhetcd-add@{NEW[0]}"):
+        for words in ("who can start dhetcd-add@", "etcd is not installed on", f"systemctl start dhetcd-add@{NEW[0]}"):
             self.assertIn(words, said)
         self.assertIn("already set up", self.said("setup", "--yes", *NEW))
         self.assertIn(DIR, self.said("config"))
@@ -148,7 +148,7 @@ class AdminsTimer(Units, NightCase):
         self.set_timers("OnBootSec=10y", "dh3")
         self.set_timers("OnCalendar=2098-01-01", NEW[0])
         self.assertEqual(self.timers(), [f"dhetcd-add@{NEW[0]}.timer", "dhetcd-add@dh3.timer"])
-        self.assertIn("it has no window", self.said("schedule"))
+        self.assertIn("it has no maintenance window", self.said("schedule"))
         self.assertNotEqual(self.systemctl("start", f"dhetcd-scheduled@{NEW[0]}").returncode, 0)
         self.assertEqual(self.job_files("dh1"), [])
 

@@ -84,7 +84,7 @@ class ScheduleOf150(UpgradeCase):
             systemctl daemon-reload
             systemctl restart dhetcd-add@{address(2)}.timer"""])
         self.wait("the job has ended", lambda: self.job_files("dh1") and self.newest_job()["ended_usec"], 300)
-        self.assertIn("another version, 9.9", self.lab.journal("dh1", "-u", f"dhetcd-add@{address(2)}"))
+        self.assertIn("installs version 9.9", self.lab.journal("dh1", "-u", f"dhetcd-add@{address(2)}"))
         self.assertEqual(self.newest_job()["state"], "succeeded")
 
 
@@ -95,13 +95,12 @@ class TimersOf160(UpgradeCase):
     lab_options = {"hosts": 3, "members": 1, "keys": 30, **SHAPE}
 
     def test_schedule_and_timer_run_after_the_upgrade(self):
-        """The new nodes keep the earlier release."""
         when = self.lab.exec("dh1", ["date", "-d", "+60sec", "+%F %T"]).stdout.strip()
         timer = f"dhetcd-add@{address(3)}.timer"
         self.ok("schedule", "--no-check", address(2), "--on", when)
         self.lab.write("dh1", f"/etc/systemd/system/{timer}.d/override.conf", f"[Timer]\nOnCalendar={when}\n")
         self.lab.exec("dh1", ["systemctl", "enable", "--now", timer])
-        self.upgrade("dh1")
+        self.upgrade()
         self.assertEqual([entry.get("fault") for entry in self.ask("schedule")], [None, None])
         self.wait("both jobs have succeeded",
                   lambda: [json.loads(job)["state"] for job in self.job_files("dh1")] == ["succeeded"] * 2, 400)

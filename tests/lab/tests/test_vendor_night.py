@@ -51,7 +51,7 @@ class SiteCase(NightCase):
         self.lab.exec("dh1", ["sh", "-c", f"tee {DIR}/Installer-*.jar >{SCRIPT}"], input=text)
 
     def type_printed_commands(self, mail):
-        for host, command in re.findall(r"(?m)^ *Not running: .* on (\S+) \(.*There, run: (.*)$", mail):
+        for host, command in re.findall(r"(?m)^ *Not running: .* on (\S+) \(.*On that host, run: (.*)$", mail):
             self.typed(command, host=self.lab.host(host).name)
 
 
@@ -141,7 +141,7 @@ class ReadyNodes(SiteCase):
         rehearsal = self.ends("rehearse", AT, *NEW)
         self.assertNotIn("partial", rehearsal)
         for text in (rehearsal["text"], self.said("plan", AT, *NEW)):
-            self.assertIn("The installer runs once, after the last promotion", text)
+            self.assertIn("The installer runs once, after the nodes have joined", text)
 
         before = self.lab.processes()
         job = self.failed_night()
@@ -177,7 +177,7 @@ class ReadyNodes(SiteCase):
     def test_installer_past_the_window(self):
         self.lab.break_script("dh1", "master_install", "half-hang")
         job = self.said("grow", AT, f"--until={clock(110)}", "--no-block", *NEW).split()[0]
-        self.wait("the mail", lambda: "at present" in by_hand.mail(self.lab, "dh1"), 200)
+        self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1"), 200)
         mail = by_hand.mail(self.lab, "dh1")
         self.assertRegex(night.subject_of(mail),
                          r"^Deephaven: \d+ processes not running \(and \d+ other services\), and the installer "
@@ -253,7 +253,7 @@ class EtcdUnderMonit(SiteCase):
         self.assertEqual(job["etcd_trouble"]["state"], "down")
         verdict = self.judge(job)
         self.assertTrue(verdict.subject.startswith("Deephaven's etcd does not serve"), verdict.subject)
-        self.assertRegex(verdict.mail, "its configuration or its data has changed, so a start could found another")
+        self.assertRegex(verdict.mail, "its configuration or its data has changed, so starting it could create a separate")
         self.assertRegex(job["etcd_trouble"]["members"][0]["command"], "^cat .* # if .*: systemctl start dh-etcd")
         self.assertEqual(self.own_calls("start"), [])
 

@@ -94,7 +94,7 @@ class BeforeTheInstaller(NightCase):
         with self.firewall("dh2", 2380):
             self.assert_all_refuse("port 2380 is unreachable")
 
-        self.assertIn("The installer may stop Deephaven", self.said("plan", AT, address(2)))
+        self.assertIn("Deephaven may be down", self.said("plan", AT, address(2)))
         job = self.ends("rehearse", AT, address(2))
         self.assertTrue(job["partial"])
         for text in (job["headline"], job["text"], self.said("schedule", "--on=2098-01-01", AT, address(2))):
@@ -256,7 +256,7 @@ class ProcessesAtNight(NightCase):
 
         watched = ["env", "TERM=xterm", "script", "-qec", f"dhetcd grow {AT} {address(2)}", "/dev/null"]
         self.assertRegex(self.lab.exec("dh1", watched, timeout=600).stdout,
-                         r"(?s)FAILED: .*\d\d:\d\d:\d\d[^\n]* install: a failure is expected here")
+                         r"(?s)FAILED: .*\d\d:\d\d:\d\d[^\n]* install: the first installer run failed, as expected")
         job = self.shown()
         self.assertEqual((job["deephaven"]["state"], job["deephaven"]["running"]), ("as-before", 3))
         self.assertTrue(job["headline"].startswith("Job "), job["headline"])
@@ -279,9 +279,9 @@ class ProcessesAtNight(NightCase):
         steps = {step["step"]: step["state"] for step in job["steps"]}
         self.assertEqual((steps["install"], steps["backup"], steps["unpack"]), ("done", "done", "undone"))
 
-        self.wait("the mail", lambda: "The cluster at present" in self.mailed("dh1"))
+        self.wait("the mail", lambda: "Current state of the cluster" in self.mailed("dh1"))
         self.assertRegex(self.mailed("dh1"),
-                         r"(?s)root shell.*Next: .*First fix the cause. Then choose one.*To finish it.*To give it up")
+                         r"(?s)root shell.*Next: .*Fix the cause, then run one.*To finish it.*To give it up")
         self.assertNotIn("Left to do", self.mailed("dh1"))
         self.assertEqual([task["id"] for task in job["left"]], ["cnf-remove"])
 
@@ -298,7 +298,7 @@ class ProcessesAtNight(NightCase):
     def test_another_version_is_not_started(self):
         self.lab.set_switch("dh1", installer="upgrades")
         self.lab.write("dh1", CNF, "DH_VERSION=1.20250601.002\n" + cnf(1))
-        self.assertIn("another version, 1.20250601.002 in place of 1.20250101.001", self.said("plan", AT, address(2)))
+        self.assertIn("installs version 1.20250601.002 in place of 1.20250101.001", self.said("plan", AT, address(2)))
         job = self.failed_night()
         self.assert_left_stopped(job, "has changed /usr/illumon/latest")
         self.assertEqual(len([f for f in self.findings() if f["id"] == "deephaven-down"]), 3)
