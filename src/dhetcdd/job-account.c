@@ -70,6 +70,8 @@ static Error *add_journal_hint(const JobView *view, const Error *problem) {
         if (extended) {
                 extended->text = problem->text;
                 extended->joined = problem->joined;
+                FOREACH_ITEM (next, &extended->next, items)
+                        next->text = "the full log"; /* Programs recognize the fallback by this text. */
         }
         return extended;
 }

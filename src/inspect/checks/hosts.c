@@ -65,7 +65,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
 
         if (e->view->job.after_installer && h->role == ROLE_JOINING && view_node_lacks(e->view, h))
                 finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
-                            advise("Read the installer's output", "journalctl DHETCD_JOB=%s", e->view->job.id));
+                            advise("To read the installer's output, run", "journalctl DHETCD_JOB=%s", e->view->job.id));
         else if (strv_length(facts->obstacles) > 0)
                 finding_add(e, h->address, NULL, "%s", facts->obstacles[0]);
         else if (facts->vendor_scripts_refused)

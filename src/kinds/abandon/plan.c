@@ -552,8 +552,8 @@ static int stop_apply(void *world, Error **reterr) {
                 if (answers && verdict_ends_order(p->verdict)) {
                         work_event(w, EVENT_WARNING, LOG_WARNING, NULL,
                                    "%s is left as it is, because nothing shows that it still holds the abandoned "
-                                   "member. See on %s: dhetcd doctor",
-                                   *address, *address);
+                                   "member",
+                                   *address, advise_on(*address, "For details, run", "dhetcd doctor"));
                         continue;
                 }
                 if (answers && p->old) {

@@ -3,6 +3,7 @@
 /* A snapshot of etcd's data alone, by any member's host. It needs a leader and no more, changes no host and locks none:
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
@@ -81,8 +82,8 @@ static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
 
         if (former)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "This host is no longer a member, so the configuration in its backups may be outdated. On a "
-                           "member's host, run: systemctl enable --now dhetcd-backup.timer");
+                           "This host is no longer a member, so the configuration in its backups may be outdated",
+                           advise("On a member, run", "systemctl enable --now dhetcd-backup.timer"));
 
         r = leave_out_silent(w, x, reterr);
         if (r < 0)
