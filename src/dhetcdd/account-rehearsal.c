@@ -17,7 +17,7 @@ static int add_tested(JobView *view, const EstimateNote *e) {
 
 static const char *describe_downtime(const EstimateNote *e) {
         if (e->installer_runs == 0)
-                return "is not stopped, because the installer does not run";
+                return "no downtime from the installer, which this job does not run";
         if (e->installer_runs == 1)
                 return "may be down while the installer runs, after the nodes have joined";
         return "may be down for the whole job, because the installer has to run twice";

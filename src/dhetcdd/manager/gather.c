@@ -292,7 +292,7 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
                 return r;
 
         log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id, .job_units = units },
-                  "Job %s: also %s %s, requested by %s", j->id, j->kind->doing, text, who ?: "?");
+                  "Job %s: %s %s, requested by %s", j->id, j->kind->doing, text, who ?: "?");
         remember_unit(g, caller->requester.unit, j, q->nodes[0]);
         *ret = j;
         return 1;
