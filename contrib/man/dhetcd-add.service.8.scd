@@ -48,12 +48,14 @@ mistyped address. It is also refused if a unit has sent no request after 10 seco
 stopped. The error identifies the unit. Correct the command and run it again. You do not
 need *systemctl reset-failed*.
 
-There are three cases in which some nodes are added without the others:
+There are four cases in which some nodes are added without the others:
 
 - systemd never started one of the units, because it is masked or polkit denied the request. dhetcd cannot see
   such a unit.
 - You restart only one unit of a pair. If that cancels the job, the restarted unit requests a new job for its
   own node only.
+- One of the nodes already belongs to a running job. It stays in that job, and the other nodes form a second
+  job, which runs even if the first is rolled back.
 - *dhetcdd* restarts while it is collecting requests. The units that have not yet sent theirs form a second
   job.
 

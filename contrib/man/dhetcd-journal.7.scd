@@ -14,7 +14,7 @@ job did there. You can select a job by its ID, with *DHETCD_JOB=*, or select all
 with *-u dhetcd-add@*_ADDRESS_.
 
 For a successful job, *journalctl -p notice* shows only who requested it, the nodes that joined, any downtime,
-the result and the resulting fault tolerance. Any warnings appear there too. The steps, the snapshots and the
+the result and the resulting fault tolerance. Any warnings and remaining tasks appear there too. The steps, the snapshots and the
 edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only in the journal of the
 worker unit, _dhetcd-job-JOB.service_.
 
@@ -177,8 +177,8 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61
 
 	The summary of a job that has finished or is stuck, logged just before its result. It lists the causes
-	of a failure, the last output of a failed script, any write pauses, what was left on the hosts, and
-	the next commands. Priority: notice, or warning if the job failed; info for a successful job.
+	of a failure, the last output of a failed script, any downtime and write pauses, the fault tolerance,
+	what was left on the hosts, and the next commands. Priority: notice, or warning if the job failed.
 
 *JOB_CONTINUES*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4
@@ -190,7 +190,7 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 *JOB_NOTE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2
 
-	Describes an effect of the job that is not an error. Examples are a pause in writes, settings copied
+	Describes an effect of the job that is not an error. Examples are the planned installer runs, settings copied
 	to a new node, and clients that need new files. Priority: info, notice or warning.
 
 *LEFT_TO_DO*
@@ -210,7 +210,8 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 *STEP_PROGRESS*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12
 
-	A step reports what it is doing or waiting for, or how much data it has transferred. Priority: info.
+	A step reports what it is doing or waiting for, which hosts took a snapshot before it, or how much
+	data it has transferred. Priority: info.
 
 *STEP_DONE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a0f
@@ -416,7 +417,7 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 
 	Part of the addition could not be tested, because a node is not ready, another problem prevented the
 	test, or the test would have changed a member. The real addition could still fail at that point, and
-	would then be rolled back. Priority: warning.
+	would then be rolled back. The summary of the rehearsal repeats the message. Priority: info.
 
 *JOB_SCHEDULED*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a33
@@ -547,7 +548,7 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 Show the main events of a job:
 
 ```
-journalctl -p notice DHETCD_JOB=60a00d4f
+journalctl -p notice -u dhetcd-add@10.128.1.150
 ```
 
 Show the full log, including script output:

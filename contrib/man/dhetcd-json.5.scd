@@ -425,6 +425,37 @@ In these objects, a value is null if it is unknown or the event has not happened
 *partial* (boolean, optional)
 	The job is a rehearsal that skipped steps for some or all nodes.
 
+*untested* (array of strings, optional)
+	What a rehearsal could not test, with the reason.
+
+*estimate* (object, optional)
+	What a successful rehearsal expects of the addition.
+
+*estimate.usec* (integer)
+	The duration, without the installer.
+
+*estimate.pause_usec* (integer)
+	The longest expected pause of writes.
+
+*estimate.restarts* (integer)
+	The number of etcd restarts.
+
+*estimate.installer_runs* (integer)
+	How often the installer would run: 0, 1 or 2.
+
+*estimate.started* (array of strings)
+	The new nodes on which the rehearsal started etcd.
+
+*tolerance* (object, optional)
+	What the step *verify* measured after a successful change of members. It is absent after a rollback,
+	and if etcd was not healthy after the installer.
+
+*tolerance.voters* (integer)
+	The number of voting members.
+
+*tolerance.failures* (integer)
+	How many members can fail without a loss of quorum.
+
 *already_members* (array of strings, optional)
 	The requested nodes that were already members.
 
@@ -1246,6 +1277,91 @@ The output is an array with one object for each problem.
 	The path of the saved copy of the previous file.
 
 # EXAMPLES
+
+## A successful job
+
+The examples use *jq*(1) to select some of the fields.
+
+```
+$ dhetcd show 2a022d74 --json=short |
+    jq '{job, state, nodes, text, tolerance}'
+{
+  "job": "2a022d74",
+  "state": "succeeded",
+  "nodes": [
+    "10.128.1.150",
+    "10.128.1.151"
+  ],
+  "text": "added 10.128.1.150 and 10.128.1.151 to the etcd cluster",
+  "tolerance": {
+    "voters": 3,
+    "failures": 1
+  }
+}
+```
+
+## A job that was rolled back
+
+The cause, the output of the failed script and the hint are separate.
+
+```
+$ dhetcd show 8743a66e --json=short |
+    jq '.problem | {reasons, evidence, hints}'
+{
+  "reasons": [
+    {
+      "text": "start-2: 10.128.1.151: the script enable_dh_etcd_systemd.sh failed (exit-code, status 3)",
+      "host": "10.128.1.151"
+    }
+  ],
+  "evidence": [
+    {
+      "source": "enable_dh_etcd_systemd.sh",
+      "host": "10.128.1.151",
+      "lines": [
+        "ERROR: enable_dh_etcd_systemd.sh: enable_dh_etcd_systemd is broken for a test"
+      ],
+      "restricted": true
+    }
+  ],
+  "hints": [
+    {
+      "text": "To read the script's output, run",
+      "command": "journalctl DHETCD_JOB=8743a66e",
+      "host": "10.128.1.151"
+    }
+  ]
+}
+```
+
+## A cluster member
+
+This is the first of three members.
+
+```
+$ dhetcd cluster --json=short |
+    jq '.members[0]'
+{
+  "id": "60647e662506c250",
+  "name": "etcd-1",
+  "address": "10.128.1.149",
+  "peer_url": "https://10.128.1.149:2380",
+  "endpoint": "https://10.128.1.149:2379",
+  "role": "leader",
+  "health": "healthy",
+  "answers": true,
+  "error": null,
+  "version": "3.5.16",
+  "db_size_in_use": 24576,
+  "db_size": 24576,
+  "raft_term": 4,
+  "raft_index": 526,
+  "raft_applied_index": 526,
+  "raft_lag": 0,
+  "certificate_expires_usec": 2114115395000000,
+  "leader": "60647e662506c250"
+}
+```
 
 ## Extracting fields
 
