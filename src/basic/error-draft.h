@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Collects the parts of an Error and packs them into one allocation. Only the functions of error.h and advice.h use
+/* Collects the parts of an Error and packs them into one allocation. Only the error functions in this directory use
  * this. A draft copies everything that is added to it, applies the limits of error.h, and drops repetitions. */
 
 #include "error.h"

@@ -247,6 +247,8 @@ const char *error_first_cause(const Error *error, int r) {
 }
 
 char *hint_to_string(const Hint *hint) {
+        if (!hint->command && hint->host)
+                return format("%s: %s", hint->host, hint->text);
         if (!hint->command || hint->verbatim)
                 return strdup(hint->text);
 

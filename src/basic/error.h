@@ -62,7 +62,7 @@ typedef struct Reason {
 typedef struct Hint {
         const char *text;
         const char *command; /* may be NULL */
-        const char *host;    /* where to run the command; NULL for the host that reports the error */
+        const char *host;    /* where the hint applies; NULL for the host that reports the error */
         const char *comment; /* a shell comment on the command; may be NULL */
         bool verbatim;       /* print only the text, which an earlier release wrote with the command in it */
 } Hint;

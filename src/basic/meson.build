@@ -20,6 +20,7 @@ basic_sources = files(
   'process.c',
   'record-array.c',
   'record.c',
+  'remote-error.c',
   'replaceable.c',
   'service-account.c',
   'string-util.c',

@@ -13,6 +13,7 @@
 #include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/problem.h"
+#include "basic/remote-error.h"
 #include "basic/string-util.h"
 #include "host-connection.h"
 #include "ssh-command.h"
@@ -20,7 +21,6 @@
 #include "systemd/host-state.h"
 #include "systemd/unit-failure.h"
 
-#define REMOTE_TEXT_MAX 2048U
 #define DAEMON_TRIES 4U        /* limits the repeats of a call that kills the daemon each time */
 #define SSH_GROUP "dhetcd-ssh" /* the bus and polkit let its members do a job's work */
 #define ANSWER_SIZE_MAX (4U * 1024U * 1024U)
@@ -246,55 +246,19 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
                     e->name);
 }
 
-/* A host may advise any command for itself. For another host it may only name a verb of dhetcd. */
-static bool may_advise(const HostClient *h, const Hint *hint, const char *message) {
-        if (h->local || !hint->command)
-                return true;
-        if (!strstr(message, hint->command))
-                return false;
-        if (!hint->host || streq(hint->host, h->address))
-                return true;
-        return strncmp(hint->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(hint->command, ";&|<>$`\\()\n");
-}
-
-/* Assigns everything that has no host to the host that has sent it, and drops the commands that it may not advise. */
-static void attribute_problem(const HostClient *h, const char *message, Error *problem) {
-        const char *host = h->local ? NULL : h->address;
-        size_t n = 0;
-
-        FOREACH_ITEM (hint, problem, hints) {
-                if (hint->command && !hint->host)
-                        hint->host = host;
-                if (may_advise(h, hint, message))
-                        problem->hints[n++] = *hint;
-        }
-        problem->n_hints = n;
-        FOREACH_ITEM (q, problem, evidence)
-                q->host = q->host ?: host;
-        problem->host = problem->host ?: host;
-}
-
 /* Replaces an error by the causes, evidence and hints that the host has sent with it, if it has sent any. */
 static int receive_problem(const HostClient *h, sd_bus_message *answer, int error, Error **reterr) {
+        const char *host = h->local ? NULL : h->address;
         _cleanup_(pool_freep) Pool *pool = NULL;
-        Error problem;
+        _cleanup_free_ Error *accepted = NULL;
+        Error sent;
 
-        if (!reterr || problem_of_reply(answer, h->local ? NULL : h->address, &pool, &problem) < 0 ||
-            problem.n_reasons == 0)
+        if (!reterr || problem_of_reply(answer, host, &pool, &sent) < 0)
                 return error;
 
-        attribute_problem(h, sd_bus_message_get_error(answer)->message ?: "", &problem);
-        if (problem.n_reasons > REASONS_MAX)
-                problem.n_reasons = REASONS_MAX;
-        FOREACH_ITEM (reason, &problem, reasons) {
-                _cleanup_free_ char *text = text_limit(reason->text, REMOTE_TEXT_MAX, /* printable= */ true);
-
-                reason->host = reason->host ?: problem.host;
-                reason->text = text ? pool_format(&pool, "%s: %s", h->address, text) : NULL;
-                if (!reason->text)
-                        return error;
-        }
-        return fail_with(reterr, error, &problem);
+        sent.text = sd_bus_message_get_error(answer)->message ?: "";
+        accepted = remote_error_accept(&sent, host, PURPOSE("%s: ", h->address));
+        return accepted ? fail_with(reterr, error, accepted) : error;
 }
 
 /* Drops ssh's prefix "connect to host ADDRESS port 22: ", since the message names the host anyway. */

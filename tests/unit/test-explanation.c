@@ -3,6 +3,7 @@
 #include "test-util.h"
 
 #include "basic/advice.h"
+#include "basic/remote-error.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "protocol/field.h"
@@ -153,6 +154,21 @@ static void test_errors_of_earlier_releases(void **state) {
         }
 }
 
+static void test_error_of_another_host(void **state) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ Error *sent = error_new("full\033", advise_text("Free some space"), advise("Run", "df"),
+                                               advise_on("h2", "Run", "rm -r /"));
+        _cleanup_free_ Error *accepted = remote_error_accept(sent, "h1", "h1: "), *bounded = NULL;
+
+        assert_string_equal(parts_of(&pool, accepted), "[h1: full ]<h1: Free some space><Run on h1: df>");
+
+        for (unsigned i = 0; i < HINTS_MAX; i++)
+                (void) fail_also(&sent, -EIO, -EIO,
+                                 pool_take(&pool, error_new("%3000u", i, advise("Run", "%3000u", i))));
+        bounded = remote_error_accept(sent, "h1", "h1: ");
+        assert_true(strlen(bounded->text) < 4 * REMOTE_TEXT_MAX);
+}
+
 static void test_fields(void **state) {
         static const struct {
                 size_t width;
@@ -188,6 +204,7 @@ int main(void) {
                 cmocka_unit_test(test_limits_lose_no_cause_and_no_command),
                 cmocka_unit_test(test_release_1_6_divides_the_derived_text),
                 cmocka_unit_test(test_errors_of_earlier_releases),
+                cmocka_unit_test(test_error_of_another_host),
                 cmocka_unit_test(test_fields),
         };
 

@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "error.h"
+
+#define REMOTE_TEXT_MAX 2048U
+
+/* Returns a bounded, printable copy of an untrusted error that a host has sent, without the commands that this host
+ * may not advise. Parts that name no host are attributed to the sender. `host` is NULL for the local host. Each cause
+ * gets the prefix. Returns NULL if the error has no cause, and on OOM. */
+Error *remote_error_accept(const Error *sent, const char *host, const char *prefix);
