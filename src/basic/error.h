@@ -64,7 +64,7 @@ typedef struct Hint {
         const char *command; /* may be NULL */
         const char *host;    /* where the hint applies; NULL for the host that reports the error */
         const char *comment; /* a shell comment on the command; may be NULL */
-        bool verbatim;       /* print only the text, which an earlier release wrote with the command in it */
+        bool verbatim;       /* print only the text, which already contains any command */
 } Hint;
 
 typedef struct Error {

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/error.h"
+#include "basic/problem.h"
 #include "basic/record.h"
 #include "basic/string-util.h"
 
@@ -13,6 +14,7 @@
 typedef struct FolderAnswer {
         Pool *pool;
         const char *error;
+        const char *hint; /* all hints of the error, as text: the owner must not advise commands to root */
         unsigned uid;
         bool outdated, has_script;
         const char *jar;
@@ -22,6 +24,7 @@ DECLARE_RECORD(FolderAnswer, folder_answer);
 /* clang-format off */
 DEFINE_RECORD(FolderAnswer, folder_answer,
         FIELD(error),
+        FIELD(hint),
         FIELD(uid),
         FIELD(outdated),
         FIELD(has_script),
@@ -48,8 +51,13 @@ int installer_answer_print(const char *dir, bool need_jar) {
 
         r = installer_inspect(dir, need_jar, &i, &why);
         answer = (FolderAnswer){ .uid = i.uid, .outdated = i.outdated, .has_script = i.has_script, .jar = i.jar };
-        if (r < 0)
-                answer.error = pool_text(&answer.pool, error_text(why, r));
+        if (r < 0) {
+                _cleanup_free_ Error *hints = error_new("", advice_of(why));
+
+                answer.error = pool_text(&answer.pool, error_cause(CAUSE(why, r), &answer.pool));
+                if (hints && hints->n_hints > 0)
+                        answer.hint = pool_text(&answer.pool, hints->text);
+        }
 
         json = folder_answer_write(&answer);
         line = json ? json_to_text(json, JSON_COMPACT) : NULL;
@@ -69,7 +77,8 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
 
         if (answer.error) {
                 error = text_limit(answer.error, ERROR_SIZE_MAX, /* printable= */ true);
-                return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM));
+                return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM),
+                            answer.hint ? advise_hint(&(Hint){ .text = answer.hint, .verbatim = true }) : NULL);
         }
         if (answer.uid != i->uid)
                 return fail(reterr, -EINVAL, "the folder belongs to user %u, and root cannot confirm that", answer.uid,

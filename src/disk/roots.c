@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/replaceable.h"
@@ -116,26 +117,26 @@ int host_roots(char ***ret, Error **reterr) {
 
 /* ---- what is in the way ---- */
 
-static void add_obstacle(char ***list, const char *path) {
+static void add_obstacle(Obstacles *list, const char *path) {
         _cleanup_free_ Error *why = NULL;
 
-        if (path && strv_length(*list) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
-                obstacle_add(list, "%s", why ? why->text : path);
+        if (path && strv_length(list->texts) < OBSTACLES_MAX && replaceable_check_path(path, &why) < 0)
+                obstacle_add(list, "%s", why ?: PLAIN(path));
 }
 
 /* A new CA is added to what config.yaml trusts, but not to a file that is root's own. */
-static void check_ca_file(char ***list, char *const *roots, const char *file) {
-        static const char text[] = "%s, which %s trusts, is owned by root, and a new CA could not be added to it. Copy "
-                                   "it to %s, and configure that copy instead";
+static void check_ca_file(Obstacles *list, char *const *roots, const char *file) {
         _cleanup_free_ char *real = file ? realpath(file, NULL) : NULL;
 
         add_obstacle(list, file);
-        if (real && roots && !strv_covers(roots, real) && strv_length(*list) < OBSTACLES_MAX)
-                obstacle_add(list, text, file, DH_ETCD_CONFIG, DH_ETCD_LATEST);
+        if (real && roots && !strv_covers(roots, real) && strv_length(list->texts) < OBSTACLES_MAX)
+                obstacle_add(list, "%s, which %s trusts, is owned by root, and a new CA could not be added to it", file,
+                             DH_ETCD_CONFIG,
+                             advise_text("Copy it to %s, and configure that copy instead", DH_ETCD_LATEST));
 }
 
 /* Those of each client's files that a new node changes. */
-static void check_clients(char ***list) {
+static void check_clients(Obstacles *list) {
         _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
         struct dirent *e;
 
@@ -153,33 +154,33 @@ static void check_clients(char ***list) {
         }
 }
 
-void obstacle_add(char ***list, const char *fmt, ...) {
-        _cleanup_free_ char *text = NULL;
-        va_list ap;
-
-        va_start(ap, fmt);
-        text = format_args(fmt, ap);
-        va_end(ap);
-        (void) (strv_append(list, text ?: "out of memory") < 0);
+void obstacles_done(Obstacles *list) {
+        strv_free(list->texts);
+        free(list->first);
 }
 
-char **host_obstacles(void) {
+void obstacle_take(Obstacles *list, Error *obstacle) {
+        (void) (strv_append(&list->texts, error_text(obstacle, -ENOMEM)) < 0);
+        if (!list->first)
+                list->first = TAKE_PTR(obstacle);
+        free(obstacle);
+}
+
+void host_add_obstacles(Obstacles *list) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_strv_ char **roots = NULL;
         _cleanup_free_ Error *why = NULL;
-        char **list = NULL;
 
         if (host_roots(&roots, &why) < 0)
-                obstacle_add(&list, "%s", why ? why->text : "out of memory");
-        add_obstacle(&list, DH_ETCD_CONFIG);
+                obstacle_add(list, "%s", CAUSE(why, -ENOMEM));
+        add_obstacle(list, DH_ETCD_CONFIG);
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
-                add_obstacle(&list, host_unit_files[0]);
+                add_obstacle(list, host_unit_files[0]);
         if (config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0) {
-                check_ca_file(&list, roots, c->peer.trusted_ca_file);
+                check_ca_file(list, roots, c->peer.trusted_ca_file);
                 if (!streq(c->peer.trusted_ca_file, c->client.trusted_ca_file))
-                        check_ca_file(&list, roots, c->client.trusted_ca_file);
+                        check_ca_file(list, roots, c->client.trusted_ca_file);
         }
-        add_obstacle(&list, DH_PACKAGE);
-        check_clients(&list);
-        return list;
+        add_obstacle(list, DH_PACKAGE);
+        check_clients(list);
 }

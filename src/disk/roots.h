@@ -16,6 +16,15 @@ int host_roots(char ***ret, Error **reterr) _must_check_;
 /* Of these the files of the dh-etcd unit, which systemd and the vendor's script change in place. */
 extern char *const host_unit_files[];
 
-/* Why a job could not change this host, a sentence each; empty where it can. */
-char **host_obstacles(void);
-void obstacle_add(char ***list, const char *fmt, ...) _printf_(2, 3);
+/* The reasons why a job could not change this host. */
+typedef struct Obstacles {
+        char **texts;
+        Error *first; /* the one that a job reports, with its parts */
+} Obstacles;
+
+void obstacles_done(Obstacles *list);
+void host_add_obstacles(Obstacles *list);
+
+/* Takes the arguments of error_new(). */
+#define obstacle_add(list, ...) obstacle_take(list, error_new(__VA_ARGS__))
+void obstacle_take(Obstacles *list, Error *obstacle);

@@ -180,16 +180,24 @@ char *waiting_text(uint64_t since, uint64_t until, const char *why) {
         return format("waiting since %s, until %s: %s", from ?: "?", to ?: "?", why);
 }
 
-void work_waits(Work *w, uint64_t until, const char *why) {
-        _cleanup_free_ char *text = NULL;
+void work_waits(Work *w, uint64_t until, const Error *why) {
+        _cleanup_free_ char *line = NULL, *status = NULL;
+        EventContext context = work_context(w, NULL);
 
-        if (!streq(w->reporter.waits_for, why)) {
+        if (w->reporter.warnings)
+                return;
+
+        if (!streq(w->reporter.waits_for, why->text)) {
                 free(w->reporter.waits_for);
-                w->reporter.waits_for = strdup(why);
+                w->reporter.waits_for = strdup(why->text);
                 w->reporter.waits_since = now_boot();
         }
-        text = waiting_text(w->reporter.waits_since, until, why);
-        work_progress(w, "%s", text ?: why);
+        line = waiting_text(w->reporter.waits_since, until, why->text);
+        status = waiting_text(w->reporter.waits_since, until, error_first_cause(why, 0));
+
+        context.phase = "progress";
+        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ true, line ?: why->text);
+        work_status(w, status ?: "waiting");
 }
 
 void work_host_unreachable(void *world, const char *address, uint64_t until) {

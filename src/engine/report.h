@@ -40,8 +40,8 @@ typedef struct Progress {
         const char *unit;           /* the systemd unit it is about, or NULL */
 } Progress;
 void work_progress_of(Work *w, const Host *h, const Progress *progress, const char *format, ...) _printf_(4, 5);
-/* Logs what the job is waiting for; `until` (CLOCK_BOOTTIME) is the deadline. */
-void work_waits(Work *w, uint64_t until, const char *why);
+/* Logs what the job is waiting for; `until` (CLOCK_BOOTTIME) is the deadline. Only the journal has the hints. */
+void work_waits(Work *w, uint64_t until, const Error *why);
 /* Sets the status line without logging. */
 void work_status(const Work *w, const char *text);
 void work_host_unreachable(void *world, const char *address, uint64_t until); /* for host_client_on_unreachable() */

@@ -33,7 +33,7 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
                         deadline = now_boot() + retry->timeout;
                         if (retry->announce)
                                 work_progress(w, "retrying for %" PRIu64 " s: %s", retry->timeout / USEC_PER_SEC,
-                                              error_text(why, r));
+                                              error_first_cause(why, r));
                 }
 
                 r = work_sleep(w, retry->interval ?: POLL_INTERVAL);

@@ -98,9 +98,9 @@ static char *describe_step(const Work *w, const Step *s) {
         return format("%s%s%s%s", s->title, node ? " (" : "", node ?: "", node ? ")" : "");
 }
 
-static char *describe_phase(Work *w, const TxnReport *report) {
+static char *describe_phase(Work *w, const TxnReport *report, const char *why) {
         _cleanup_free_ char *title = describe_step(w, report->step);
-        const char *why = report->why, *colon = why ? ": " : "";
+        const char *colon = why ? ": " : "";
         char span[32];
 
         switch (report->phase) {
@@ -127,13 +127,14 @@ static char *describe_phase(Work *w, const TxnReport *report) {
 }
 
 /* What a step that is tried again waits for is shown until it is done, or has something else to report. */
-static void show_step(Work *w, const TxnReport *report, const char *what) {
+static void show_step(Work *w, const TxnReport *report) {
         bool waits = report->phase == TXN_PHASE_RETRY || report->phase == TXN_PHASE_UNDO_FAILED;
-        _cleanup_free_ char *text = waits ? waiting_text(report->since, report->until, report->why) : NULL;
+        _cleanup_free_ char *text = waits ? waiting_text(report->since, report->until, report->cause)
+                                          : describe_phase(w, report, report->cause);
 
         w->reporter.undoing = w->reporter.undoing || report->phase == TXN_PHASE_UNDO;
         if (report->phase != TXN_PHASE_INTENT || !report->again)
-                work_status(w, text ?: what);
+                work_status(w, text ?: w->reporter.phase);
 }
 
 /* Returns the only host on which the step has failed, else the step's node, else NULL. */
@@ -159,7 +160,7 @@ static void report(void *world, const TxnReport *report) {
 
         if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
                 return;
-        text = describe_phase(w, report);
+        text = describe_phase(w, report, report->why);
         w->reporter.phase = phases[report->phase].phase;
         context = work_context(w, NULL);
         context.error = report->error;
@@ -172,7 +173,7 @@ static void report(void *world, const TxnReport *report) {
         if (report->again && priority < LOG_INFO)
                 priority = LOG_INFO;
         work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
-        show_step(w, report, text ?: w->reporter.phase);
+        show_step(w, report);
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {

@@ -28,7 +28,7 @@ int inspect_deephaven_of(HostClient *client, const char *address, DeephavenFacts
                 return r;
         if (r < 0) {
                 facts->silent = true;
-                facts->error = pool_text(&facts->pool, error_text(why, r));
+                facts->error = pool_text(&facts->pool, error_first_cause(why, r));
         }
 
         facts->host = pool_strdup(&facts->pool, address);

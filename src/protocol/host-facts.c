@@ -2,7 +2,11 @@
 
 #include "host-facts.h"
 
+#include "basic/advice.h"
 #include "basic/json-util.h"
+#include "basic/problem.h"
+#include "basic/remote-error.h"
+#include "basic/string-util.h"
 
 /* clang-format off */
 DEFINE_RECORD(CertificateFacts, certificate_facts,
@@ -83,6 +87,7 @@ FIELD(listeners, .empty = EMPTY_OMIT),
         FIELD(lock.coordinator),
         FIELD(vendor_scripts),
         FIELD(vendor_scripts_refused),
+        FIELD_LIST(problems, problem, .empty = EMPTY_OMIT),
         FIELD(scripts_write_elsewhere, .empty = EMPTY_OMIT),
         FIELD(deephaven_version),
         FIELD(cluster_id, .empty = EMPTY_NULL),
@@ -195,4 +200,30 @@ uint64_t host_facts_quota(const HostFacts *f) {
         if (configured < 0)
                 return UINT64_MAX;
         return (uint64_t) configured ?: QUOTA_DEFAULT;
+}
+
+const char *host_facts_add_problem(HostFacts *facts, const Error *error) {
+        Error *copy, *problems;
+
+        if (!error)
+                return NULL;
+
+        copy = pool_take(&facts->pool, error_copy(error));
+        problems = pool_calloc(&facts->pool, facts->n_problems + 1, sizeof(Error));
+        if (!copy || !problems)
+                return "out of memory";
+
+        error_make_printable(copy);
+        for (size_t i = 0; i < facts->n_problems; i++)
+                problems[i] = facts->problems[i];
+        problems[facts->n_problems++] = *copy;
+        facts->problems = problems;
+        return copy->text;
+}
+
+Phrase *host_facts_problem(const HostFacts *facts, const char *host, const char *text) {
+        FOREACH_ITEM (problem, facts, problems)
+                if (streq(problem->text, text) && problem->n_reasons > 0)
+                        return as_phrase(remote_error_accept(problem, host, /* prefix= */ ""));
+        return plain_phrase(text);
 }

@@ -109,9 +109,11 @@ typedef struct HostFacts {
 
         const json_t *vendor_scripts;       /* { NAME: bool }: whether they are there */
         const char *vendor_scripts_refused; /* why root does not run them */
-        bool scripts_write_elsewhere;       /* WritePaths= is set */
-        const char *deephaven_version;      /* the name of the folder to which /usr/illumon/latest leads */
-        const char *cluster_id;             /* to which the link "latest" leads */
+        const Error *problems;              /* the causes and hints of those texts in this record that give advice */
+        size_t n_problems;
+        bool scripts_write_elsewhere;  /* WritePaths= is set */
+        const char *deephaven_version; /* the name of the folder to which /usr/illumon/latest leads */
+        const char *cluster_id;        /* to which the link "latest" leads */
         const char *package_digest;
 
         bool has_config;          /* config.yaml can be read */
@@ -230,3 +232,9 @@ DirectoryFacts host_facts_directory(const HostFacts *f, const char *name);
 
 /* Returns the size at which the member raises NOSPACE, by its config.yaml. */
 uint64_t host_facts_quota(const HostFacts *f);
+
+/* Keeps the parts of an error in the record, and returns its text for one of the fields. Accepts NULL. */
+const char *host_facts_add_problem(HostFacts *facts, const Error *error);
+
+/* Returns the error that has this text, as an argument for a message. `host` has sent the record. */
+Phrase *host_facts_problem(const HostFacts *facts, const char *host, const char *text) _must_check_;

@@ -20,6 +20,7 @@ static void report_phase(Txn *t, TxnPhase phase, size_t i, int error, const Erro
                                                .step = t->steps[i],
                                                .error = error,
                                                .why = why ? why->text : NULL,
+                                               .cause = why ? error_first_cause(why, error) : NULL,
                                                .again = again,
                                                .since = t->since,
                                                .until = t->until });

@@ -33,6 +33,7 @@ typedef struct TxnReport {
         TxnState state;        /* with TXN_PHASE_END */
         int error;             /* 0 or negative errno */
         const char *why;       /* NULL or a sentence */
+        const char *cause;     /* of a step: `why` without its hints */
         bool again;            /* the same was reported before, by this worker or by one before it */
         uint64_t since, until; /* CLOCK_BOOTTIME: where it is tried again, from when to when */
 } TxnReport;

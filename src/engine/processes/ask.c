@@ -112,7 +112,7 @@ static int ask_once(Work *w, const ProcessHost *host, DeephavenFacts *facts) {
         r = login_ask(w, host->address, host->admin, facts, &why);
         facts->silent = r < 0;
         if (facts->silent)
-                facts->error = pool_text(&facts->pool, error_text(why, r));
+                facts->error = pool_text(&facts->pool, error_first_cause(why, r));
         return 0;
 }
 

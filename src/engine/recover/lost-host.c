@@ -50,7 +50,7 @@ int lost_host_leave_out(Work *w, Host *h, const Error *why, Error **reterr) {
         work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h,
                    "%s does not answer%s%s. The job continues without it. If the host returns, it is updated to the "
                    "job's outcome",
-                   h->address, why ? ": " : "", why ? why->text : "");
+                   h->address, why ? ": " : "", why);
         return 0;
 }
 

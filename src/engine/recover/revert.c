@@ -209,7 +209,7 @@ static int insist_on_release(Work *w, const TxnLimits *limits, Error **reterr) {
                 if (r == -ESTALE || now_boot() >= deadline)
                         return fail(reterr, r, "nothing was rolled back, but a host is still locked: %s",
                                     CAUSE(why, r));
-                work_waits(w, deadline, error_text(why, r));
+                work_waits(w, deadline, CAUSE(why, r));
                 r = work_sleep(w, limits->pause_usec);
                 if (r < 0)
                         return fail_with(reterr, r, why);

@@ -136,7 +136,7 @@ int takeover_follow(Work *w, const Recovery *how, Error **reterr) {
                         return r;
                 if (now_boot() >= deadline)
                         return txn_end(w->transaction, TXN_STUCK, CAUSE(why, r), reterr);
-                work_waits(w, deadline, error_text(why, r));
+                work_waits(w, deadline, CAUSE(why, r));
                 r = work_sleep(w, how->limits.pause_usec);
                 if (r < 0)
                         return r;

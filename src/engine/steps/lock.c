@@ -60,7 +60,7 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Er
                 if (!w->request->wait || now_boot() >= until)
                         return fail_with(reterr, -EBUSY, why);
 
-                work_waits(w, until, error_text(why, -EBUSY));
+                work_waits(w, until, CAUSE(why, -EBUSY));
                 r = work_sleep(w, USEC_PER_SEC);
                 if (r < 0)
                         return r;

@@ -6,6 +6,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -217,7 +218,7 @@ static bool may_need_no_edit(const Stage *host, char *const *of_member, const ch
         return stat(path, &st) >= 0 && st.st_uid == 0;
 }
 
-void client_folders_add_obstacles(char ***list) {
+void client_folders_add_obstacles(Obstacles *list) {
         static const char *const files[] = { "endpoints", "cacert", "cacert.pem" };
         _cleanup_strv_ char **roots = NULL, **names = NULL, **of_member = NULL;
         Stage host = { .copies = (char *) "" };
@@ -245,10 +246,10 @@ void client_folders_add_obstacles(char ***list) {
                                 continue;
                         if (!why || (is_cacert_name(files[i]) && may_need_no_edit(&host, of_member, path)))
                                 continue;
-                        obstacle_add(list,
-                                     "%s. A job has to edit this file: replace the link with a copy, or "
-                                     "point it to a file of the link's owner below %s",
-                                     why->text, DH_SYSCONFIG_DIR);
+                        obstacle_add(list, "%s", why,
+                                     advise_text("A job has to edit this file: replace the link with a copy, or point "
+                                                 "it to a file of the link's owner below %s",
+                                                 DH_SYSCONFIG_DIR));
                         found++;
                 }
 }

@@ -4,6 +4,7 @@
 /* The files of a host's client folders that a job edits. The folders belong to another account, and their files may be
  * links: a link stays, and its target is edited. */
 
+#include "disk/roots.h"
 #include "host/stage.h"
 
 #define CLIENT_CACERTS_MAX 4U
@@ -35,4 +36,4 @@ void client_folders_done(ClientFolders *folders);
 int client_file_write(const ClientFile *f, const char *text, Error **reterr) _must_check_;
 
 /* Appends a sentence for each link in a client folder whose target a job would have to edit, and cannot. */
-void client_folders_add_obstacles(char ***list);
+void client_folders_add_obstacles(Obstacles *list);

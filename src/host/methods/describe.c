@@ -11,6 +11,7 @@
 #include <systemd/sd-id128.h>
 #include <time.h>
 
+#include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/digest.h"
 #include "basic/firewall.h"
@@ -94,7 +95,7 @@ static void add_scripts(HostFacts *facts) {
                           "config_packager.sh", access(DH_CONFIG_PACKAGER, X_OK) >= 0, "enable_dh_etcd_systemd.sh",
                           access(DH_ENABLE_SYSTEMD, X_OK) >= 0, "dh_users", access(DH_USERS_FILE, R_OK) >= 0));
         if (vendor_scripts_check(&refused) < 0)
-                facts->vendor_scripts_refused = pool_text(&facts->pool, error_text(refused, -EPERM));
+                facts->vendor_scripts_refused = host_facts_add_problem(facts, CAUSE(refused, -EPERM));
 }
 
 /* The last part of what the link "latest" leads to. */
@@ -236,7 +237,7 @@ static void add_data_directory(HostFacts *facts, const ConfigYaml *c) {
         if (path && known && untrusted_path_resolve(path, &data, NULL) >= 0)
                 (void) (data_owner_each(data, add_data_entry, &content, NULL) < 0); /* then what was found so far */
         facts->data_directory.path = pool_text(&facts->pool, path);
-        facts->data_directory.refused = pool_text(&facts->pool, refused ? refused->text : NULL);
+        facts->data_directory.refused = host_facts_add_problem(facts, refused);
         facts->data_directory.state =
                 pool_text(&facts->pool, known ? data_directory_state_to_string(state) : "unknown");
         facts->data_directory.link = pool_text(&facts->pool, content.link);
@@ -269,16 +270,18 @@ static json_t *data_directories(void) {
 
 /* Somebody has changed data-dir and not restarted etcd: the next start would begin with other data, or with none. */
 static void add_obstacles(HostFacts *facts, const ConfigYaml *c, const UnitState *unit) {
-        _cleanup_strv_ char **obstacles = host_obstacles();
+        _cleanup_(obstacles_done) Obstacles obstacles = {};
 
+        host_add_obstacles(&obstacles);
         client_folders_add_obstacles(&obstacles);
         if (c && c->data_dir && streq(unit->active_state, "active") && host_facts_data_is_known(facts) &&
             !data_directory_runs(c->data_dir))
-                obstacle_add(&obstacles,
-                             "etcd is running, but not on %s, the data-dir of %s. Correct data-dir, or restart etcd "
-                             "and check that it has its data",
-                             c->data_dir, DH_ETCD_CONFIG);
-        facts->obstacles = pool_texts(&facts->pool, obstacles);
+                obstacle_add(&obstacles, "etcd is running, but not on %s, the data-dir of %s", c->data_dir,
+                             DH_ETCD_CONFIG,
+                             advise_text("Correct data-dir, or restart etcd and check that it has its data"));
+
+        (void) host_facts_add_problem(facts, obstacles.first);
+        facts->obstacles = pool_texts(&facts->pool, obstacles.texts);
 }
 
 static MemberIdentity read_identity(const ConfigYaml *c) {

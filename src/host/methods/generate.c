@@ -98,12 +98,12 @@ static int check_certificates(const Stage *stage, const char *package, const jso
         if (r < 0)
                 return fail(reterr, r, "its certificates cannot be read: %s", strerror(-r));
         if (r > 0)
-                return fail(reterr, -EPERM,
-                            "it contains a CA that was found in %s in a file not owned by root, and that no member "
-                            "trusts. Find out who put it there, and remove it",
-                            DH_SYSCONFIG_DIR,
-                            advise_text("If it is the cluster's own CA, name a copy as CAFile= in "
-                                        "/etc/dhetcd/dhetcd.conf, section [etcd]"));
+                return fail(
+                        reterr, -EPERM,
+                        "it contains a CA that was found in %s in a file not owned by root, and that no member trusts",
+                        DH_SYSCONFIG_DIR,
+                        advise_text("Find out who put it there, and remove it. If it is the cluster's own CA, name a "
+                                    "copy as CAFile= in /etc/dhetcd/dhetcd.conf, section [etcd]"));
 
         r = check_peers_match(&tls, m, reterr);
         if (r < 0)

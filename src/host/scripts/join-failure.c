@@ -4,6 +4,7 @@
 
 #include <time.h>
 
+#include "basic/advice.h"
 #include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -44,18 +45,20 @@ static char *complaint_of(const char *line) {
         return NULL;
 }
 
-static const char *way_out(const char *complaints) {
+static Advice *way_out(const char *complaints) {
         /* With TLS 1.3, the member may have closed the connection before its alert is read. */
         if (strstr(complaints, "bad certificate") || strstr(complaints, "certificate authentication failed") ||
             strstr(complaints, "connection reset") || strstr(complaints, "broken pipe"))
-                return ". A peer certificate seems to be refused, and the members' journals say why. If their "
-                       "config.yaml has allowed-cn or allowed-hostname, make the generator issue that name, or remove "
-                       "the key and restart each member";
+                return advise_text(
+                        "A peer certificate seems to be refused, and the members' journals say why. If their "
+                        "config.yaml has allowed-cn or allowed-hostname, make the generator issue that name, or remove "
+                        "the key and restart each member");
         if (strstr(complaints, "address already in use"))
-                return ". Stop the program that has this port on that host";
+                return advise_text("Stop the program that has this port on that host");
         if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))
-                return ". Create that path on that host as the members have it, for the User= of dh-etcd.service";
-        return "";
+                return advise_text(
+                        "Create that path on that host as the members have it, for the User= of dh-etcd.service");
+        return NULL;
 }
 
 Error *join_failure_text(uint64_t since) {
@@ -84,7 +87,7 @@ Error *join_failure_text(uint64_t since) {
         if (!all)
                 return NULL;
 
-        result = error_new("etcd's last errors, newest first: %s%s", all, way_out(all));
+        result = error_new("etcd's last errors, newest first: %s", all, way_out(all));
         error_attach(&result, &(Quotation){ .source = DH_ETCD_UNIT, .lines = complaints });
         return result;
 }

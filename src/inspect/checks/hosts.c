@@ -67,9 +67,10 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                 finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
                             advise("To read the installer's output, run", "journalctl DHETCD_JOB=%s", e->view->job.id));
         else if (strv_length(facts->obstacles) > 0)
-                finding_add(e, h->address, NULL, "%s", facts->obstacles[0]);
+                finding_add(e, h->address, NULL, "%s", host_facts_problem(facts, h->address, facts->obstacles[0]));
         else if (facts->vendor_scripts_refused)
-                finding_add(e, h->address, NULL, "%s", facts->vendor_scripts_refused);
+                finding_add(e, h->address, NULL, "%s",
+                            host_facts_problem(facts, h->address, facts->vendor_scripts_refused));
 }
 
 /* "grow" replaces no member, so a replacement has the installer's first run made by itself. */

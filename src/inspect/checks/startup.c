@@ -269,12 +269,15 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
                 finding_add(e, h->address, NULL, "%s is already running", DH_ETCD_UNIT,
                             advise_on(h->address, "To stop it, run", "systemctl stop %s", DH_ETCD_UNIT));
         else if (h->facts.data_directory.refused)
-                finding_add(e, h->address, NULL, "%s", h->facts.data_directory.refused);
+                finding_add(e, h->address, NULL, "%s",
+                            host_facts_problem(&h->facts, h->address, h->facts.data_directory.refused));
         else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)
                 finding_add(e, h->address, NULL, "the data directory %s/%s is not empty, so etcd would not join",
                             DH_ETCD_DATA_PARENT, id,
                             advise("Check that directory. To move it aside and add the node, run",
-                                   "dhetcd add --move-data-aside %s", h->address));
+                                   "dhetcd add --move-data-aside %s", h->address),
+                            advise_text("To add several nodes or to include the installer, give that option to grow or "
+                                        "schedule instead"));
 }
 
 /* An etcd that runs beside a member, or leaves the ports free, has ports of its own. */

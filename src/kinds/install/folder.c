@@ -131,14 +131,14 @@ static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *r
         return 0;
 }
 
-static int inspect_closed_folder(const char *dir, bool need_jar, const char *denial, Installer *ret, Error **reterr) {
+static int inspect_closed_folder(const char *dir, bool need_jar, const Error *denial, Installer *ret, Error **reterr) {
         uid_t owner = find_likely_owner(dir);
 
         if (owner == 0)
                 return fail(reterr, -EACCES,
                             "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown",
                             denial,
-                            advise_text("Let every account search the folders above it (chmod o+x), or copy it to a "
+                            advise_text("Let every user search the directories above it (chmod o+x), or copy it to a "
                                         "local disk"));
 
         installer_done(ret);
@@ -152,7 +152,7 @@ int folder_inspect(const char *dir, bool need_jar, Installer *ret, Error **reter
 
         r = installer_inspect(dir, need_jar, ret, &why);
         if (r == -EACCES)
-                return inspect_closed_folder(dir, need_jar, error_text(why, r), ret, reterr);
+                return inspect_closed_folder(dir, need_jar, CAUSE(why, r), ret, reterr);
         if (r < 0)
                 return fail_with(reterr, r, why);
         if (ret->uid == 0)

@@ -25,7 +25,7 @@ static Error *advise_on_quota(const Work *w) {
         _cleanup_free_ char *command = request_command(w->request, "compact");
 
         if (OPTIONS(w, rescue_options).compact || !command)
-                return error_new("Raise quota-backend-bytes in " DH_ETCD_CONFIG);
+                return error_new("", advise_text("Raise quota-backend-bytes in " DH_ETCD_CONFIG));
         return error_new("", advise("To discard the history of all keys too", "%s", command));
 }
 
