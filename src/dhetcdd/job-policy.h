@@ -9,7 +9,7 @@
 
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 
-/* Returns -EBUSY if a job runs or waits; `advice` ends the sentence. */
+/* Returns -EBUSY if a job runs or waits. */
 int job_check_idle(const JobQueue *q, Error **reterr) _must_check_;
 
 /* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is

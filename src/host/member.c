@@ -52,7 +52,7 @@ static int fail_with_lines(const char *verb, uint64_t begun, int error, const Er
 static int check_installed(const UnitState *unit, Error **reterr) {
         if (streq(unit->load_state, "not-found"))
                 return fail(reterr, -ENOENT, "%s is not installed on this host", DH_ETCD_UNIT,
-                            advise_text("Run %s there", DH_ENABLE_SYSTEMD));
+                            advise("Run", "%s", DH_ENABLE_SYSTEMD));
         return 0;
 }
 
@@ -84,12 +84,12 @@ static void start_dependent(const Call *c, const char *unit, uint64_t deadline) 
                 call_event(c, EVENT_UNIT_CHANGED, LOG_INFO, "%s, which stops with %s, runs again", unit, DH_ETCD_UNIT);
         else if (r == -ETIMEDOUT)
                 call_event(c, EVENT_WARNING, LOG_WARNING,
-                           "%s was stopped with %s, and is still starting; see: systemctl status %s", unit,
+                           "%s was stopped with %s, and is still starting. The status of %s has the details", unit,
                            DH_ETCD_UNIT, unit);
         else
                 call_event(c, EVENT_WARNING, LOG_WARNING,
-                           "%s was stopped with %s, and cannot be started again (%s); see: systemctl status %s", unit,
-                           DH_ETCD_UNIT, error_text(why, r), unit);
+                           "%s was stopped with %s, and cannot be started again (%s). The status of %s has the details",
+                           unit, DH_ETCD_UNIT, error_text(why, r), unit);
 }
 
 static int start_dependents(const Call *c, Error **reterr) {

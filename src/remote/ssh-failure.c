@@ -28,9 +28,12 @@ bool ssh_failure_is_refusal(SshFailure failure) {
 
 /* Setup uses the ssh login and the agent of the person who runs it, which a root shell may not have. */
 static Advice *advise_setup(const char *situation, const char *address) {
-        return advice_join(advise(PURPOSE("%s. Run this from your own login, not from a root shell", situation),
-                                  "dhetcd setup %s", address),
-                           advise_text("If dhetcd is not installed there yet, add --package=FILE to that command"));
+        return advice_join(
+                advise(PURPOSE("%s. From a login that can reach it with ssh, usually your own rather than a root "
+                               "shell, run",
+                               situation),
+                       "dhetcd setup %s", address),
+                advise_text("If dhetcd is not installed on a node yet, add --package=FILE to the setup command"));
 }
 
 Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const *command) {
@@ -53,11 +56,12 @@ Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const 
                                           "its sshd. To test the login, run",
                                           "%s", ssh ?: "ssh"));
         case SSH_FAILURE_NO_CONNECTION:
-                return advice_join(advise_text("Check that the host is up, and that no firewall blocks ssh. If sshd "
-                                               "listens on another address or port, repeat the setup"),
+                return advice_join(advise_text("Check that %s is up, and that no firewall blocks ssh. If sshd listens "
+                                               "on another address or port, repeat the setup",
+                                               address),
                                    advise("To test the connection, run", "%s", ssh ?: "ssh"));
         case SSH_FAILURE_NO_BRIDGE:
-                return advise_text("Install systemd-stdio-bridge on that host");
+                return advise_text("Install systemd-stdio-bridge on %s", address);
         default:
                 return NULL;
         }

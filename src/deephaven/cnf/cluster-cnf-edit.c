@@ -429,8 +429,9 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
 
         unknown = first_unresolved(nodes);
         if (!node && unknown)
-                return fail(reterr, -EINVAL, "no node is known as %s", SHORT(host),
-                            advise_text("If node %u is meant, use its name: %s", unknown->number, unknown->unresolved));
+                return fail(reterr, -EINVAL, "no node is known as %s, and node %u has no address: %s", SHORT(host),
+                            unknown->number, unknown->unresolved,
+                            advise_text("If node %u is meant, use its name", unknown->number));
         if (!node || (!node->etcd && !removal->all_roles))
                 return 0;
 

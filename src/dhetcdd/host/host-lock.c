@@ -325,8 +325,8 @@ static void give_up_stopped_units(HostOperation *op) {
 
         STRV_FOREACH (unit, stopped.units)
                 host_operation_event(op, EVENT_WARNING, LOG_WARNING, NULL,
-                                     "%s was stopped with %s, and stays stopped; see: systemctl status %s", *unit,
-                                     DH_ETCD_UNIT, *unit);
+                                     "%s was stopped with %s, and stays stopped. The status of %s has the details",
+                                     *unit, DH_ETCD_UNIT, *unit);
         (void) (stopped_units_forget(NULL) < 0);
 }
 

@@ -2,8 +2,9 @@
 
 #include "left-out.h"
 
-#include "basic/advice.h"
 #include <inttypes.h>
+
+#include "basic/advice.h"
 
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) {
         Host *h;

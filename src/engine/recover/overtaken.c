@@ -137,7 +137,7 @@ static int check_no_other_cluster(Work *w, Exchange *x, const Recovery *how, Err
         FOREACH_PEER (p, x)
                 if (!how->by_operator && peers_are_rivals(x->peers, p))
                         return fail(reterr, -EAGAIN, "%s has gone on as another cluster in the meantime", p->address,
-                                    advise("To choose one, run", "dhetcd doctor"));
+                                    advise("To compare the two sides, run", "dhetcd doctor"));
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const Peer *p = exchange_find(x, h->address);

@@ -489,9 +489,12 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
 
         if (!unit)
                 return -ENOMEM;
-        if (access(s->argv[0], X_OK) < 0)
-                return fail(reterr, -errno, "%s cannot be run: %s", s->argv[0], strerror(errno),
+        if (access(s->argv[0], X_OK) < 0) {
+                int error = -errno;
+
+                return fail(reterr, error, "%s cannot be run: %s", s->argv[0], strerror(-error),
                             advise_text("Install Deephaven on this host first"));
+        }
 
         r = vendor_scripts_check(reterr);
         if (r < 0)

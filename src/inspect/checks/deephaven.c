@@ -136,8 +136,7 @@ void check_installation(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL, "%s", own->text);
         if (own->give_up)
-                finding_command(f, NULL, "%s", own->finish,
-                                advise_text("or, to give the new nodes up: %s", own->give_up));
+                finding_command(f, NULL, "%s", own->finish, advise("or, to give the new nodes up", "%s", own->give_up));
         else
                 finding_command(f, own->host, "%s", own->finish);
 }

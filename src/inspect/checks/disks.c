@@ -70,7 +70,7 @@ static void report_slow_node(Examiner *e, const ViewHost *h, const char *limit, 
                     " ms (the median of %u)%s. %s is %" PRIu64 " ms, %s",
                     SHORT(h->survey.syncs.path ?: DH_ETCD_DATA_PARENT), sync_time_of(h) / USEC_PER_MSEC,
                     h->survey.syncs.count, compared ?: "", limit, limit_msec, then,
-                    advise_text("Put " DH_ETCD_DATA_PARENT " on a faster disk"));
+                    advise_text("Put " DH_ETCD_DATA_PARENT " of %s on a faster disk", h->address));
 }
 
 void check_disk_too_slow(Examiner *e, const ViewHost *h) {

@@ -54,10 +54,11 @@ void check_new_node_paths(Examiner *e, const ViewHost *h) {
                 if (to->facts.firewall && peer != first_blocked_attempt(e->view, to))
                         continue;
 
-                finding_add(e, to->address, NULL,
-                            "port %u is unreachable from %s (%s), so etcd could not connect either", port, h->address,
-                            peer->error, advise_text("Open it in the firewalls between the two hosts"),
-                            firewall_advise(to->address, to->facts.firewall, port));
+                finding_add(
+                        e, to->address, NULL, "port %u is unreachable from %s (%s), so etcd could not connect either",
+                        port, h->address, peer->error,
+                        advise_text("Open port %u in the firewalls between %s and %s", port, h->address, to->address),
+                        firewall_advise(to->address, to->facts.firewall, port));
         }
 }
 

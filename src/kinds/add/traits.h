@@ -7,7 +7,7 @@
 
 /* clang-format off */
 #define ADDITION_OPTIONS                                                                                               \
-        JOB_VALUE("restart", "WHEN", "Restart members if \"needed\", or \"always\" as the Deephaven procedure does",           \
+        JOB_VALUE("restart", "WHEN", "Restart members if \"needed\", or \"always\" as the Deephaven procedure does",   \
                   .values = { "needed", "always" }),                                                                   \
         JOB_FLAG("move-data-aside", "Move existing etcd data on the new node aside"),                                  \
         JOB_FLAG("require-odd", "Refuse if the cluster would have an even number of members"),                         \

@@ -72,7 +72,8 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
                     "%s: %" PRId64 " MiB are free beside etcd's data, and %" PRIu64
                     " MiB are needed to defragment a copy of the database",
                     h->address, free_bytes / (int64_t) MIB, needed / MIB, advise_text("Free some space on that host"),
-                    advise("For details, run", "df -h %s", h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT),
+                    advise_on(h->address, "For details, run", "df -h %s",
+                              h->facts.data_directory.path ?: DH_ETCD_DATA_PARENT),
                     room_hint(&h->facts));
 }
 
@@ -123,7 +124,7 @@ static int check_quorum(Work *w, Error **reterr) {
 
         return fail(reterr, -EHOSTDOWN,
                     "member %s does not answer, so the quorum needs all of the other %zu, and none can be stopped",
-                    dead->address, alive, advise("To bring it back, run", "dhetcd doctor"),
+                    dead->address, alive, advise("To find out why it is down, run", "dhetcd doctor"),
                     advise("If it is permanently lost", "dhetcd remove %s", dead->address));
 }
 

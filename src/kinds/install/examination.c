@@ -82,7 +82,7 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
                 r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
                         return fail(reterr, r, "%s/" CNF_FILE ": %s", i->dir, CAUSE(why, r),
-                                    advise("To add the node under a name of your choice, run",
+                                    advise("To add the node, replace NAME with its host name and run",
                                            "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir), address));
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,

@@ -172,7 +172,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                                 : advise_text(
                                           "If the installer logs in as another user, set DH_SSH_USER in cluster.cnf"),
                         advise_text("If the installer does not use this login, skip the check with the option "
-                                    "--no-ssh-check of the dhetcd command. The units always check it"));
+                                    "--no-ssh-check of the dhetcd command. dhetcd-add@ always checks it"));
 
         if (of_this_host)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,

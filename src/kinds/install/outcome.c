@@ -87,7 +87,8 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
 
         if (cnf_replaces_dead_member(w, s))
                 return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the member %s, which does not answer", hosts,
-                            advise("If the new node is to take its place, replace it, then run the installer again",
+                            advise("If the new node is to take its place, replace it, then run the installer again, "
+                                   "which may stop Deephaven",
                                    "dhetcd replace %s %s", hosts, s->others[0]));
         if (s->missing)
                 return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the members %s", hosts,
@@ -100,7 +101,8 @@ static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, E
 
         return fail(reterr, -EREMOTEIO, "these etcd nodes of cluster.cnf are not members: %s", hosts,
                     advise("If they have left the cluster, run", "%s", command),
-                    advise("If they are new, add them, then run the installer again", "dhetcd add %s", hosts));
+                    advise("If they are new, add them, then run the installer again, which may stop Deephaven",
+                           "dhetcd add %s", hosts));
 }
 
 static Advice *advise_output(const Work *w) {
