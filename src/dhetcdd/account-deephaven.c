@@ -289,7 +289,7 @@ int account_add_installation(JobView *view) {
         r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
         if (!streq(view->record.state, "succeeded"))
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "%s %s may stop Deephaven again:",
-                                                view->record.cancel ? "Run" : "Fix the cause, then run",
+                                                view->canceled ? "Run" : "Fix the cause, then run",
                                                 unfinished->give_up ? "one of these commands. Either"
                                                                     : "this command, which"));
         RET_GATHER(r,

@@ -176,7 +176,7 @@ static int add_headline(JobView *view) {
         else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
-        else if (state == JOB_ROLLED_BACK && view->record.cancel && !view->record.revert)
+        else if (state == JOB_ROLLED_BACK && view->canceled && !view->record.revert)
                 view->headline = pool_format(&view->pool, "Job %s was canceled and rolled back (%s)", id, request);
         else if (view->failed_step)
                 view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,

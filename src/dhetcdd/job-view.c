@@ -58,6 +58,17 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
         return 0;
 }
 
+/* A job may be canceled while it is already rolling back a failure. */
+static bool has_failure(const TxnRecords *records) {
+        if (!records)
+                return false;
+
+        FOREACH_ITEM (record, records, items)
+                if (streq(record->type, "failed") && abs(record->error) != ECANCELED)
+                        return true;
+        return false;
+}
+
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
@@ -89,6 +100,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->tolerance = notes.tolerance;
         ret->estimate = notes.estimate;
         ret->untested = notes.untested;
+        ret->canceled = j->cancel && !has_failure(records);
         ret->backup = notes.backup;
         ret->first_backup = notes.first_backup;
         ret->already_members = notes.already_members;
