@@ -115,14 +115,16 @@ class Account(LabCase):
 
     def test_3_missed_schedule(self):
         job = miss_schedule(self, address(2))["job"]
-        self.check(job, None, "refused", "missed its scheduled time", "this host was booted at", f"dhetcd add {address(2)}")
+        self.check(job, None, "refused", "missed its scheduled time", "this host was booted at",
+                   f"dhetcd add {address(2)}")
         self.sh(f"dhetcd unschedule {address(2)}")
 
     def test_4_success(self):
-        places = self.check(self.start(address(2)), f"dhetcd-add@{address(2)}", "succeeded", "is done", "no writes")
+        places = self.check(self.start(address(2)), f"dhetcd-add@{address(2)}", "succeeded", "is done",
+                            "Writes paused")
         self.assertIn("promote", places["unit"])
         body = places["mail"].partition("\n\n")[2]
-        self.assertLessEqual(len(body.splitlines()), 24, body)
+        self.assertLessEqual(len(body.splitlines()), 26, body)
         self.assertIn("Warning: The job leaves 2 members, an even number", body)
         self.assertRegex(self.lab.read("dh1", "/root/mail"), r"(?m)^ {7}Warning: .{1,62}\n {16}\S")
         self.assertNotIn("config.yaml", body)

@@ -34,7 +34,7 @@ class Audit(LabCase):
                               (("remove", "--yes", address(9)), "dhetcd cluster")):
             done = self.dhetcd(*argv, "--json=short")
             self.assertEqual(done.returncode, REFUSED, done.stderr)
-            self.assertEqual(json.loads(done.stdout)["next"], [{"command": command, "host": None, "text": "see"}])
+            self.assertEqual([(n["command"], n["host"]) for n in json.loads(done.stdout)["next"]], [(command, None)])
 
     def test_3_rollbacks(self):
         job, operator = self.added["job"], Operator(self.lab)

@@ -74,7 +74,7 @@ class DefragThree(DefragCase):
         found = json.loads(self.dhetcd("--json=short", "doctor").stdout)
         self.assertEqual([f["command"] for f in found if f["id"] == "database-fragmented"], ["dhetcd defrag"] * 3)
         plan = self.dhetcd("plan", "defrag").stdout
-        self.assertIn("no outage is expected", plan)
+        self.assertIn("No etcd outage is expected", plan)
         self.assertIn("To start the job, run: dhetcd defrag\n", plan)
 
         old = self.revision()

@@ -48,7 +48,7 @@ class OpenWatch(RealHostCase):
         self.lab.exec("dh1", ["systemctl", "daemon-reload"])
         plan = json.loads(self.dhetcd("plan", "--json=short", address(2), address(3)).stdout)
         self.assertIn("terminates its workers", " ".join(plan["hazards"]))
-        self.assertEqual(self.add(address(2), address(3)).count("can cost a running client its lease"), 1)
+        self.assertNotIn("lose its lease", self.add(address(2), address(3)))
         pause = self.check_writes()["longest_gap"]
         self.assertGreater(pause, 7)
         self.assertLess(pause, sum(s["outage_seconds"] for s in plan["steps"]) + 3)  # the bound is a quiet machine's

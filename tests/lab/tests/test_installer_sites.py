@@ -83,7 +83,7 @@ class ServiceUser(LabCase):
     def test_1_sudo_and_java_are_tried_first(self):
         self.lab.exec("dh2", ["mv", "/etc/sudoers.d/dh_service", "/root"])
         self.assert_refused("sudo fails for dh_service on dh2")
-        self.assertIn("a partial rehearsal", self.typed("rehearse", "--no-ssh-check"))
+        self.assertIn("partial rehearsal passed", self.typed("rehearse", "--no-ssh-check"))
         self.lab.exec("dh2", ["mv", "/root/dh_service", "/etc/sudoers.d"])
 
         self.lab.exec("dh1", ["mv", "/usr/local/bin/java", "/root"])
@@ -94,8 +94,8 @@ class ServiceUser(LabCase):
         self.lab.exec("dh1", ["systemd-run", "-q", "--uid=dh_service", "ssh-agent", "-D", "-a", AGENT])
         self.wait("the agent listens", self.lab.host("dh1").path(AGENT).exists)
         self.login(f"SSH_AUTH_SOCK={AGENT} ssh-add -q && ssh-keygen -q -p -N 'pass phrase' -f ~/.ssh/id_ed25519")
-        self.assert_refused("Permission denied.*login of dh_service.*SSH_AUTH_SOCK=", user="root")
-        self.assertIn("a partial rehearsal", self.typed("rehearse"))
+        self.assert_refused("(?s)Permission denied.*unless dh_service starts.*SSH_AUTH_SOCK=", user="root")
+        self.assertIn("partial rehearsal passed", self.typed("rehearse"))
 
     def test_3_grow(self):
         self.assertIn("Answer=QUESTION", self.typed("grow", expect=REFUSED))

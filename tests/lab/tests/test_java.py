@@ -68,7 +68,8 @@ class OneMember(JavaCase):
     def test_failed_addition(self):
         running = self.start("running")
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.assertIn("can cost a running client its lease", self.add(address(2), address(3), expect=ROLLED_BACK))
+        self.assertIn("can lose its lease", self.job("plan", address(2), address(3)))
+        self.add(address(2), address(3), expect=ROLLED_BACK)
         self.assert_goes_on(running)
         self.start("new")
 
@@ -111,7 +112,7 @@ class ThreeMembers(JavaCase):
 
     def test_replace(self):
         running, idle = self.start("running"), self.start("idle", idle=True)
-        self.assertRegex(self.job("plan", "replace", address(3), address(4)), "no outage.* only renews it")
+        self.assertRegex(self.job("plan", "replace", address(3), address(4)), "No etcd outage.* only renews it")
         self.assertRegex(self.job("replace", "--yes", address(3), address(4)), "restarted to see the new list")
         self.assert_goes_on(running)
         idle.wait_for("lease-ended")

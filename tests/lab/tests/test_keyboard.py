@@ -158,7 +158,7 @@ class ClusterCnf(KeyboardCase):
     def test_the_printed_command_mends_the_file(self):
         before = self.sh("dh1", "cat /opt/deephaven/installer/cluster.cnf")
         self.sh("dh1", "sed -i 's/^DH_NODE_/export &/' /opt/deephaven/installer/cluster.cnf")
-        commands = re.findall("run: (sed .*)", self.said("cnf", "check", self.DIR, expect=REFUSED))
+        commands = re.findall("Run: (sed .*)", self.said("cnf", "check", self.DIR, expect=REFUSED))
         self.assertEqual(len(commands), 1)
         self.sh("dh1", commands[0])
         self.assertEqual(self.sh("dh1", "cat /opt/deephaven/installer/cluster.cnf"), before)

@@ -50,7 +50,7 @@ class Failures(PlainCase):
         prune, journal, again = re.findall(r"(?m)^ {18}(\S.*)", said)
         self.assertEqual(again, f"dhetcd add {address(2)} {address(3)}")
         self.assertIn("broken for a test", self.shell(journal, host="dh3"))
-        self.assertNotIn("gone on without", self.shell(f"{prune} --yes"))
+        self.assertNotIn("continued without", self.shell(f"{prune} --yes"))
         self.assertNotIn(".dhetcd-", self.shell("ls -R /var/lib/etcd", host="dh2"))
 
     def test_a_refused_night_is_scheduled_again(self):
@@ -58,9 +58,10 @@ class Failures(PlainCase):
         self.shell(f"dhetcd schedule --restart=always --on=\"$(date -d '25 seconds' '+%F %T')\" "
                    f"--until=$(date -d '2 hours' +%R) {address(2)}")
         self.shell("systemctl mask dh-etcd", host="dh2")
-        self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
+        self.wait("the mail",
+                  lambda: "Current state" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
         unmask, again = re.findall(r"(?m)^ {18}(\S.*)", self.lab.read("dh1", by_hand.MAILBOX))[-2:]
-        self.assertRegex(again, r"--restart='always' --on='\w+ [\d:]+' --until=")
+        self.assertRegex(again, r"--restart='always' --on='[\d-]+ [\d:]+' --until=")
         self.shell(unmask, host="dh2")
         self.assertIn("Window: ", self.shell(again))
         self.said("unschedule", address(2))
@@ -98,7 +99,7 @@ class Grown(PlainCase):
         self.assertNotIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)
 
         self.shell("systemctl stop dh-etcd", host="dh3")
-        self.assertNotIn("gone on without", self.said("replace", "--yes", "--move-data-aside", address(3), address(3)))
+        self.assertNotIn("continued without", self.said("replace", "--yes", "--move-data-aside", address(3), address(3)))
 
 
 if __name__ == "__main__":

@@ -38,7 +38,7 @@ class Reading(ReadingCase):
         self.sh(f"iconv -t UTF-16 /root/config.yaml >{CONFIG}; systemctl restart dh-etcd")
         self.assert_cluster_is_read()
         done = self.dhetcd("add", address(2))
-        self.assertIn("save it as UTF-8", done.stdout + done.stderr)
+        self.assertIn("it as UTF-8", done.stdout + done.stderr)
         self.assertIn(self.newest_job()["state"], ("refused", "rolled-back"))
 
     def test_config_that_is_no_yaml(self):

@@ -344,7 +344,7 @@ class Urls(ClusterCase):
             member = next(m for m in self.lab.members()["members"] if m["name"] == "etcd-2")
             self.lab.etcdctl("dh1", "member", "update", f"{int(member['ID']):x}", "--peer-urls=https://dh2:2380")
             self.wait_voters(2)
-            command = re.search(r'"etcdctl\.sh (member update [^"]*)"', self.plan_third(expect=REFUSED))[1]
+            command = re.search(r"etcdctl\.sh (member update \S+ --peer-urls=\S+\d)", self.plan_third(expect=REFUSED))[1]
             self.lab.etcdctl("dh1", *command.replace("ADDRESS", address(2)).split())
             self.plan_third()
         self.check_writes()

@@ -130,8 +130,8 @@ class Refuse(LabCase):
         self.refused(address(3), address(3), says=[f"{address(3)} is named twice"])
 
     def test_unreachable(self):
-        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host. Check that the host is up, and that no firewall ",
-                                          "dhetcd setup", "try: ssh -i /etc/dhetcd/ssh/id_ed25519"])
+        self.refused("10.128.1.99", says=["10.128.1.99: ssh: No route to host. Check that 10.128.1.99 is up, and that no firewall ",
+                                          "repeat the setup", "run: ssh -i /etc/dhetcd/ssh/id_ed25519"])
 
     def test_no_dhetcd_there(self):
         files = ["/usr/share/dbus-1/system-services/org.dhetcd1.service", "/usr/lib/systemd/system/dhetcdd.service"]
@@ -234,7 +234,7 @@ class Refuse(LabCase):
                 self.lab.exec(host, ["nft", "-f", "-"], input=table)
                 try:
                     self.refused(address(3), says=[f"{address(to)}: port {port} is unreachable from {address(where)} ({why}), "
-                                                   "so etcd could not connect either. Open it in the firewalls between the two"])
+                                                   "so etcd could not connect either", f"Open port {port} in the firewalls"])
                 finally:
                     self.lab.exec(host, ["nft", "delete", "table", "inet", "firewall"])
 

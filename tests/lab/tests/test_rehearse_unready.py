@@ -44,8 +44,8 @@ class UnreadyNodes(UnreadyCase):
 
     def test_ca_is_known(self):
         said = self.said()
-        for words in ("CA is new", "etcd: 1 restart", "partial rehearsal passed",
-                      f"Not tested: the scripts, etcd and TLS on {NEW[0]}", f"Not tested: the scripts, etcd and TLS on {NEW[1]}"):
+        for words in ("creates a new CA", "etcd: 1 restart", "partial rehearsal passed",
+                      *(f"Not tested: the scripts, etcd and TLS on {node}" for node in NEW)):
             self.assertIn(words, said)
 
     def test_without_installer(self):

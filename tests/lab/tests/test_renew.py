@@ -69,7 +69,7 @@ class RenewThree(Renewing, LabCase):
     def test_1_expires_soon(self):
         self.reissue("dh2", "server", ["-days", "50"])
         self.assertEqual([(f["id"], f["command"]) for f in self.findings()], [("certificate-ends", "dhetcd renew")])
-        self.assertIn("no outage is expected", self.dhetcd("plan", "renew").stdout)
+        self.assertIn("No etcd outage is expected", self.dhetcd("plan", "renew").stdout)
 
         before, old_ca = self.own_certificates(), certificates(self.lab.read("dh1", f"{SSL}/ca.crt"))
         configs = [self.lab.read(h.name, "/etc/etcd/dh/latest/config.yaml") for h in self.nodes()]

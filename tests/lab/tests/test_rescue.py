@@ -202,7 +202,7 @@ class Rescue(RescueCase):
             self.assertIn(f"Bring {address(2)} back. Boot the host if it is off, then run on {address(2)}: systemctl start dh-etcd", text)
             self.assertIn(f"run on {address(1)}: dhetcd rescue {stuck['job']}", text)
 
-        self.assertIn(f'run "dhetcd rescue {stuck["job"]}"', self.rescue(YES, expect=REFUSED))
+        self.assertIn(f'run: dhetcd rescue {stuck["job"]}', self.rescue(YES, expect=REFUSED))
         self.rescued_by(self.rescue(YES, stuck["job"]))
         self.assertEqual(self.job(stuck["job"])["state"], "rescued")
         self.assertIn("nothing to recover", self.dhetcd("recover", stuck["job"]).stderr)

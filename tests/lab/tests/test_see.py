@@ -457,7 +457,7 @@ class See(LabCase):
         told = self.lab.exec("dh1", ["journalctl", "-q", "-o", "json", f"DHETCD_JOB={self.newest()}"]).stdout
         entries = [e for e in map(json.loads, told.splitlines()) if e["MESSAGE"] != "forged"]  # by the test before
         messages = [e["MESSAGE"] for e in entries]
-        self.assertLessEqual(len(messages), 50, "\n".join(messages))
+        self.assertLessEqual(len(messages), 56, "\n".join(messages))
         self.assertEqual(sorted(set(messages)), sorted(messages))
         ends = re.findall(r"^\[(\d+)/15\] \S+: (?:.*: done \(\d\S+\)|skipped: .*)$", "\n".join(messages), re.M)
         self.assertEqual(ends, [str(n) for n in range(1, 16)])

@@ -310,7 +310,7 @@ class OddHosts(HostsCase):
     def test_a_node_without_deephaven(self):
         self.sh("dh2", "mv /usr/illumon /root")
         said = self.as_root("setup", "--yes", "dh2")
-        self.assertIn(f"Deephaven is not on {address(2)} yet", said)
+        self.assertIn(f"Deephaven is not installed on {address(2)} yet", said)
         self.assertRegex(said, f"dhetcd schedule --installer-dir=\\S+ (dh2|{address(2)})")
         self.assertTrue(self.logs_in("dh1", 2))
 

@@ -133,7 +133,7 @@ class LeftToDo(SiteCase):
         self.ends("cnf", "add", f"--installer-dir={DIR}", "dh3")  # as if nobody had removed it
         said = self.ends("install", f"--installer-dir={DIR}", expect=REFUSED)
         self.assertNotIn("dhetcd add", said)
-        self.sh("dh1", re.findall("again: (dhetcd cnf remove .*)", said)[-1])
+        self.sh("dh1", re.findall("Deephaven: (dhetcd cnf remove .*)", said)[-1])
 
         said = self.add(address(4))
         job = self.newest_job()["job"]

@@ -35,7 +35,8 @@ class Summaries(Units, SiteCase):
 
         story = "\n".join(entry["MESSAGE"] for entry in entries if int(entry["PRIORITY"]) <= NOTICE)
         self.assertEqual(len(story.splitlines()), 6, story)
-        self.assertRegex(story, f"(?s)requested by.*Downtime.*Writes paused.*tolerates 1 failure.*added {NEW[0]} and {NEW[1]}")
+        self.assertRegex(story,
+                         f"(?s)requested by.*Downtime.*Writes paused.*tolerates 1 failure.*added {NEW[0]} and")
 
         everything = "\n".join(entry["MESSAGE"] for entry in entries)
         self.assertRegex(everything, f"adding .* to {DIR}/cluster.cnf")

@@ -76,7 +76,7 @@ class TwoHosts(TwoHostsCase):
         self.assertIn(f"this host {held}", refused.stdout + refused.stderr)
         planned = self.dhetcd("plan", address(5), host="dh2")
         self.assertEqual(planned.returncode, REFUSED, planned.stdout + planned.stderr)
-        self.assertIn(held.replace("; ", "\n  Next: "), planned.stdout + planned.stderr)
+        self.assertIn(held.replace(". For", "\n  Next: For"), planned.stdout + planned.stderr)
         self.assertNotIn("member remove", planned.stdout + planned.stderr)
 
         second = self.dhetcd("--no-block", "add", address(5), host="dh2").stdout.split()[-1]

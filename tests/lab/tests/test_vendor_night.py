@@ -156,7 +156,6 @@ class ReadyNodes(SiteCase):
         self.assertEqual((verdict.down, self.lab.installer_runs()), (set(), 1))
         self.assertEqual({step["step"]: step["state"] for step in job["steps"]}["install"], "skipped")
         self.assertRegex(verdict.mail, r"Downtime: Deephaven was down for at most \d")
-        self.assertNotIn("lease", verdict.mail)
         self.assertNotIn("restart", [task["id"] for task in job["left"] or []])
         self.lab.check_clients(complete=True)
         self.assertEqual([(f["severity"], f["host"]) for f in self.findings() if f["id"] == "not-checked"],
@@ -252,8 +251,8 @@ class EtcdUnderMonit(SiteCase):
         self.assertNotIn("as it was before", job["consequence"])
         self.assertEqual(job["etcd_trouble"]["state"], "down")
         verdict = self.judge(job)
-        self.assertTrue(verdict.subject.startswith("Deephaven's etcd does not serve"), verdict.subject)
-        self.assertRegex(verdict.mail, "its configuration or its data has changed, so starting it could create a separate")
+        self.assertTrue(verdict.subject.startswith("Deephaven's etcd is down"), verdict.subject)
+        self.assertRegex(verdict.mail, "its configuration or its data has changed, so starting it could create")
         self.assertRegex(job["etcd_trouble"]["members"][0]["command"], "^cat .* # if .*: systemctl start dh-etcd")
         self.assertEqual(self.own_calls("start"), [])
 

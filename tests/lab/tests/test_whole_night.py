@@ -251,7 +251,7 @@ class ProcessesAtNight(NightCase):
 
     def test_good_night(self):
         for verb in ("plan", "rehearse"):
-            self.assertIn("that outage is not included", self.said(verb, AT, address(2)))
+            self.assertRegex(self.said(verb, AT, address(2)), "Deephaven:? may be down")
         self.wait("the rehearsal's mail", lambda: "is done (rehearse" in self.mailed("dh1"))
 
         watched = ["env", "TERM=xterm", "script", "-qec", f"dhetcd grow {AT} {address(2)}", "/dev/null"]
