@@ -153,7 +153,7 @@ class See(LabCase):
             self.assertRegex(text, r"(?m)^etcd-2: .")
         self.assertNotIn("HEALTH", bare)
         self.assertNotIn("SEVERITY", found)
-        for word in ("  seen: ", "  fix", " wrong."):
+        for word in ("  seen: ", "  fix", " errors."):
             self.assertIn(word, found)
 
     def test_b_nobody_answers(self):
