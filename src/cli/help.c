@@ -72,7 +72,7 @@ static void print_options(const char *heading, const char *verb) {
 
 static void print_introduction(void) {
         printf("Usage: dhetcd VERB [OPTION...] [ARGUMENT...]\n\nAdds nodes to the etcd cluster of a Deephaven "
-               "installation. A job succeeds or\nis rolled back, even if a process or host crashes.\n");
+               "installation. If an addition\nfails, its changes to etcd are rolled back, even after a crash.\n");
 }
 
 void help_overview(const Verb *verbs) {

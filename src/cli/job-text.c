@@ -86,7 +86,7 @@ static char *cnf_edit_to_string(const JobView *job) {
 static char *installer_run_to_string(const JobView *job) {
         if (!job->installer_ran)
                 return NULL;
-        return strdup("the changes made by the Deephaven installer are not listed here, and no rollback undoes them");
+        return strdup("its changes are not listed here, and cannot be rolled back");
 }
 
 char *job_change(const FileChange *change) {
@@ -206,7 +206,7 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Members before", members_to_string(job, /* after= */ false), .detail = true },
                 { "Members after", members_to_string(job, /* after= */ true), .detail = true },
                 { "Edited", cnf_edit_to_string(job), .detail = true },
-                { "Not listed", installer_run_to_string(job), .detail = true },
+                { "Installer", installer_run_to_string(job), .detail = true },
         };
 
         job_result(job, brief, on_field, userdata);

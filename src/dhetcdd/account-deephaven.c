@@ -233,7 +233,9 @@ static int add_downtime(JobView *view) {
         if (until == from)
                 return job_view_add_line(view, "Downtime", "none; the installer did not stop any process");
         if (until < from)
-                return job_view_add_line(view, "Downtime", "ongoing; the installer started at %s", began ?: "?");
+                return job_view_add_line(view, "Downtime",
+                                         "not over at the time of this report; the installer started at %s",
+                                         began ?: "?");
 
         span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
         return job_view_add_line(view, "Downtime", "Deephaven was down for at most %s, starting at %s%s", span,
@@ -287,7 +289,9 @@ int account_add_installation(JobView *view) {
                 return -ENOMEM;
 
         r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
-        if (!streq(view->record.state, "succeeded"))
+        if (streq(view->record.state, "succeeded"))
+                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "Running the installer may stop Deephaven."));
+        else
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "%s %s may stop Deephaven again:",
                                                 view->canceled ? "Run" : "Fix the cause, then run",
                                                 unfinished->give_up ? "one of these commands. Either"

@@ -61,7 +61,7 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error 
         list = strv_join_and(hosts);
         if (hosts && list)
                 work_progress_of(w, NULL, &(Progress){ .phase = "progress" },
-                                 "took a snapshot of the configuration on %s", list);
+                                 "a snapshot of the configuration is stored on %s", list);
         return 0;
 }
 

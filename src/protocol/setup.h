@@ -21,7 +21,7 @@
 
 /* Changes that setup also foresees for a host without dhetcd. It shows equal ones of several hosts once. */
 #define SETUP_CHANGE_KEY "create the ssh key " CONFIG_IDENTITY_FILE("setup")
-#define SETUP_CHANGE_ACCEPT "accept the keys of the other hosts for the account %s"
+#define SETUP_CHANGE_ACCEPT "authorize the keys of the other hosts for the user %s"
 #define SETUP_CHANGE_PIN "pin the host keys of the other hosts"
 #define SETUP_CHANGE_STORE "store %sthe settings in " CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" SETUP_DROPIN
 #define SETUP_CHANGE_MAIL "send notifications to %s"

@@ -70,7 +70,7 @@ static void print_reasons(const Forecast *forecast) {
                 if (!s->why || strv_contains(printed, s->why))
                         continue;
 
-                printf("%sStep %u: ", printed ? "" : "\n", s->index);
+                printf("%sStep %u%s: ", printed ? "" : "\n", s->index, s->skipped ? " is skipped" : "");
                 print_clean(stdout, s->why);
                 putchar('\n');
                 (void) (strv_append(&printed, s->why) < 0);
@@ -101,7 +101,7 @@ static void print_totals(const Forecast *forecast) {
                 puts("No etcd outage is expected.");
         if (args.installer_dir)
                 puts("The installer's run time and Deephaven's downtime are not included.");
-        printf("Afterwards: %u voting members.\n", forecast->members_after);
+        printf("Afterwards: %u voting member%s.\n", forecast->members_after, forecast->members_after == 1 ? "" : "s");
 }
 
 static int print_planned_steps(const PlanAnswer *v) {

@@ -136,7 +136,8 @@ void check_installation(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL, "%s", own->text);
         if (own->give_up)
-                finding_command(f, NULL, "%s", own->finish, advise("or, to give the new nodes up", "%s", own->give_up));
+                finding_command(f, NULL, "%s", own->finish, advise_text("the installer may stop Deephaven"),
+                                advise("Or, to give the new nodes up", "%s", own->give_up));
         else
-                finding_command(f, own->host, "%s", own->finish);
+                finding_command(f, own->host, "%s", own->finish, advise_text("the installer may stop Deephaven"));
 }

@@ -92,11 +92,12 @@ static Advice *advise_installer(const View *v) {
                               "--expect=etcd-setup-check",
                               dir, words, dir);
 
-        return advice_join(advise("Install etcd by hand, or add the nodes with the installer, which may stop Deephaven",
-                                  "dhetcd grow --installer-dir=%s %s", dir, words),
-                           v->job.unit_runs_installer ? NULL
-                                                      : advise("To make dhetcd-add@ run the installer too",
-                                                               "dhetcd setup --installer-dir=%s", dir));
+        return advice_join(
+                advise("Install etcd by hand, or add the nodes now with the installer, which may stop Deephaven",
+                       "dhetcd grow --installer-dir=%s %s", dir, words),
+                v->job.unit_runs_installer
+                        ? NULL
+                        : advise("To make dhetcd-add@ run the installer too", "dhetcd setup --installer-dir=%s", dir));
 }
 
 /* With WritePaths= a vendor's script may bring etcd, so such a node gets the row with the warning. */
@@ -122,7 +123,12 @@ void check_etcd_missing(Examiner *e) {
                 finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it",
                                 list ?: "?");
         else
-                finding_message(f, "%s", list ?: "?", advise_installer(e->view));
+                finding_message(
+                        f, "%s", list ?: "?",
+                        e->view->job.leaving != 0
+                                ? NULL
+                                : advise_text("To plan, rehearse or schedule with the installer, use --installer-dir="),
+                        advise_installer(e->view));
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {

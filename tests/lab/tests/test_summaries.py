@@ -40,7 +40,7 @@ class Summaries(Units, SiteCase):
 
         everything = "\n".join(entry["MESSAGE"] for entry in entries)
         self.assertRegex(everything, f"adding .* to {DIR}/cluster.cnf")
-        self.assertIn(f"start-2: took a snapshot of the configuration on {NEW[1]}", everything)
+        self.assertIn(f"start-2: a snapshot of the configuration is stored on {NEW[1]}", everything)
         self.assertNotIn("announced-version", self.said("show", job["job"]))
 
     def test_refusal_cancel_and_two_voters(self):
