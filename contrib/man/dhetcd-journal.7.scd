@@ -210,7 +210,7 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 *STEP_PROGRESS*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a12
 
-	A step reports what it is doing or waiting for, which hosts took a snapshot before it, or how much
+	A step reports what it is doing or waiting for, which hosts have a snapshot for it, or how much
 	data it has transferred. Priority: info.
 
 *STEP_DONE*
@@ -545,7 +545,7 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 
 # EXAMPLES
 
-Show the main events of a job:
+Show the main events of an addition:
 
 ```
 journalctl -p notice -u dhetcd-add@10.128.1.150

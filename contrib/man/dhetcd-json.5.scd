@@ -110,13 +110,13 @@ and *hints*.
 		The command to run.
 
 	*host* (string, optional)
-		The host on which to run the command.
+		The host on which to run the command. Without a command, the host that gave the hint.
 
 	*comment* (string, optional)
 		A shell comment that is printed after the command.
 
 	*verbatim* (boolean, optional)
-		The hint comes from an earlier release, and its text already includes the command.
+		The text already includes any command, as in hints from earlier releases.
 
 *evidence* (array)
 	Output quoted from other programs:
@@ -1336,7 +1336,7 @@ $ dhetcd show 8743a66e --json=short |
 
 ## A cluster member
 
-This is the first of three members.
+This is the first of three members, which are not sorted by name.
 
 ```
 $ dhetcd cluster --json=short |

@@ -686,7 +686,8 @@ omitted files.
 
 # EXAMPLES
 
-Preview and test the addition of two nodes. Neither command changes the cluster:
+Preview and test the addition of two nodes that already have Deephaven and etcd. For other nodes, add
+*--installer-dir*. Neither command changes the cluster:
 
 ```
 dhetcd plan 10.128.1.150 10.128.1.151
