@@ -90,7 +90,7 @@ class Grown(PlainCase):
         self.shell("systemctl kill --signal=CONT ssh", host="dh2")
 
         self.lab.dh_monit("dh1", "stop", "authentication_server")
-        self.wait("the doctor counts it", lambda: "processes is stopped" in self.dhetcd("doctor").stdout)
+        self.wait("the doctor counts it", lambda: "process stopped" in self.dhetcd("doctor").stdout)
 
         self.said("remove", "--yes", "--force", address(3))
         left = json.loads(self.dhetcd("add", "--json=short", "--move-data-aside", address(3)).stdout)["left"]

@@ -492,7 +492,7 @@ class See(LabCase):
         backup = job["backup"]
         self.assertIn(f"revision {backup['revision']}, SHA-256 {backup['sha256']}", text)
         self.assertIn(self.newest(), [j["job"] for j in self.look_json("list", user="watcher")])
-        self.assertRegex(self.look("list", user="watcher")[0], rf"{self.newest()}  succeeded +add +- .*{address(3)} .{{40}}")
+        self.assertRegex(self.look("list", user="watcher")[0], rf"{self.newest()}  succeeded +add +- .*{address(3)} +added .* cluster")
         self.assert_table(["JOB", "STATE", "NODES", "TEXT"], ["ENDED OR QUEUED"], "list")
         self.assert_table(["STEP", "STATE", "STARTED", "TOOK", "UNDO"], ["HOSTS"], "show", self.newest())
         terminal = Terminal(self.lab, 60, ["dhetcd", "--no-pager", "list"], user="watcher")
