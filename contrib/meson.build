@@ -36,7 +36,6 @@ install_data(
   'docs/runbook.md',
   'docs/testing.md',
   'docs/upgrading.md',
-  'docs/when-something-fails.md',
   install_dir : share / 'doc/dhetcd')
 
 # Page: the scdoc source, whose titles cannot hold an '@'.
