@@ -19,10 +19,15 @@ install_data('notify/dhetcd-notify', install_dir : share / 'dhetcd/notify', inst
 configure_file(input : 'notify/dhetcd-notify@.service.in', output : 'dhetcd-notify@.service',
   configuration : { 'SHARE' : share }, install_dir : share / 'dhetcd/notify')
 
+# These two are installed next to the guides, so their links lose the directory. HACKING.md is not installed.
+foreach page : ['README.md', 'NEWS.md']
+  custom_target(page, input : '..' / page, output : page, capture : true,
+    command : ['sed', '-e', 's|](contrib/docs/|](|g', '-e', 's|[[]HACKING.md](HACKING.md)|`HACKING.md`|g', '@INPUT@'],
+    install : true, install_dir : share / 'doc/dhetcd')
+endforeach
+
 # The man pages cite the manual by these paths.
 install_data(
-  '../README.md',
-  '../NEWS.md',
   'docs/adding-nodes.md',
   'docs/architecture.md',
   'docs/backup-and-restore.md',
