@@ -229,15 +229,15 @@ class Elsewhere(NightCase):
 
     def test_restic(self):
         """The commands are those of the page. dh2 is the other machine."""
-        section = (CONTRIB / "docs/backup-and-restore.md").read_text().split("\n## Outside the cluster")[1]
-        away, back = re.findall(r"(?ms)^```sh\n(.*?)^```", section.replace("HOST", address(2)))[:2]
+        section = (CONTRIB / "docs/backup-and-restore.md").read_text().split("\n### Using restic")[1]
+        variables, init, store, restore = re.findall(r"(?ms)^```sh\n(.*?)^```", section.replace("HOST", address(2)))[:4]
         extras.install(self.lab.host("dh1"), "restic")
         self.sh("echo secret >/root/restic.password; cp /etc/dhetcd/ssh/id_ed25519 /root/.ssh")
-        self.sh(away)
+        self.sh(variables + init + store)
         self.assertEqual(len(list(self.lab.host("dh2").path("/srv/restic/snapshots").iterdir())), 1)
         self.sh("rm -rf /var/lib/dhetcd/jobs/*/etcd.snapshot /root/.cache")
         self.lab.etcdctl("dh1", "del", KEY)
-        self.sh(away.splitlines()[0] + "\n" + back)
+        self.sh(variables + restore)
         self.assert_has_key()
 
 

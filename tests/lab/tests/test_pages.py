@@ -16,38 +16,46 @@ from dhlab.client import Client
 from dhlab.grpc import field
 
 DOCS = pathlib.Path(__file__).resolve().parents[3] / "contrib" / "docs"
-PAGES = ("installing", "adding-nodes", "backup-and-restore", "when-something-fails")
+INSTALLER = "/opt/deephaven/installer"
 PUBLIC_KEY = "/etc/dhetcd/ssh/id_ed25519.pub"
 KEY = "/schema/key-000000"
-# These compile, or are for other systems. vendor-systems builds the package, and test_nights runs restic.
-NOT_RUN = {("backup-and-restore", "Outside the cluster", 0), ("backup-and-restore", "Outside the cluster", 1),
-           ("installing", "The package", 0), ("installing", "The package", 1), ("installing", "The package", 3),
-           ("installing", "From source", 0), ("installing", "Ports", 0)}
-SAME_ADDRESS = ("when-something-fails", "Replacing a dead member", 1)
+# These compile, or are for other systems. test_nights runs restic.
+NOT_RUN = {("installing", "Signing the RPM"), ("installing", "Installing from source"), ("installing", "Ports"),
+           ("backup-and-restore", "Using restic")}
+REPLACING = ("runbook", "Replacing a dead member")
+SAME_ADDRESS = ("runbook", "If the host was reinstalled at the same address")
+UNDOING = ("adding-nodes", "Undoing an addition")
 
 
-def blocks(pages=PAGES):
-    """{(page, heading, number below that heading): commands} of every block of shell commands."""
-    found = {}
-    for page in pages:
-        for section in (DOCS / f"{page}.md").read_text().split("\n## "):
-            for number, commands in enumerate(re.findall(r"(?ms)^```sh\n(.*?)^```", section)):
-                found[page, section.partition("\n")[0], number] = commands
-    return found
+def blocks(page):
+    """Returns the blocks of shell commands in a guide, as {heading: [block]}."""
+    sections = re.split(r"\n##+ ", (DOCS / f"{page}.md").read_text())
+    return {section.partition("\n")[0]: re.findall(r"(?ms)^```sh\n(.*?)^```", section) for section in sections}
 
 
 class PagesCase(LabCase):
-    def type(self, page, heading, number=0, host="dh1", codes=(), **placeholders):
-        """Types a block at a terminal, where every question gets a yes. `codes` are the exit codes, by default 0."""
-        commands = self.blocks[page, heading, number]
-        self.typed.add((page, heading, number))
+    def setUp(self):
+        self.typed = set()
+
+    def untyped(self, *pages):
+        """Returns (page, heading) for each section with a block that this test has not typed."""
+        return {(page, heading) for page in pages for heading, found in blocks(page).items()
+                for number in range(len(found)) if (page, heading, number) not in self.typed}
+
+    def type(self, page, heading, number=None, host="dh1", codes=(), **placeholders):
+        """Types one block of a section, or all of them, at a terminal where every question gets a yes. `codes` are the
+        exit codes of the commands, by default 0. Lines that are joined with && count as one command."""
+        found = blocks(page)[heading]
+        numbers = range(len(found)) if number is None else [number]
+        self.typed.update((page, heading, n) for n in numbers)
+        commands = "".join(found[n] for n in numbers).replace("&&\n", "&& ")
+        self.assertTrue(commands, f"{page}.md has no commands under {heading}")
         for name, value in placeholders.items():
             commands = re.sub(rf"\b{name}\b", value, commands)
-        self.variables.setdefault(page, []).extend(re.findall(r"(?m)^[A-Z]+=\S+", commands))
 
         said = ""
         for command, code in itertools.zip_longest(commands.splitlines(), codes, fillvalue=SUCCEEDED):
-            script = "; ".join(["cd", "export SYSTEMD_PAGER=cat", *self.variables[page], command])
+            script = f"cd; export SYSTEMD_PAGER=cat; {command}"
             argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
             done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
             print(f"{host}# {command}\n{done.stdout[-1500:]}")
@@ -63,7 +71,7 @@ class Pages(PagesCase):
     lab_options = {"hosts": 4, "members": 1, "dhetcd": False}
 
     def setUp(self):
-        self.blocks, self.typed, self.variables = blocks(), set(), {}
+        super().setUp()
         deb = releases.present_package()
         version = run.run(["dpkg-deb", "-f", deb, "Version"]).stdout.strip()
         for host in self.lab.hosts:
@@ -76,45 +84,52 @@ class Pages(PagesCase):
 
     def install(self):
         for host in self.lab.hosts:
-            self.type("installing", "The package", 2, host.name)
-        self.type("installing", "Setting up by hand", 0)
+            self.type("installing", "Manual setup", 0, host.name)
+        self.type("installing", "Manual setup", 1)
         for host in self.lab.hosts[1:]:
             host.write("/root/id_ed25519.pub", self.lab.read("dh1", PUBLIC_KEY))
-            self.type("installing", "Setting up by hand", 1, host.name)
-        self.type("installing", "Setting up by hand", 2)
+            self.type("installing", "Manual setup", 2, host.name)
+        self.type("installing", "Manual setup", 3)
 
         self.lab.exec("dh1", ["useradd", "operator1"])
         self.type("installing", "Operators", USER="operator1")
         self.assertEqual(self.as_user("operator1", "dhetcd", "plan", address(2)).returncode, SUCCEEDED)
 
     def add_nodes(self):
-        self.type("adding-nodes", "Prepare the new nodes")
-        self.assertIn("rehearsal passed", self.type("adding-nodes", "Rehearse"))
-        self.assertIn("passed", self.type("adding-nodes", "Or at night", 0))
-        self.type("adding-nodes", "Add them now")
+        self.type("adding-nodes", "1. Edit cluster.cnf")
+        self.type("adding-nodes", "2. Install Deephaven on the new nodes")
+        self.assertIn("rehearsal passed", self.type("adding-nodes", "3. Join the nodes to etcd", 0))
+        self.assertIn("passed", self.type("adding-nodes", "Managing schedules"))
+        self.type("adding-nodes", "3. Join the nodes to etcd", 1)
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
         self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
         self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
-        said = self.type("adding-nodes", "Afterwards", JOB=self.newest_job()["job"])
+        said = self.type("adding-nodes", "Finding out what changed", JOB=self.newest_job()["job"])
+        self.type("adding-nodes", "4. Complete the installation")
+        said += self.type("getting-started", "6. Check the result")
         for words in ("Writes paused: at most", "Left to do: Run the installer", "it tolerates 1 failure",
                       "No problems found"):
             self.assertIn(words, said)
         self.lab.check_clients("dh1", "dh2", "dh3", complete=True)
 
     def restore(self):
-        self.type("backup-and-restore", "Making backups")
+        self.type("backup-and-restore", "Creating a backup")
+        self.type("backup-and-restore", "Storing backups outside the cluster")
+        self.type("backup-and-restore", "Nightly backups")
         self.lab.exec("dh1", ["systemctl", "disable", "--now", "dhetcd-backup.timer"])  # only dh1 has an ssh key
         backup = self.newest_job()["job"]
-        self.lab.etcdctl("dh1", "del", KEY)
-        self.type("backup-and-restore", "Restoring", JOB=backup)
-        self.assertIn("value 0", self.lab.etcdctl("dh2", "get", KEY).stdout)
+        for heading in ("Restoring a backup", "Restoring from a file"):
+            self.lab.etcdctl("dh1", "del", KEY)
+            self.type("backup-and-restore", heading, JOB=backup)
+            self.assertIn("value 0", self.lab.etcdctl("dh2", "get", KEY).stdout)
 
     def replace(self):
         self.lab.cut_power("dh3")
-        self.assertIn("the order is", self.dhetcd("plan", "replace", address(4), address(3)).stderr)
+        self.assertIn("The old member comes first", self.dhetcd("plan", "replace", address(4), address(3)).stderr)
         self.assertIn("is empty", self.dhetcd("cnf", "add", "--installer-dir=", address(4)).stderr)
-        said = self.type("when-something-fails", "Replacing a dead member")
+        self.assertEqual(self.dhetcd("trust", "--yes", address(4)).returncode, SUCCEEDED)  # completes its manual setup
+        said = self.type(*REPLACING)
         self.assertIn(f"take its place: dhetcd replace {address(3)} {address(4)}", said)
         self.assertIn(f"replace {address(4)} ({address(3)} left)", self.dhetcd("history").stdout)
         self.assertIn("No problems found", self.dhetcd("doctor").stdout)
@@ -132,7 +147,7 @@ class Pages(PagesCase):
         refused = self.lab.exec("dh1", ["apt-get", "purge", "-y", "dhetcd"], check=False)
         self.assertNotEqual(refused.returncode, SUCCEEDED)
         self.lab.exec("dh1", ["sh", "-c", re.search("permanently lost, run: (.*)", refused.stdout + refused.stderr)[1]])
-        self.assertIn("/var/backups/dhetcd", self.type("installing", "Upgrading and removing"))
+        self.assertIn("/var/backups/dhetcd", self.type("installing", "Uninstalling"))
         self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
 
     def test_from_the_package_to_its_removal(self):
@@ -141,14 +156,55 @@ class Pages(PagesCase):
         self.restore()
         self.replace()
         self.remove()
-        self.assertEqual(set(self.blocks) - self.typed, NOT_RUN | {SAME_ADDRESS})
+        self.assertEqual(self.untyped("installing", "adding-nodes", "backup-and-restore"), NOT_RUN | {UNDOING})
+
+
+@unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
+class OutsideInstaller(PagesCase):
+    """The installer is on dh4, which is not in cluster.cnf, and has no etcd client and no ssh key for dhetcd."""
+
+    seconds = 180
+    packages = ("present",)
+    lab_options = {"site": True, "keys": 100, "dhetcd": False}
+
+    def move_installer(self):
+        """The lab's installer takes the etcd binaries from its own host, so they are copied too."""
+        self.lab.dh_monit("dh4", "down", "--block")
+        self.lab.exec("dh4", ["sh", "-ec", "systemctl stop monit; rm -r /etc/sysconfig/deephaven/* "
+                              "/usr/illumon/latest/bin/dh_monit"])
+        self.lab.exec("dh1", ["sed", "-i", "/^DH_NODE_4_/d; s/^DH_NODE_COUNT=4/DH_NODE_COUNT=3/",
+                              f"{INSTALLER}/cluster.cnf", "/etc/sysconfig/deephaven/cluster.cnf"])
+        self.lab.exec("dh1", ["sh", "-ec", f"tar -cf /root/installer.tar --exclude=etcdctl {INSTALLER} /usr/bin/etcd* "
+                              f"~dh_service/.ssh $(command -v java); rm -r {INSTALLER}"])
+        shutil.copy(self.lab.host("dh1").path("/root/installer.tar"), self.lab.host("dh4").path("/root"))
+        self.lab.exec("dh4", ["tar", "-xf", "/root/installer.tar", "-C", "/"])
+
+    def test_add_and_undo(self):
+        deb = releases.present_package()
+        for host in self.lab.hosts:
+            releases.install(host, deb)
+        self.move_installer()
+
+        early = self.dhetcd("rehearse", address(2), address(3))
+        self.assertEqual(early.returncode, REFUSED)
+        self.assertIn("config_packager.sh runs on copies", early.stdout + early.stderr)
+        self.type("adding-nodes", "1. Edit cluster.cnf", host="dh4")
+        self.type("adding-nodes", "2. Install Deephaven on the new nodes", host="dh4")
+        self.type("adding-nodes", "3. Join the nodes to etcd")
+        job = self.newest_job()["job"]
+        said = self.type("adding-nodes", "4. Complete the installation", host="dh4")
+        self.assertIn("Deephaven may not be running", said)  # without dh_monit, the job cannot wait for the services
+        self.wait("Deephaven has started", lambda: self.dhetcd("doctor").returncode == SUCCEEDED, 120)
+        self.assertIn("it tolerates 1 failure", self.type("getting-started", "6. Check the result"))
+
+        self.type(*UNDOING, JOB=job)
+        self.assert_voters(1)
 
 
 class SameAddress(PagesCase):
     lab_options = {"hosts": 3, "members": 3, "keys": 100, "switches": {"ca": "same"}}
 
     def test_reinstalled_host(self):
-        self.blocks, self.typed, self.variables = blocks(), set(), {}
         self.lab.exec("dh1", ["cp", "/etc/sysconfig/deephaven/cluster.cnf", "/opt/deephaven/installer"])
         self.lab.exec("dh3", ["sh", "-ec", "systemctl disable --now dh-etcd; rm -r /var/lib/etcd/dh /etc/etcd/dh "
                               "/etc/sysconfig/deephaven /etc/systemd/system/dh-etcd.service; systemctl daemon-reload"])
@@ -177,22 +233,21 @@ class Runbook(PagesCase):
         return job
 
     def test_a_bad_night(self):
-        self.blocks, self.typed, self.variables = blocks(["runbook"]), set(), {}
         job = self.stuck_job()[:4]
-        self.type("runbook", 'A job is "stuck"', codes=[ROLLED_BACK], JOB=job)
-        self.assertIn("rolled-back", self.type("runbook", 'A job is "refused", "rolled-back" or "failed"', JOB=job))
+        self.type("runbook", "A job is stuck", codes=[ROLLED_BACK], JOB=job)
+        self.assertIn("rolled back", self.type("runbook", "An addition failed", JOB=job))
 
         self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
-        self.assertIn("no answer", self.type("runbook", "# Runbook", codes=[SUCCEEDED, REFUSED, FOUND]))
-        self.type("runbook", '"A scheduled addition would be refused"', codes=[FOUND])
-        self.type("runbook", 'A member has "no answer"', host="dh3")
+        self.assertIn("no answer", self.type("runbook", "First checks", codes=[SUCCEEDED, REFUSED, FOUND]))
+        self.type("runbook", "A member is down", 0, host="dh3")
+        self.type("runbook", "A member is down", 1, host="dh3")
         self.lab.wait_healthy(3)
         self.lab.cut_power("dh3")
-        self.type("runbook", 'A member has "no answer"', 1, ADDRESS=address(3))
+        self.type("runbook", "A member is down", 2, ADDRESS=address(3))
 
         self.lab.cut_power("dh2")
         self.wait("the quorum is lost", lambda: "LOST" in self.dhetcd("cluster").stdout)
-        self.type("runbook", 'The quorum is "LOST"', codes=[REFUSED])
+        self.type("runbook", "The quorum is lost", codes=[REFUSED])
 
         client = Client(self.lab)
         client.connect(first=self.lab.hosts[0])
@@ -200,11 +255,11 @@ class Runbook(PagesCase):
         client.call("Maintenance/Alarm", field(1, 1) + field(2, member) + field(3, 1))  # activates NOSPACE
         client.close()
         self.assertIn("NOSPACE", self.dhetcd("cluster").stdout)
-        self.type("runbook", '"NOSPACE", or "database space exceeded"')
-        self.type("runbook", 'A certificate has "expired"')
+        for heading in ("When the database is full", "Defragmenting", "Expired certificates", "Deleting old data"):
+            self.type("maintenance", heading)
 
         self.dhetcd("backup")
         self.lab.etcdctl("dh1", "del", KEY)
-        self.type("runbook", "Keys were deleted, or the data is damaged", JOB=self.newest_job()["job"][:4])
+        self.type("backup-and-restore", "Restoring a backup", JOB=self.newest_job()["job"][:4])
         self.assertIn("value 0", self.lab.etcdctl("dh1", "get", KEY).stdout)
-        self.assertEqual(self.typed, set(self.blocks))
+        self.assertEqual(self.untyped("runbook"), {REPLACING, SAME_ADDRESS})

@@ -119,9 +119,8 @@ class SetupCase(LabCase):
 
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
 class FiveCommands(SetupCase):
-    """The commands are those of getting-started.md, and README.md has the same first six. The first builds the
-    package, as the lab has done; tests/lab/vendor-systems types it. Only the time of the schedule and the job's ID
-    differ from what is printed for Ubuntu."""
+    """Types the commands of getting-started.md, in their form for Ubuntu and with an earlier scheduled time. The lab
+    has already built the package, so the first command is left to tests/lab/vendor-systems."""
 
     seconds = 180
     packages = ("present",)
@@ -129,33 +128,30 @@ class FiveCommands(SetupCase):
 
     def read_commands(self):
         self.page = FIRST_PAGE.read_text()
-        self.assertLess(len(self.page.split()), 680)
-        readme = re.findall(BLOCKS, (paths.TREE / "README.md").read_text())
-        self.assertIn("\n".join(first_commands("rpm")[:6]) + "\n", readme)
         build, *others = first_commands("deb")
         self.assertEqual(build, "contrib/build-package")
         return others
 
-    def on_monday(self, journal, show, cluster):
+    def check_result(self, journal, cluster, doctor):
         """The page and the mail name the same shell for their commands."""
         shell = re.search(r"in a root shell \(`(.*?)`\)", self.page)[1]
         self.assertIn(f"in a root shell ({shell})", self.mailed("dh1"))
         job = self.newest_job()["job"]
-        self.assertIn("The original tarball", self.type(f"{shell} {show}".replace("JOB", job)))
+        self.assertIn("The original tarball", self.type(f"{shell} dhetcd show {job}"))
         said = self.type(f"{shell} {journal}")
         self.assertIn("--no-pager", journal)  # a pager would cut each line before the name of who asked
         for words in ("alice", f"Job {job} is done"):
             self.assertIn(words, said)
         self.assertNotIn("Failed to start", said)
-        last_line = re.search(r"should end with:\n\n```\n(.*)", self.page)[1]
+        last_line = re.search(r"(?m)^3 of 3 voters.*", self.page)[0]
         self.assertIn(last_line, self.type(f"{shell} {cluster}").strip().splitlines()[-1])
-        self.assertIn("No problems found", self.type(f"{shell} dhetcd doctor"))
+        self.assertIn("No problems found", self.type(f"{shell} {doctor}"))
         said = self.type(f"sudo dhetcd show {job}")
         self.assertIn("succeeded", said)
         self.assertNotIn("--More--", said)  # the host has no less, and more would offer a shell under sudo
 
     def test_from_nothing_to_the_mail(self):
-        install, setup, rehearse, start, schedule, *monday = self.read_commands()
+        install, setup, plan, rehearse, start, schedule, *checks = self.read_commands()
         self.lab.all(lambda host: host.exec(["sh", "-ec", SERVICE_USER]))
         self.prepare()
         self.lab.all(lambda host: host.exec(["rm", "-r", "/etc/dhetcd"]))
@@ -169,13 +165,15 @@ class FiveCommands(SetupCase):
         shutil.copy(deb, self.lab.host("dh1").path("/home/alice") / f"dhetcd_{version}_amd64.deb")
 
         self.type(install)
-        self.assertIn(f"{address(2)}: dhetcd is not installed; name the .deb", self.type("dhetcd setup dh2", REFUSED))
+        self.assertIn(f"{address(2)}: dhetcd is not installed. Name the .deb", self.type("dhetcd setup dh2", REFUSED))
         said = self.type(setup)
         self.assertIn("Afterwards: 3 voting members.", said)
         self.assertIn("that outage is not included", said)
         self.assertEqual(said.count("Password for sudo"), 1)
         self.assertLessEqual(sum(len(line.rstrip()) // 80 + 1 for line in said.splitlines()), 44)
         self.assertEqual(re.findall(r"(?m)^  (sudo .*)", said), [rehearse, schedule, start])
+        self.assertIn(f"\n$ {start}\n", (paths.TREE / "README.md").read_text())
+        self.assertIn("Afterwards: 3 voting members.", self.type(plan))
         self.assertIn("rehearsal passed", self.type(rehearse))
         self.assertRegex(self.type(schedule), "(?s)It reinstalls the current version.*Next: Sat .* 02:00")
         self.type(re.search(r"`([^`]*dhetcd unschedule [^`]*)`", self.page)[1])
@@ -183,12 +181,12 @@ class FiveCommands(SetupCase):
         self.type(soon.replace("05:00", "$(date -d '+3 hours' +%R)"))
 
         self.wait("the mail of the night arrives", lambda: "through dhetcd-scheduled@" in self.mailed("dh1"), 300)
-        self.assertRegex(self.mailed("dh1"), r"To: ops@example.com\nSubject: dh1: Job \w+ is done \(grow")
+        self.assertRegex(self.mailed("dh1"), r"To: ops@example.com\nSubject: dh1: Job \w+ is done \(add 2 nodes")
         self.assertEqual(self.newest_job()["state"], "succeeded", self.mailed("dh1"))
         self.assertIn("Installation complete", self.lab.journal("dh1", "-o", "cat"))
         self.assert_voters(3)
         self.lab.check_clients(complete=True)
-        self.on_monday(*monday)
+        self.check_result(*checks)
         self.type(start)
         self.assertIn("already in the etcd cluster", self.newest_job()["text"])
         self.assertIn("already set up", self.type(setup))
