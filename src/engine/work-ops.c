@@ -112,11 +112,11 @@ static char *describe_phase(Work *w, const TxnReport *report, const char *why) {
         case TXN_PHASE_UNDO:
                 return strdup("rolling back the whole job");
         case TXN_PHASE_UNDONE:
-                if (report->step->abandon)
-                        return strdup(job_has_run_installer(w)
-                                              ? "changes made by the Deephaven installer were not rolled back"
-                                              : "the job was rolled back, except for the changes of this step");
-                return strdup("the rollback is complete");
+                if (!report->step->abandon)
+                        return strdup("the rollback is complete");
+                if (NOTES(w, engine_notes).installer_began_usec > 0)
+                        return strdup("changes made by the Deephaven installer were not rolled back");
+                return format("any changes made by the step \"%s\" were not rolled back", report->step->name);
         case TXN_PHASE_UNDO_FAILED:
                 return format("the rollback failed, and is retried%s%s", colon, why ?: "");
         case TXN_PHASE_RETRY:
