@@ -101,7 +101,9 @@ static void print_totals(const Forecast *forecast) {
                 puts("No etcd outage is expected.");
         if (args.installer_dir)
                 puts("The installer's run time and Deephaven's downtime are not included.");
-        printf("Afterwards: %u voting member%s.\n", forecast->members_after, forecast->members_after == 1 ? "" : "s");
+        if (forecast->members_after > 0) /* Some jobs do not count the members. */
+                printf("Afterwards: %u voting member%s.\n", forecast->members_after,
+                       forecast->members_after == 1 ? "" : "s");
 }
 
 static int print_planned_steps(const PlanAnswer *v) {
