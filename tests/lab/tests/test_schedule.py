@@ -90,7 +90,7 @@ class Schedule(LabCase):
     def test_2_checked_when_asked_for(self):
         said = self.schedule(address(2), address(3), "--on", "Sat 02:00", "--until", "05:00")
         self.assertRegex(said, r"Next: Sat \d{4}-\d{2}-\d{2} 02:00:00 UTC\nWindow: 3h 0min, until Sat \S+ 05:00:00 UTC\n"
-                               r".*not rehearsed.*\n.*scheduled, once\.")
+                               r".*not rehearsed.*\n.*\(runs once\)")
         self.assertNotIn("warning: the window", said)
         listed = self.dhetcd("list").stdout
         self.assertIn(f"{address(2)},{address(3)}", listed.splitlines()[-1])

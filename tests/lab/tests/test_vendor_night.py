@@ -140,8 +140,8 @@ class ReadyNodes(SiteCase):
         self.lab.set_switch(None, ca="new")
         rehearsal = self.ends("rehearse", AT, *NEW)
         self.assertNotIn("partial", rehearsal)
-        for text in (rehearsal["text"], self.said("plan", AT, *NEW)):
-            self.assertIn("The installer runs once, after the nodes have joined", text)
+        self.assertEqual(rehearsal["estimate"]["installer_runs"], 1)
+        self.assertIn("The installer runs once, after the nodes have joined", self.said("plan", AT, *NEW))
 
         before = self.lab.processes()
         job = self.failed_night()
