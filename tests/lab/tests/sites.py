@@ -194,7 +194,7 @@ done
 ENABLE_LEAVES_A_CHILD = r"""
 mkdir /var/opt/site; cd /var/opt/site; echo old >file; ln -s file link
 before $ENABLE '^cat >' 'chown irisadmin /var/opt/site/link; chmod 600 /var/opt/site/link
-    (trap "sleep 1; echo late >/var/opt/site/late; exit" TERM; trap "" HUP; sleep 600 & wait) &'
+    (trap "sleep 1 || :; echo late >/var/opt/site/late; exit" TERM; trap "" HUP; while :; do sleep 1 || :; done) &'
 """
 
 SUDO_LOGS_ITS_SESSIONS = r"""
