@@ -58,7 +58,8 @@ class WholePage(Units, SiteCase):
     def test_with_systemctl_and_journalctl(self):
         started, original = self.etcd_started("dh1"), self.lab.host("dh1").path(TARBALL).read_bytes()
         self.assertNotEqual(self.start(NEW[0]), 0)
-        self.assertRegex(self.status(NEW[0]), "has no etcd.*installer")
+        self.assertRegex(self.status(NEW[0]), "has no etcd yet$")
+        self.assertIn("--installer-dir=", self.newest_job()["problem"]["next"][0]["command"])
         self.assertEqual(self.etcd_started("dh1"), started)
         refused = self.audit(NEW[0])
         self.assertEqual(int(refused[-1]["PRIORITY"]), ERROR)

@@ -63,7 +63,8 @@ class FailedNightOnSite(SiteCase):
         rehearsal = self.ends("rehearse", AT, *NEW)
         self.assertTrue(rehearsal["partial"])
         scheduled = self.said("schedule", "--on=2098-01-01", AT, *NEW)
-        for text in (rehearsal["text"], self.said("plan", AT, *NEW), scheduled):
+        self.assertEqual(rehearsal["estimate"]["installer_runs"], 2)
+        for text in (self.said("plan", AT, *NEW), scheduled):
             self.assertIn(f"runs twice, before and after the addition, because {NEW[0]} has no etcd yet", text)
 
         self.lab.dh_monit("dh4", "stop", "db_tdcp", "--block")
