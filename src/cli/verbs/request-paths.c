@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 
 /* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
@@ -50,7 +51,7 @@ void note_unused_installer(void) {
         if (args.installer_dir || args.host || args.quiet || args.json != JSON_OFF)
                 return;
 
-        dir = installer_configured_dir();
+        dir = installer_dir_unless_older(installer_configured_dir());
         if (dir)
                 say_note("Note: dhetcd-add@ runs the Deephaven installer, but this command leaves it out",
                          advise_text("To include it, use plan, rehearse, schedule or grow with --installer-dir=%s",

@@ -68,7 +68,7 @@ class InstallerAudit(Units, SiteCase):
 
     def test_rollback(self):
         job = self.grow()
-        self.assertRegex(self.said("show", job["job"]), f"Edited: {CNF}.*installer are not listed")
+        self.assertRegex(self.said("show", job["job"]), f"Edited: {CNF}.*Installer: .* are not listed")
         self.assertRegex(self.dhetcd("history").stdout, f"{job['job']}.*succeeded")
         question = self.lab.exec("dh1", ["script", "-qc", f"dhetcd rollback {job['job']}", "/dev/null"], input="no\n")
         self.assertIn("installer are not undone", " ".join(question.stdout.split()))
