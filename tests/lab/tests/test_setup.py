@@ -74,6 +74,11 @@ class SetupCase(LabCase):
     def sh(self, host, script, check=True):
         return self.lab.exec(host, ["sh", "-ec", script], check=check, timeout=120)
 
+    def wait_until_echo_is_off(self, host):
+        """polkit's agent prints its prompt before it turns the echo off, which discards what was typed so far."""
+        script = "for tty in /dev/pts/[0-9]*; do stty -a -F $tty; done"
+        self.wait("the echo is off", lambda: "-echo" in self.sh(host, script, check=False).stdout.split(), 10)
+
     def type(self, command, expect=SUCCEEDED, answers=None, host="dh1", seconds=400):
         """alice types a command at a terminal, and answers its questions. Returns what she reads."""
         shell = shlex.join(["bash", "-c", f"cd; export SSH_AUTH_SOCK=~/agent SYSTEMD_PAGER=cat; {command}"])
@@ -88,6 +93,8 @@ class SetupCase(LabCase):
                 said += more.replace("\r", "")
                 for question, answer in {**ANSWERS, **(answers or {})}.items():
                     if answer is not None and re.search(question, said[answered:]):
+                        if "AUTHENTICATING FOR" in said[answered:]:
+                            self.wait_until_echo_is_off(host)
                         terminal.stdin.write(answer.encode() + (b"" if answer in ("\x03", "\x1a") else b"\n"))
                         answered = len(said)
             terminal.wait(30)
