@@ -99,7 +99,8 @@ class Grown(PlainCase):
         self.assertNotIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)
 
         self.shell("systemctl stop dh-etcd", host="dh3")
-        self.assertNotIn("continued without", self.said("replace", "--yes", "--move-data-aside", address(3), address(3)))
+        self.assertNotIn("continued without",
+                         self.said("replace", "--yes", "--move-data-aside", address(3), address(3)))
 
 
 if __name__ == "__main__":

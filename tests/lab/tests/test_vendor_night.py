@@ -149,7 +149,7 @@ class ReadyNodes(SiteCase):
         self.assertEqual((self.lab.processes(), self.lab.calls()), (before, []))
         self.assertNotIn("unfinished_installation", job)
         self.assertNotIn("installation-unfinished", self.finding_ids())
-        self.assertIn("can lose its lease", self.judge(job).mail)
+        self.assertIn("Writes paused", self.judge(job).mail)
 
         self.typed(next(task["command"] for task in job["left"] if task["id"] == "grow"))
         job = self.shown()
