@@ -11,7 +11,7 @@ import unittest
 
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, LabCase, address
 
-from dhlab import provision, releases, run
+from dhlab import deephaven, provision, releases, run
 from dhlab.client import Client
 from dhlab.grpc import field
 
@@ -194,7 +194,7 @@ class OutsideInstaller(PagesCase):
         job = self.newest_job()["job"]
         said = self.type("adding-nodes", "4. Complete the installation", host="dh4")
         self.assertIn("Deephaven may not be running", said)  # without dh_monit, the job cannot wait for the services
-        self.wait("Deephaven has started", lambda: self.dhetcd("doctor").returncode == SUCCEEDED, 120)
+        self.wait("Deephaven has started", lambda: all(deephaven.all_ok(self.lab, host) for host in self.lab.hosts[:3]))
         self.assertIn("it tolerates 1 failure", self.type("getting-started", "6. Check the result"))
 
         self.type(*UNDOING, JOB=job)
