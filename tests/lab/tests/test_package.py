@@ -140,10 +140,11 @@ class Package(LabCase):
         self.lab.fix("dh1", "master_install")
 
     def test_cited_pages(self):
-        """The man pages and the messages cite the manual's pages by their paths."""
-        cited = run("git", "-C", TREE, "grep", "-hoE", r"/usr/share/doc/dhetcd/[a-z-]+\.md", "src", "contrib")
+        """The man pages and the messages cite the manual's pages by their file names."""
+        cited = run("git", "-C", TREE, "grep", "-hoE", r"[a-z-]+\.md", "src", "contrib/man", "contrib/catalog")
         self.assertTrue(cited)
-        self.assertLessEqual(set(cited.split()), {word[1:] for word in run("dpkg-deb", "-c", self.deb).split()})
+        self.assertLessEqual({f"/usr/share/doc/dhetcd/{page}" for page in cited.split()},
+                             {word[1:] for word in run("dpkg-deb", "-c", self.deb).split()})
 
     def test_rpm(self):
         """What an RPM is made of, on this Debian: the files of the Debian package, with the same modes and links."""
@@ -245,7 +246,7 @@ class Package(LabCase):
         self.wait("it is undone", lambda: self.job(job)["state"] == "rolled-back")
         explained = self.lab.exec("dh1", ["journalctl", "-x", "--no-pager", f"DHETCD_JOB={job}"]).stdout
         self.assertIn(f"Subject: Job {job} was rolled back", explained)
-        self.assertIn(f"journalctl -p warning DHETCD_JOB={job}", explained)
+        self.assertIn(f"dhetcd show {job}", explained)
         self.add(address(2))
         self.assert_voters(2)
 
