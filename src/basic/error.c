@@ -231,38 +231,3 @@ int fail_also(Error **reterr, int first, int r, const Error *why) {
         replace_error(reterr, draft_finish(&draft));
         return first;
 }
-
-/* ---- reading ---- */
-
-const char *error_text(const Error *error, int r) {
-        return error ? error->text : strerror(abs(r));
-}
-
-const char *error_first_cause(const Error *error, int r) {
-        if (error && error->n_reasons > 0)
-                return error->reasons[0].text;
-        if (error && error->n_hints > 0)
-                return "";
-        return error_text(error, r);
-}
-
-char *hint_to_string(const Hint *hint) {
-        if (!hint->command && hint->host)
-                return format("%s: %s", hint->host, hint->text);
-        if (!hint->command || hint->verbatim)
-                return strdup(hint->text);
-
-        return format("%s%s%s: %s%s%s", *hint->text ? hint->text : "Run", hint->host ? " on " : "", hint->host ?: "",
-                      hint->command, hint->comment ? " # " : "", hint->comment ?: "");
-}
-
-bool error_is_plain(const Error *error) {
-        return !error->host && error->n_evidence == 0 && error->n_hints == 0 && error->n_reasons <= 1;
-}
-
-bool error_advises(const Error *error, const char *command) {
-        for (size_t i = 0; error && i < error->next.n_items; i++)
-                if (strncmp(error->next.items[i].command, command, strlen(command)) == 0)
-                        return true;
-        return false;
-}

@@ -7,6 +7,7 @@ basic_sources = files(
   'config.c',
   'digest.c',
   'error-draft.c',
+  'error-read.c',
   'error.c',
   'event.c',
   'firewall.c',
