@@ -2,6 +2,7 @@
 basic_sources = files(
   'advice.c',
   'certificates.c',
+  'command-list.c',
   'config-lists.c',
   'config-values.c',
   'config.c',

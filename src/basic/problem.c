@@ -2,8 +2,6 @@
 
 #include "problem.h"
 
-#include <assert.h>
-
 #include "legacy-error.h"
 #include "string-util.h"
 
@@ -75,41 +73,10 @@ int problem_of_reply(sd_bus_message *reply, const char *host, Pool **pool, Error
         return legacy_error_split(ret, pool);
 }
 
-int next_commands_add(NextCommands *next, Pool **pool, NextCommand command) {
-        NextCommand *items;
-
-        assert(command.command);
-
-        if (next->n_items >= NEXT_COMMANDS_MAX)
-                return 0;
-        FOREACH_ITEM (known, next, items)
-                if (streq(known->command, command.command) && streq(known->host, command.host))
-                        return 0;
-
-        items = pool_calloc(pool, next->n_items + 1, sizeof(NextCommand));
-        if (!items)
-                return -ENOMEM;
-        if (next->items)
-                memcpy(items, next->items, next->n_items * sizeof(NextCommand));
-
-        items[next->n_items++] = command;
-        next->items = items;
-        return 0;
-}
-
 const char *error_cause(const Error *error, Pool **pool) {
         const char *first = error_first_cause(error, 0);
 
         if (error->n_reasons <= 1)
                 return first;
         return pool_format(pool, "%s (and %zu more)", first, error->n_reasons - 1) ?: first;
-}
-
-int next_commands_list(const NextCommands *next, char ***list) {
-        FOREACH_ITEM (item, next, items) {
-                int r = strv_append_once(list, item->command);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
 }
