@@ -113,7 +113,7 @@ static const Verb own_verbs[] = {
           .examples = { { "Show what it would do", "dhetcd rescue" },
                         { "Do it", "dhetcd rescue --yes-i-lose-quorum" } } },
         { "setup", 0, -1, verb_setup, "setup [NODE...]",
-          "Install dhetcd on the hosts and set up ssh between them", offer_hosts,
+          "Install dhetcd on the hosts and set up ssh", offer_hosts,
           .examples = { { "Prepare two new nodes, and enable mail and nightly backups",
                           "dhetcd setup --package=dhetcd.deb --mail=ops@example.com --nights dh2 dh3" },
                         { "Revoke the access of a host that has left", "dhetcd setup --remove 10.128.1.151" } } },
