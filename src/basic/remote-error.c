@@ -18,17 +18,29 @@ static bool may_advise(const Error *sent, const char *sender, const Hint *hint) 
         return strncmp(hint->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(hint->command, ";&|<>$`\\()\n");
 }
 
+/* Makes sure that the reader can see which host a hint is about. Only a command can be meant for another host, and a
+ * hint is printed verbatim only if its text is empty or names the host. */
+static Hint attribute_hint(Hint hint, const char *sender) {
+        if (!sender)
+                return hint;
+
+        if (!hint.host || !hint.command)
+                hint.host = sender;
+        if (*hint.text && !strstr(hint.text, hint.host))
+                hint.verbatim = false;
+        return hint;
+}
+
 static void add_hints(ErrorDraft *draft, const Error *sent, const char *host) {
         size_t size = 0;
 
         for (size_t i = 0; i < sent->n_hints && i < HINTS_MAX; i++) {
-                Hint hint = sent->hints[i];
+                Hint hint = attribute_hint(sent->hints[i], host);
 
                 size += strlen(hint.text) + strlen(hint.command ?: "") + strlen(hint.comment ?: "");
                 if (size > HINTS_SIZE_MAX)
                         return;
 
-                hint.host = hint.host ?: host;
                 if (may_advise(sent, host, &hint))
                         draft_add_hint(draft, &hint);
         }

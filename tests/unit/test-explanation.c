@@ -169,6 +169,29 @@ static void test_error_of_another_host(void **state) {
         assert_true(strlen(bounded->text) < 4 * REMOTE_TEXT_MAX);
 }
 
+static void test_remote_hints_name_their_host(void **state) {
+        static const struct {
+                Hint sent;
+                const char *expected;
+        } rows[] = {
+                { { .text = "Reboot", .host = "h2" }, "[full]<h1: Reboot>" },
+                { { .text = "Run", .command = "df", .verbatim = true }, "[full]<Run on h1: df>" },
+                { { .text = "see (on h1): df", .command = "df", .verbatim = true }, "[full]<see (on h1): df>" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(pool_freep) Pool *pool = NULL;
+                Hint hint = rows[i].sent;
+                Reason reason = { .text = "full" };
+                const Error sent = {
+                        .text = "full; df", .reasons = &reason, .n_reasons = 1, .hints = &hint, .n_hints = 1
+                };
+                _cleanup_free_ Error *accepted = remote_error_accept(&sent, "h1", "");
+
+                assert_string_equal(parts_of(&pool, accepted), rows[i].expected);
+        }
+}
+
 static void test_fields(void **state) {
         static const struct {
                 size_t width;
@@ -205,6 +228,7 @@ int main(void) {
                 cmocka_unit_test(test_release_1_6_divides_the_derived_text),
                 cmocka_unit_test(test_errors_of_earlier_releases),
                 cmocka_unit_test(test_error_of_another_host),
+                cmocka_unit_test(test_remote_hints_name_their_host),
                 cmocka_unit_test(test_fields),
         };
 
