@@ -7,6 +7,7 @@
 #include <arpa/inet.h>
 #include <inttypes.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/string-util.h"
 
@@ -285,5 +286,5 @@ int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, co
         *ret_why = why = grpc_error_lookup(status.code, status.message);
         return fail(reterr, why->error, "%s at %s: %s (etcd says, with code %u: %s)", grpc_method_name(q->method),
                     grpc_channel_endpoint(channel), why->sentence, status.code,
-                    status.message[0] ? status.message : "nothing");
+                    status.message[0] ? status.message : "nothing", why->hint ? advise_text("%s", why->hint) : NULL);
 }

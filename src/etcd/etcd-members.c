@@ -145,8 +145,8 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
         /* A member's ID is made of its URL and the time in seconds, and no ID is ever taken twice. */
         if (r == -ENOENT)
                 return fail(reterr, -EHOSTDOWN,
-                            "MemberAdd at %s: a member with the URL %s was removed less than a second ago; try again",
-                            endpoint, peer_url);
+                            "MemberAdd at %s: a member with the URL %s was removed less than a second ago", endpoint,
+                            peer_url);
         if (r < 0)
                 return r;
 

@@ -49,7 +49,8 @@ static const Row rows[] = {
         { ANY_CODE, "bad leader transferee", { -EREMOTEIO, "the intended leader is not a voter" } },
         { ANY_CODE,
           "database space exceeded",
-          { -EREMOTEIO, "the database is full: compact, defragment, then disarm the alarm" } },
+          { -EREMOTEIO, "the database is full",
+            .hint = "Compact and defragment the database, then disarm the alarm" } },
         { GRPC_UNKNOWN, "context deadline exceeded", { -ETIMEDOUT, "the request timed out" } },
 
         { GRPC_CANCELLED, NULL, { -ECONNRESET, "the etcd member aborted the request" } },

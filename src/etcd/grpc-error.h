@@ -28,6 +28,7 @@ enum {
 typedef struct GrpcError {
         int error;            /* negative errno */
         const char *sentence; /* without endpoint and call */
+        const char *hint;     /* what the operator can do, or NULL */
         bool login;           /* a new token may help */
         bool auth_off;        /* the cluster has authentication off */
         bool no_leader;       /* the member knows no leader */

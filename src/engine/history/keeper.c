@@ -405,7 +405,7 @@ static void warn_of_waiting(Exchange *x) {
                         cause = "a former member's etcd does not answer, so it is unknown whether the old cluster is "
                                 "in use";
 
-        warn_of_peer(x->peers, PURPOSE("a job has gone on without it, but %s; see: dhetcd doctor", cause));
+        warn_of_peer(x->peers, PURPOSE("a job has gone on without it, but %s. For details, run: dhetcd doctor", cause));
 }
 
 int history_keep(PlanLookup lookup, int cancel_fd, Error **reterr) {
