@@ -244,7 +244,9 @@ class ProcessesAtNight(NightCase):
 
     def assert_left_stopped(self, job, because):
         self.assertEqual([p["name"] for p in job["deephaven"]["missing"]], INFRA)
-        self.assertEqual([line["label"] for line in job["account"][:3]], ["Not running"] * 3)
+        first = job["account"][0]
+        self.assertEqual(first["label"], "Not running")
+        self.assertIn(f"{', '.join(INFRA)} on {address(1)}", first["text"])
         self.assertIn(because, job["deephaven"]["not_started"])
         self.assertEqual((self.lab.processes()["dh1"], self.own_starts(), self.lab.installer_runs()), ({}, [], 1))
         self.wait("the mail", lambda: "Subject: dh1: Deephaven: 3 processes not running" in self.mailed("dh1"))
