@@ -330,7 +330,7 @@ class OddHosts(HostsCase):
         for shell in ("bash", "dash"):
             script = "set -m; dhetcd setup --yes dh2; echo %stopped; stty -a; fg"
             said = self.type(f"{shell} -c '{script}'", answers=answers)
-            self.assertRegex(said, r"(?s)%stopped.* echo .*Password for sudo.*set up")
+            self.assertRegex(said, r"(?s)%stopped.* echo .*Password for sudo.*can log in to each other")
 
     def test_sshd_before_its_first_login(self):
         """As on Ubuntu 24.04 after a boot: systemd listens, and /run/sshd does not exist."""
