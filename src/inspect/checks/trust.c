@@ -93,7 +93,7 @@ void check_undo_unknown(Examiner *e, const ViewHost *h) {
         else if (!h->facts.after_undo)
                 add_unchecked(
                         e, h->address, what,
-                        PLAIN("this check needs the same version of dhetcd on every host, and it has an earlier one"));
+                        PLAIN("it has an earlier version of dhetcd; install the same version on every host first"));
         else if (h->survey_error)
                 add_unchecked(e, h->address, what, h->survey_error);
         else if (strv_length(h->survey.failures) > 0)
