@@ -49,7 +49,7 @@ class UnreadyNodes(UnreadyCase):
             self.assertIn(words, said)
 
     def test_without_installer(self):
-        self.assertRegex(self.said(REFUSED, options=()), "CA is new.*would be refused.*has no etcd yet")
+        self.assertRegex(self.said(REFUSED, options=()), "creates a new CA.*would be refused.*has no etcd yet")
         self.packager_also("exit 3")
         self.assertRegex(self.said(REFUSED, options=()), "Problem 2: .*config_packager.sh failed")
 
