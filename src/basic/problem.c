@@ -69,8 +69,13 @@ int problem_of_reply(sd_bus_message *reply, const char *host, Pool **pool, Error
 
         /* A hint of an earlier release is printed verbatim, so its text has to include the sender. */
         FOREACH_ITEM (next, &ret->next, items)
-                next->host = next->host ?: host;
-        return legacy_error_split(ret, pool);
+                if (!next->host || !*next->host)
+                        next->host = host;
+
+        r = legacy_error_split(ret, pool);
+        if (r < 0)
+                return r;
+        return 1;
 }
 
 const char *error_cause(const Error *error, Pool **pool) {

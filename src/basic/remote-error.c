@@ -18,24 +18,23 @@ static bool may_advise(const Error *sent, const char *sender, const Hint *hint) 
         return strncmp(hint->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(hint->command, ";&|<>$`\\()\n");
 }
 
-/* Makes sure that the reader can see which host a hint is about. Only a command can be meant for another host, and a
- * hint is printed verbatim only if its text is empty or names the host. */
-static Hint attribute_hint(Hint hint, const char *sender) {
+/* Makes sure that the reader can see which host a hint is about. Only a command can be meant for another host. */
+static Hint attribute_hint(Hint hint, const char *sender, bool legacy) {
         if (!sender)
                 return hint;
 
-        if (!hint.host || !hint.command)
+        if (!hint.host || !*hint.host || !hint.command)
                 hint.host = sender;
-        if (*hint.text && !strstr(hint.text, hint.host))
+        if (!legacy)
                 hint.verbatim = false;
         return hint;
 }
 
-static void add_hints(ErrorDraft *draft, const Error *sent, const char *host) {
+static void add_hints(ErrorDraft *draft, const Error *sent, const char *host, bool legacy) {
         size_t size = 0;
 
         for (size_t i = 0; i < sent->n_hints && i < HINTS_MAX; i++) {
-                Hint hint = attribute_hint(sent->hints[i], host);
+                Hint hint = attribute_hint(sent->hints[i], host, legacy);
 
                 size += strlen(hint.text) + strlen(hint.command ?: "") + strlen(hint.comment ?: "");
                 if (size > HINTS_SIZE_MAX)
@@ -46,7 +45,7 @@ static void add_hints(ErrorDraft *draft, const Error *sent, const char *host) {
         }
 }
 
-Error *remote_error_accept(const Error *sent, const char *host, const char *prefix) {
+Error *remote_error_accept(const Error *sent, const char *host, const char *prefix, bool legacy) {
         const char *origin = sent->host ?: host;
         ErrorDraft draft = {};
 
@@ -62,6 +61,6 @@ Error *remote_error_accept(const Error *sent, const char *host, const char *pref
         draft_limit_reasons(&draft, strlen(prefix) + REMOTE_TEXT_MAX);
         draft_add_details(&draft,
                           &(Error){ .host = origin, .evidence = sent->evidence, .n_evidence = sent->n_evidence });
-        add_hints(&draft, sent, host);
+        add_hints(&draft, sent, host, legacy);
         return draft_finish(&draft);
 }

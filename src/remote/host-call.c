@@ -252,12 +252,17 @@ static int receive_problem(const HostClient *h, sd_bus_message *answer, int erro
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ Error *accepted = NULL;
         Error sent;
+        int r;
 
-        if (!reterr || problem_of_reply(answer, host, &pool, &sent) < 0)
+        if (!reterr)
+                return error;
+
+        r = problem_of_reply(answer, host, &pool, &sent);
+        if (r < 0)
                 return error;
 
         sent.text = sd_bus_message_get_error(answer)->message ?: "";
-        accepted = remote_error_accept(&sent, host, PURPOSE("%s: ", h->address));
+        accepted = remote_error_accept(&sent, host, PURPOSE("%s: ", h->address), /* legacy= */ r > 0);
         return accepted ? fail_with(reterr, error, accepted) : error;
 }
 

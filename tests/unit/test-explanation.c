@@ -158,14 +158,14 @@ static void test_error_of_another_host(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ Error *sent = error_new("full\033", advise_text("Free some space"), advise("Run", "df"),
                                                advise_on("h2", "Run", "rm -r /"));
-        _cleanup_free_ Error *accepted = remote_error_accept(sent, "h1", "h1: "), *bounded = NULL;
+        _cleanup_free_ Error *accepted = remote_error_accept(sent, "h1", "h1: ", /* legacy= */ false), *bounded = NULL;
 
         assert_string_equal(parts_of(&pool, accepted), "[h1: full ]<h1: Free some space><Run on h1: df>");
 
         for (unsigned i = 0; i < HINTS_MAX; i++)
                 (void) fail_also(&sent, -EIO, -EIO,
                                  pool_take(&pool, error_new("%3000u", i, advise("Run", "%3000u", i))));
-        bounded = remote_error_accept(sent, "h1", "h1: ");
+        bounded = remote_error_accept(sent, "h1", "h1: ", /* legacy= */ false);
         assert_true(strlen(bounded->text) < 4 * REMOTE_TEXT_MAX);
 }
 
@@ -173,10 +173,14 @@ static void test_remote_hints_name_their_host(void **state) {
         static const struct {
                 Hint sent;
                 const char *expected;
+                bool legacy;
         } rows[] = {
                 { { .text = "Reboot", .host = "h2" }, "[full]<h1: Reboot>" },
                 { { .text = "Run", .command = "df", .verbatim = true }, "[full]<Run on h1: df>" },
-                { { .text = "see (on h1): df", .command = "df", .verbatim = true }, "[full]<see (on h1): df>" },
+                { { .text = "see (on h1): df", .command = "df", .verbatim = true }, "[full]<see (on h1): df>", true },
+                { { .text = "or: df", .command = "df", .verbatim = true }, "[full]<or: df>", true },
+                { { .text = "Like h15, run", .command = "df", .verbatim = true }, "[full]<Like h15, run on h1: df>" },
+                { { .text = "Run", .command = "df", .host = "", .verbatim = true }, "[full]<Run on h1: df>" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -186,7 +190,7 @@ static void test_remote_hints_name_their_host(void **state) {
                 const Error sent = {
                         .text = "full; df", .reasons = &reason, .n_reasons = 1, .hints = &hint, .n_hints = 1
                 };
-                _cleanup_free_ Error *accepted = remote_error_accept(&sent, "h1", "");
+                _cleanup_free_ Error *accepted = remote_error_accept(&sent, "h1", "", rows[i].legacy);
 
                 assert_string_equal(parts_of(&pool, accepted), rows[i].expected);
         }
