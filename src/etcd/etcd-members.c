@@ -146,7 +146,7 @@ int etcd_member_add_learner(EtcdClient *c, const char *endpoint, const char *pee
         if (r == -ENOENT)
                 return fail(reterr, -EHOSTDOWN,
                             "MemberAdd at %s: a member with the URL %s was removed less than a second ago", endpoint,
-                            peer_url);
+                            peer_url, advise_text("Try again"));
         if (r < 0)
                 return r;
 
