@@ -261,6 +261,7 @@ int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, co
         GrpcStatus status = {};
         GrpcChannel *channel;
         const GrpcError *why;
+        const char *message;
         uint8_t *frame;
         int r;
 
@@ -284,7 +285,8 @@ int etcd_request_once(EtcdClient *c, const EtcdRequest *q, const char *token, co
                 return r;
 
         *ret_why = why = grpc_error_lookup(status.code, status.message);
+        message = status.message[0] ? status.message : "nothing";
         return fail(reterr, why->error, "%s at %s: %s (etcd says, with code %u: %s)", grpc_method_name(q->method),
-                    grpc_channel_endpoint(channel), why->sentence, status.code,
-                    status.message[0] ? status.message : "nothing", why->hint ? advise_text("%s", why->hint) : NULL);
+                    grpc_channel_endpoint(channel), why->sentence, status.code, message,
+                    why->hint ? advise_text("%s", why->hint) : NULL);
 }
