@@ -207,6 +207,8 @@ static void test_error_table(void **state) {
                 assert_non_null(e->sentence);
         }
         assert_true(grpc_error_lookup(9, "etcdserver: authentication is not enabled")->auth_off);
+        assert_string_equal(grpc_error_lookup(8, "etcdserver: mvcc: database space exceeded")->hint,
+                            "Compact and defragment the database, then disarm the alarm");
         for (unsigned code = 0; code < 100; code++)
                 assert_true(grpc_error_lookup(code, "")->error < 0);
 }
