@@ -129,9 +129,11 @@ class OtherConnections(ConnectionCase):
         self.assertLess(self.stops()[-1], WAIT)
         self.assertTrue(self.said("Closed "))
         self.assertEqual([line for line in self.said("Closed ") if not line.endswith("port 2379")], [])
-        # There can be new connections, because the restarted etcd listens on 127.0.0.3 and connects to itself.
         for other, cookies in zip(others, before):
-            self.assertLessEqual(cookies, self.cookies(other), other)
+            if other == "src 127.0.0.3:2379":  # the restarted etcd listens there too, and may connect to itself
+                self.assertLessEqual(cookies, self.cookies(other), other)
+            else:
+                self.assertEqual(cookies, self.cookies(other), other)
         self.check_writes()
 
     def test_no_kind_of_job_waits(self):
