@@ -39,13 +39,15 @@ BY_DESIGN = {
 
 SHAPES = {
     "defaults": {},
-    "two_cas": {"tls": "two-cas", "client_auth": "cert", "data_dir": "full"},
-    "intermediate": {"tls": "intermediate", "ca": "same", "client_files": "old"},
-    "self_signed": {"tls": "self-signed", "client_links": "shared", "id_length": "8"},
-    "self_signed_leaf": {"tls": "self-signed-leaf", "latest": "absolute", "root_client": "all"},
+    "two_cas": {"tls": "two-cas", "client_auth": "cert", "data_dir": "full", "unit_exec": "bash"},
+    "intermediate": {"tls": "intermediate", "ca": "same", "client_files": "old", "unit_exec": "ionice"},
+    "self_signed": {"tls": "self-signed", "client_links": "shared", "id_length": "8", "unit_exec": "env"},
+    "self_signed_leaf": {"tls": "self-signed-leaf", "latest": "absolute", "root_client": "all",
+                         "unit_exec": "script-exec"},
     "one_cert": {"tls": "one-cert", "data_dir": "none"},
     "auto_tls": {"tls": "auto-tls", "writes": "elsewhere"},
     "no_key_ids": {"tls": "no-key-ids", "generator_state": "existing", "root_client": "none"},
+    "wrapped_etcd": {"unit_type": "simple", "unit_exec": "script", "unit_restart": "always", "http_port": "separate"},
 }
 # No first cluster can be made with these, so they are set later, and the second only for the new node.
 LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2", ("writes", "elsewhere"): None}
@@ -177,3 +179,6 @@ class ByPage(LabCase):
 
     def test_no_key_ids(self):
         self.with_switches("no_key_ids")
+
+    def test_wrapped_etcd(self):
+        self.with_switches("wrapped_etcd")
