@@ -87,7 +87,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
 
         /* The text is all that a list of jobs or a chat shows. */
         warning = job_describe_warning(&scratch);
-        warned = text && warning ? error_new("%s. %s", warning, text) : NULL;
+        warned = text && warning ? error_new("%s; %s", warning, text) : NULL;
         const Error *ending = text ?: PLAIN(job_state_to_string(state));
         job_end(s, j, state, warned ?: ending);
 }

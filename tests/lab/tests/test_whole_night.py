@@ -121,8 +121,8 @@ class BeforeTheInstaller(NightCase):
         self.add(address(2))
         job = self.ends("grow", AT, address(2), address(3))
         self.assertEqual(job["already_members"], [address(2)])
-        self.assertRegex(job["text"], "^Deephaven may not be running", "this lab has no monit")
-        self.assertIn(f"added {address(3)} to the etcd cluster", job["text"])
+        # The warning is there because this lab has no monit.
+        self.assertRegex(job["text"], f"^Deephaven may not be running; added {address(3)} to the etcd cluster")
         self.assert_voters(3)
         self.assertIn("DH_NODE_COUNT=3", self.lab.read("dh1", INSTALLED))
 
