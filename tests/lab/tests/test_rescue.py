@@ -197,9 +197,10 @@ class Rescue(RescueCase):
         event.done()
         stuck = self.newest_job()
         self.assertIn("etcd is down: 1 of 2", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{address(2)}"))
-        for text in (output, stuck["text"]):
+        for text, separator in ((output, "\nNext: "), (stuck["text"], ". ")):
             self.assertIn("The quorum is lost: 1 of 2 members answer", text)
-            self.assertIn(f"Bring {address(2)} back. Boot the host if it is off, then run on {address(2)}: systemctl start dh-etcd", text)
+            self.assertIn(f"Bring {address(2)} back{separator}Boot the host if it is off, "
+                          f"then run on {address(2)}: systemctl start dh-etcd", text)
             self.assertIn(f"run on {address(1)}: dhetcd rescue {stuck['job']}", text)
 
         self.assertIn(f'run: dhetcd rescue {stuck["job"]}', self.rescue(YES, expect=REFUSED))
