@@ -85,9 +85,10 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
                         return job_end_refused_rollback(s, j, state, text ?: PLAIN("the rollback was refused"));
         }
 
-        /* The text is all that a list of jobs or a chat shows. */
+        /* The text is all that a list of jobs or a chat shows. Keep the separator: stored jobs have it, and
+         * job-account.c and cli/job-text.c rely on it to remove the warning where it is shown separately. */
         warning = job_describe_warning(&scratch);
-        warned = text && warning ? error_new("%s; %s", warning, text) : NULL;
+        warned = text && warning ? error_new("%s. %s", warning, text) : NULL;
         const Error *ending = text ?: PLAIN(job_state_to_string(state));
         job_end(s, j, state, warned ?: ending);
 }
