@@ -72,13 +72,25 @@ Before the last promotion, while _master_install.sh_ is not running
 	starts them again, under the conditions listed in *dhetcd-install*(1). *systemctl stop* waits for all
 	of this, which can take many minutes.
 
-While _master_install.sh_ is running, or after the last promotion
-	Only the unit stops, and systemd marks it as failed. The job continues and logs a warning. You can
-	still cancel it with *dhetcd cancel* _JOB_, but that may leave Deephaven stopped.
+While _master_install.sh_ is running
+	Only the unit stops, and systemd marks it as failed. The job continues and logs a warning.
+	*dhetcd cancel* _JOB_ terminates the installer, but that may leave Deephaven stopped.
+
+After the last promotion, if Deephaven is waiting for the last installer run
+	That run starts, and the job continues as in the previous case. Deephaven is assumed to be waiting
+	after the job's first installer run. It is also waiting if an earlier installation is unfinished, and
+	no host was running Deephaven when the job started.
+
+After the last promotion, in all other cases
+	The last installer run is skipped, so Deephaven keeps running. The nodes remain members, and the job
+	fails. Its summary shows the command that runs the installer. *systemctl stop* waits for the job.
 
 During a system shutdown
 	The unit does not wait for the job, which is completed or rolled back after the next boot. A shutdown
 	does terminate a running installer. The job then fails, and Deephaven may stay down.
+
+Stopping a unit again changes nothing. A first *dhetcd cancel* has the same effect as a stop, unless the
+installer is running; see *dhetcd*(1).
 
 If a job leaves Deephaven or etcd down, it logs an error that you can see
 with *journalctl -p err -u dhetcd-add@*_ADDRESS_.

@@ -172,14 +172,15 @@ A new node is _ready_ if it has the same Deephaven version as the members, and h
 
 One run
 	If all new nodes are ready, and _DH_VERSION_ is the installed version, the installer runs only after
-	the nodes have joined. A failed addition then leaves Deephaven running. If the maintenance window has
-	closed by the time the installer would start, it is not started. The job fails, and the nodes remain
-	members.
+	the nodes have joined. A failed addition then leaves Deephaven running. If the job was canceled or the
+	maintenance window has closed by the time the installer would start, it is not started, unless
+	Deephaven is already down and waiting for it. The job then fails, and the nodes remain members.
 
 Two runs
-	In all other cases, the installer also runs before the addition. After that run, the job waits up to
-	60 seconds for etcd. It is rolled back if a node is still not ready, or if the window has closed. Once
-	the nodes have joined, the last run starts even if the window has closed.
+	In all other cases, the installer also runs before the addition, provided that the window is still
+	open. After that run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still
+	not ready, or if the window has closed. Once the nodes have joined, the last run starts even if the
+	window has closed, or the job was canceled once.
 
 If the addition is rolled back before _master_install.sh_ has started, the job reverts its edit of
 _cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if someone else has

@@ -183,9 +183,9 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 *JOB_CONTINUES*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4
 
-	The unit was stopped while the Deephaven installer was running, or after the last promotion but before
-	the last installer run. Canceling the job could have left Deephaven down, so the job continues.
-	Priority: warning.
+	The unit was stopped while the Deephaven installer was running, or after the last promotion while
+	Deephaven was waiting for the installer. Canceling the job could have left Deephaven down, so the job
+	continues. Priority: warning.
 
 *JOB_NOTE*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa2

@@ -239,7 +239,9 @@ it has only the fields that this host knows.
 	Whether cancellation was requested.
 
 *spare_installer* (boolean, optional)
-	The job uses the installer and was canceled by *systemctl stop*, which never terminates the installer.
+	The job uses the installer, and the cancel request neither terminates it nor skips a run that
+	Deephaven is waiting for. The request came from *systemctl stop*, or from a first *dhetcd cancel* while
+	no installer was running.
 
 *recover* (boolean)
 	Whether a retry of the stuck job is pending.

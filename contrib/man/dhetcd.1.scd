@@ -239,9 +239,12 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 	Remove a queued job from the queue, or roll back a running job. A job that has passed its point of no
 	return is completed instead.
 
-	A running Deephaven installer is terminated, and its changes remain. If you cancel while the installer
-	is running, or just before its last run, Deephaven may stay down. Stopping the unit with
-	*systemctl stop* lets the job continue in both cases; see STOPPING in *dhetcd-add@.service*(8).
+	*A running Deephaven installer is terminated, so Deephaven may stay down.* Its changes remain.
+
+	While no installer is running, a first *cancel* acts like *systemctl stop*. After the last promotion,
+	the last installer run starts if Deephaven is waiting for it, and is skipped otherwise. See STOPPING
+	in *dhetcd-add@.service*(8). A second *cancel* prevents or terminates that run, and ends the wait for
+	Deephaven's services.
 
 *rollback* _JOB_
 	Undo a completed addition. Its nodes are removed from the cluster, their data is moved aside, and the

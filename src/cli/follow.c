@@ -320,7 +320,7 @@ static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *u
 
         (void) sd_notifyf(0,
                           "STATUS=Job %s continues, because Deephaven could stay down if the installer does not "
-                          "finish. To cancel it anyway: dhetcd cancel %s",
+                          "finish. To terminate a running installer anyway: dhetcd cancel %s",
                           f->job, f->job);
         f->signal = SIGTERM;
         return sd_event_exit(f->event, 0);

@@ -136,17 +136,27 @@ const char *job_next_verb(const Job *j, TxnState log) {
 bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb) {
         if (j->revert || streq(verb, "recover") || streq(verb, "retry"))
                 return false;
-        return log == TXN_EMPTY || log == TXN_RUNNING || (log == TXN_FORWARD && j->kind->cancels_late);
+        return log == TXN_EMPTY || log == TXN_RUNNING || (log == TXN_FORWARD && j->kind->runs_installer);
+}
+
+static bool is_canceled_outright(const Job *j) {
+        return j->cancel && !j->spare_installer;
+}
+
+bool job_cancel_spares_installer(const Job *j, const StopFacts *facts) {
+        if (!j->kind->runs_installer || j->cancel_was_called || is_canceled_outright(j))
+                return false;
+        return !facts->installer_running;
 }
 
 StopEffect job_stop_effect(const Job *j, const StopFacts *facts) {
-        if (j->revert || (j->cancel && !j->spare_installer))
+        if (j->revert || is_canceled_outright(j))
                 return STOP_WAITS;
-        if (j->kind->rehearses || !json_object_get(j->options, "installer-dir") || j->state == JOB_QUEUED)
+        if (!j->kind->runs_installer || j->state == JOB_QUEUED)
                 return STOP_CANCELS;
 
-        /* The last promotion can overtake an earlier request. The worker then completes the job. */
-        if (facts->promoted)
+        /* The installer has to complete what it has started, even if the last promotion overtook an earlier request. */
+        if (facts->promoted && facts->installer_started)
                 return STOP_LEAVES_JOB;
         if (j->cancel)
                 return STOP_WAITS;

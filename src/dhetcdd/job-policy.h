@@ -29,19 +29,25 @@ bool job_cancel_stops_unit(const Job *j, TxnState log, const char *verb);
 
 /* The effect of "systemctl stop" on the job that the unit has requested. */
 typedef enum StopEffect {
-        STOP_CANCELS,                   /* as "dhetcd cancel" */
-        STOP_CANCELS_SPARING_INSTALLER, /* the worker rolls back at the first moment at which that is safe */
+        STOP_CANCELS,                   /* the job's unit is stopped */
+        STOP_CANCELS_SPARING_INSTALLER, /* the worker rolls back, or skips an installer run that is not awaited */
         STOP_WAITS,                     /* the job is already being canceled */
         STOP_LEAVES_JOB,                /* only the unit stops */
 } StopEffect;
 
+/* What the job log shows. All members are false if it cannot be read. */
 typedef struct StopFacts {
         bool log_readable;
+        bool installer_started; /* master_install.sh has been started in this job */
         bool installer_running;
         bool promoted; /* the job has passed its point of no return */
 } StopFacts;
 
 StopEffect job_stop_effect(const Job *j, const StopFacts *facts);
+
+/* Returns whether "dhetcd cancel" only signals the worker, as a stop does. That is the case for the first call, unless
+ * the installer is known to be running. */
+bool job_cancel_spares_installer(const Job *j, const StopFacts *facts);
 
 /* Returns the open job that is being canceled and has one of these nodes, or NULL. */
 const Job *job_find_canceling(const JobQueue *q, char *const *nodes);

@@ -53,6 +53,7 @@ typedef struct Job {
         char *without;            /* … leaving out this host; NULL: none */
         bool retry;               /* … by the timer: for a short while only; in memory only, as these: */
         char *stuck_text;         /* with what it was stuck before it was asked */
+        bool cancel_was_called;   /* by CancelJob; a stop of a unit does not count */
         bool unsaved;             /* the disk did not take its newest state yet */
         bool kept;                /* it is not pruned, since a record cannot be read   */
         uint64_t gathering_since; /* CLOCK_BOOTTIME; 0 once no further unit may join the job */

@@ -208,7 +208,7 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
                 return skip_step(reterr, w->needless);
 
         /* The installer's steps consume the signal of a cancellation that they do not act on. */
-        if (w->request->kind->cancels_late && work_is_canceled(w))
+        if (w->request->kind->runs_installer && work_is_canceled(w))
                 return -ECANCELED;
 
         r = window_check(world, step->name, reterr);

@@ -162,8 +162,8 @@ int work_drop_members(Work *w, Error **reterr) {
 
 typedef enum CancelRequest {
         CANCEL_NONE,
-        CANCEL_SPARING_INSTALLER, /* "systemctl stop" of the unit that requested the job */
-        CANCEL_EVERYTHING,        /* "dhetcd cancel" */
+        CANCEL_SPARING_INSTALLER, /* a stop of the requesting unit, or a first cancel while no installer runs */
+        CANCEL_EVERYTHING,        /* any other "dhetcd cancel" */
 } CancelRequest;
 
 static CancelRequest read_cancel_request(const Work *w) {

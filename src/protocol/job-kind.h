@@ -46,7 +46,7 @@ typedef struct JobKind {
         bool previews;       /* "dhetcd plan" shows what it would do */
 
         bool ignores_stuck;   /* it is begun although a stuck job has locked this host */
-        bool cancels_late;    /* canceling stops its worker even after the point of no return */
+        bool runs_installer;  /* it may run the Deephaven installer, which may stop Deephaven */
         bool is_backup;       /* its successes are the backups that KeepBackups= and the metrics count */
         bool routine;         /* it may run every night, so its records do not displace those of other kinds */
         bool any_backup_path; /* callers other than root may name a backup by its path */

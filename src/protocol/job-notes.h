@@ -146,6 +146,7 @@ typedef struct JobNotes {
         bool partial;           /* a rehearsal leaves a new node untried */
         bool edited_cnf;        /* the job has changed the installer's cluster.cnf; never set up to release 1.6.0 */
         bool older_installer;   /* the installer is older than the installed version */
+        bool installer_running; /* master_install.sh is running; never set up to release 1.7.0 */
         bool installer_overdue; /* it is running, although the job's window has ended */
         const UnfinishedInstallation *unfinished_installation;
         char *const *members; /* their addresses after the job */

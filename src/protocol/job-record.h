@@ -75,7 +75,7 @@ typedef struct JobRecord {
         const char *state; /* the name of a JobState */
         const char *text;
         bool cancel;
-        bool spare_installer; /* the cancel request must neither terminate the installer nor skip its last run */
+        bool spare_installer; /* the cancel request neither terminates the installer nor skips a run that is awaited */
         const char *taken_over_from;
         bool revert;
         const char *why_revert;

@@ -22,8 +22,8 @@ typedef struct StepForecast {
         const char *why;         /* a sentence without a full stop, static; NULL: nothing to say */
 } StepForecast;
 
-/* Step.apply returns this value if the job was canceled before the step did anything that a rollback cannot undo. The
- * step then counts as skipped, and TxnOps.may_begin must refuse the next one. */
+/* Step.apply returns this value if the job has to end before the step did anything that a rollback cannot undo. It may
+ * put the reason into *reterr. The step then counts as skipped, and TxnOps.may_begin must refuse the next one. */
 #define STEP_RESULT_SKIPPED INT_MAX
 
 typedef struct Step {

@@ -233,8 +233,11 @@ static int run_step(Txn *t, size_t i, Error **reterr) {
         r = apply_step(t, i, reterr);
         if (r < 0)
                 return r;
-        if (r == STEP_RESULT_SKIPPED)
-                return record_skipped(t, i, PLAIN("the job was canceled"), reterr);
+        if (r == STEP_RESULT_SKIPPED) {
+                _cleanup_free_ Error *why = TAKE_PTR(*reterr);
+
+                return record_skipped(t, i, why ?: PLAIN("the job was canceled"), reterr);
+        }
 
         return finish_step(t, i, reterr);
 }

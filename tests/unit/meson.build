@@ -45,6 +45,7 @@ else
     'live' : [['../../src/cli/live.c', '../../src/cli/table.c', '../../src/cli/output.c', '../../src/cli/pager.c'], basic],
     'login-keys' : [['../../src/setup/site-text.c'], [remote, disk]],
     'losses' : [[], disk],
+    'may-run' : [['../../src/kinds/install/may-run.c'], protocol],
     'metrics' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/job-steps.c',
       '../../src/dhetcdd/metrics.c'], [traits, txn, disk, systemd]],
     'monit-output' : [[], disk],

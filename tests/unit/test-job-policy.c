@@ -218,36 +218,67 @@ static void test_rollback(void **state) {
         assert_int_equal(job_check_rollback(j, NULL), -EINVAL);
 }
 
+/* The log of a job with the installer, at each moment that matters to a stop or a cancel. */
+static const StopFacts unknown = {};
+static const StopFacts before_installer = { .log_readable = true };
+static const StopFacts first_run = { .log_readable = true, .installer_started = true, .installer_running = true };
+static const StopFacts between_runs = { .log_readable = true, .installer_started = true };
+static const StopFacts promoted_after_run = { .log_readable = true, .installer_started = true, .promoted = true };
+static const StopFacts promoted_when_ready = { .log_readable = true, .promoted = true };
+static const StopFacts last_run = {
+        .log_readable = true, .installer_started = true, .installer_running = true, .promoted = true
+};
+
+static void test_stop_and_cancel_with_installer(void **state) {
+        static const struct {
+                const StopFacts *facts;
+                StopEffect first_stop, repeated_stop;
+                bool first_cancel_spares;
+        } cases[] = {
+                { &unknown, STOP_LEAVES_JOB, STOP_WAITS, true },
+                { &before_installer, STOP_CANCELS_SPARING_INSTALLER, STOP_WAITS, true },
+                { &first_run, STOP_LEAVES_JOB, STOP_WAITS, false },
+                { &between_runs, STOP_CANCELS_SPARING_INSTALLER, STOP_WAITS, true },
+                { &promoted_after_run, STOP_LEAVES_JOB, STOP_LEAVES_JOB, true },
+                { &promoted_when_ready, STOP_CANCELS_SPARING_INSTALLER, STOP_WAITS, true },
+                { &last_run, STOP_LEAVES_JOB, STOP_LEAVES_JOB, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                Job j = { .kind = job_kind_from_string("grow"), .state = JOB_RUNNING };
+
+                assert_int_equal(job_stop_effect(&j, cases[i].facts), cases[i].first_stop);
+                assert_int_equal(job_cancel_spares_installer(&j, cases[i].facts), cases[i].first_cancel_spares);
+
+                /* A recorded stop does not count as the first cancel. */
+                j.cancel = j.spare_installer = true;
+                assert_int_equal(job_stop_effect(&j, cases[i].facts), cases[i].repeated_stop);
+                assert_int_equal(job_cancel_spares_installer(&j, cases[i].facts), cases[i].first_cancel_spares);
+
+                j.cancel_was_called = true;
+                assert_int_equal(job_stop_effect(&j, cases[i].facts), cases[i].repeated_stop);
+                assert_false(job_cancel_spares_installer(&j, cases[i].facts));
+
+                /* Nothing weakens an outright cancel, even after a restart of the daemon. */
+                j.spare_installer = j.cancel_was_called = false;
+                assert_int_equal(job_stop_effect(&j, cases[i].facts), STOP_WAITS);
+                assert_false(job_cancel_spares_installer(&j, cases[i].facts));
+        }
+}
+
 static void test_stop(void **state) {
-        const StopFacts before = { .log_readable = true }, unknown = {};
-        const StopFacts installing = { .log_readable = true, .installer_running = true };
-        const StopFacts promoted = { .log_readable = true, .promoted = true };
         _cleanup_(job_queue_done) JobQueue q = {};
         Job *add = make(&q, "add", JOB_RUNNING), *grow = make(&q, "grow", JOB_QUEUED);
 
-        assert_int_equal(job_stop_effect(add, &before), STOP_CANCELS);
-        assert_int_equal(job_stop_effect(add, &promoted), STOP_CANCELS);
-
-        assert_int_equal(json_object_set_new(grow->options, "installer-dir", json_string("/opt")), 0);
+        assert_int_equal(job_stop_effect(add, &before_installer), STOP_CANCELS);
+        assert_int_equal(job_stop_effect(add, &promoted_when_ready), STOP_CANCELS);
+        assert_false(job_cancel_spares_installer(add, &before_installer));
         assert_int_equal(job_stop_effect(grow, &unknown), STOP_CANCELS);
 
         grow->state = JOB_RUNNING;
-        assert_int_equal(job_stop_effect(grow, &before), STOP_CANCELS_SPARING_INSTALLER);
-        assert_int_equal(job_stop_effect(grow, &installing), STOP_LEAVES_JOB);
-        assert_int_equal(job_stop_effect(grow, &promoted), STOP_LEAVES_JOB);
-        assert_int_equal(job_stop_effect(grow, &unknown), STOP_LEAVES_JOB);
         assert_null(job_find_canceling(&q, grow->nodes));
 
-        /* The installer or the promotion has overtaken the first request. */
-        grow->cancel = grow->spare_installer = true;
-        assert_int_equal(job_stop_effect(grow, &installing), STOP_WAITS);
-        assert_int_equal(job_stop_effect(grow, &promoted), STOP_LEAVES_JOB);
-
-        /* A stop does not weaken an earlier "dhetcd cancel". */
-        grow->spare_installer = false;
-        assert_int_equal(job_stop_effect(grow, &before), STOP_WAITS);
-        assert_int_equal(job_stop_effect(grow, &promoted), STOP_WAITS);
-
+        grow->cancel = true;
         assert_ptr_equal(job_find_canceling(&q, grow->nodes), grow);
         assert_null(job_find_canceling(&q, (char *[]){ (char *) "10.0.0.3", NULL }));
         grow->state = JOB_ROLLED_BACK;
@@ -260,7 +291,7 @@ int main(void) {
                 cmocka_unit_test(test_next_verb),   cmocka_unit_test(test_cancel),
                 cmocka_unit_test(test_ending),      cmocka_unit_test(test_displaced),
                 cmocka_unit_test(test_recover_all), cmocka_unit_test(test_rollback),
-                cmocka_unit_test(test_stop),
+                cmocka_unit_test(test_stop),        cmocka_unit_test(test_stop_and_cancel_with_installer),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

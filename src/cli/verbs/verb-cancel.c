@@ -7,6 +7,7 @@
 #include "cli/cli.h"
 #include "cli/follow.h"
 #include "cli/table.h"
+#include "kinds/kinds.h"
 
 /* `types` is of what the method takes after the job. */
 static int call_with_job(const char *method, const char *job, const char *types, ...) {
@@ -55,42 +56,69 @@ static int find_job(const char *id, JobList *jobs, const JobEntry **ret) {
         return EXIT_DONE;
 }
 
-static int print_canceled(const char *id, const JobEntry *job) {
+/* Returns what the recorded cancel request does to a job that is still running. */
+static const char *describe_cancellation(const JobRecord *job) {
+        const JobKind *kind = job_kind_from_string(job->order.kind);
+
+        if (!kind || !kind->runs_installer)
+                return "It will be rolled back, or completed if it has passed its point of no return.";
+        if (!job->spare_installer)
+                return "A running installer is terminated, and no further run starts, so Deephaven may stay down. "
+                       "Changes made by the Deephaven installer are not undone.";
+        if (!kind->adds)
+                return "The installer will not be started. If it has already run, the job still waits for Deephaven, "
+                       "unless you cancel it again.";
+        return "It will be rolled back, unless all nodes have already joined. In that case, the last installer run "
+               "starts only if Deephaven is waiting for it. Changes made by the Deephaven installer are not undone. "
+               "Canceling the job a second time may leave Deephaven down.";
+}
+
+static int print_canceled(const char *id) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(job_view_done) JobView job = {};
+        int k;
+
         if (args.json != JSON_OFF)
                 return print_json_string("job", id);
         if (args.quiet)
                 return EXIT_DONE;
-        if (job && state_exit_code(job->state) >= 0) {
-                printf("Job %s is %s: ", id, job->state);
-                print_clean(stdout, job->text);
-                putchar('\n');
-        } else
-                printf("Job %s is being canceled. It will be rolled back, or completed if it has passed its point of "
-                       "no return. Changes made by the Deephaven installer are not undone. To follow it: dhetcd watch "
-                       "%s\n",
-                       id, id);
+
+        k = client_open(&bus);
+        if (k != EXIT_DONE)
+                return k;
+
+        k = client_get_job(bus, id, &job, NULL);
+        if (k != EXIT_DONE)
+                return k;
+
+        if (state_exit_code(job.record.state) < 0) {
+                printf("Job %s is being canceled. %s To follow it: dhetcd watch %s\n", id,
+                       describe_cancellation(&job.record), id);
+                return EXIT_DONE;
+        }
+
+        printf("Job %s is %s: ", id, job.record.state);
+        print_clean(stdout, job.record.text);
+        putchar('\n');
         return EXIT_DONE;
 }
 
 int verb_cancel(int argc, char **argv) {
-        _cleanup_(job_list_done) JobList before = {}, after = {};
+        _cleanup_(job_list_done) JobList jobs = {};
         const JobEntry *job;
         int k;
 
-        k = find_job(argv[1], &before, &job);
+        k = find_job(argv[1], &jobs, &job);
         if (k != EXIT_DONE)
                 return k;
         if (job && (streq(job->state, "canceled") || streq(job->state, "rolled-back")))
-                return print_canceled(argv[1], job);
+                return print_canceled(argv[1]);
 
         k = call_with_job("CancelJob", argv[1], "");
         if (k != EXIT_DONE)
                 return k;
 
-        k = find_job(argv[1], &after, &job);
-        if (k != EXIT_DONE)
-                return k;
-        return print_canceled(argv[1], job);
+        return print_canceled(argv[1]);
 }
 
 /* With --no-block: the job continues in the background. */
@@ -107,7 +135,7 @@ int verb_rollback(int argc, char **argv) {
         int k = find_job(argv[1], &jobs, &job);
 
         if (k == EXIT_DONE && job && streq(job->state, "rolled-back"))
-                return print_canceled(argv[1], job);
+                return print_canceled(argv[1]);
         if (k == EXIT_DONE && job) {
                 nodes = strv_join(job->nodes, ", ");
                 what = format("%s will be removed from the etcd cluster, and the etcd configuration that job %s "

@@ -221,7 +221,7 @@ static int on_dispatch(sd_event_source *source, void *userdata) {
         return 0;
 }
 
-void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer) {
+static void request_cancellation(Dispatcher *d, Job *j, bool spare_installer) {
         _cleanup_free_ char *text = NULL;
         JobStore *s = d->store;
 
@@ -240,24 +240,36 @@ void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer) {
 
 static StopFacts read_stop_facts(const JobStore *s, const Job *j) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        _cleanup_(job_view_done) JobView view = {};
-        StopFacts facts = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        JobNotes notes;
 
-        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(&view, j->kind, records) < 0)
-                return facts;
+        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_read_notes(records, &pool, &notes) < 0)
+                return (StopFacts){};
 
-        facts.log_readable = true;
-        facts.promoted = txn_was_committed(records);
-        FOREACH_ITEM (step, &view, steps) {
-                if (!streq(step->state, "running"))
-                        continue;
-                if (streq(step->step, "install"))
-                        facts.installer_running =
-                                job_has_started_installer(records) && !txn_noted(records, "first-run-exited");
-                if (streq(step->step, "install-again"))
-                        facts.installer_running = true;
-        }
-        return facts;
+        return (StopFacts){
+                .log_readable = true,
+                .installer_started = job_has_started_installer(records),
+                .installer_running = notes.installer_running,
+                .promoted = txn_was_committed(records),
+        };
+}
+
+void dispatcher_cancel(Dispatcher *d, Job *j) {
+        const StopFacts facts = read_stop_facts(d->store, j);
+        bool spare_installer = job_cancel_spares_installer(j, &facts);
+
+        j->cancel_was_called = true;
+        request_cancellation(d, j, spare_installer);
+
+        /* The worker may have started the installer just before the request was recorded. */
+        if (spare_installer && read_stop_facts(d->store, j).installer_running)
+                request_cancellation(d, j, /* spare_installer= */ false);
+}
+
+bool dispatcher_job_outlives_stop(const Dispatcher *d, const Job *j) {
+        const StopFacts facts = read_stop_facts(d->store, j);
+
+        return job_stop_effect(j, &facts) == STOP_LEAVES_JOB;
 }
 
 bool dispatcher_stop(Dispatcher *d, Job *j) {
@@ -267,13 +279,13 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
         if (effect == STOP_LEAVES_JOB) {
                 log_event(EVENT_JOB_CONTINUES, LOG_WARNING, JOB_CONTEXT(j),
                           "The unit was stopped, but job %s continues, because Deephaven could stay down if the "
-                          "installer does not finish. To cancel the job anyway: dhetcd cancel %s",
+                          "installer does not finish. To terminate a running installer anyway: dhetcd cancel %s",
                           j->id, j->id);
                 return true;
         }
 
         if (effect != STOP_WAITS)
-                dispatcher_cancel(d, j, effect == STOP_CANCELS_SPARING_INSTALLER);
+                request_cancellation(d, j, effect == STOP_CANCELS_SPARING_INSTALLER);
         return false;
 }
 

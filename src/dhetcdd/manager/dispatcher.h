@@ -10,8 +10,11 @@ typedef struct Dispatcher Dispatcher;
 int dispatcher_new(JobStore *store, Dispatcher **ret) _must_check_;
 Dispatcher *dispatcher_free(Dispatcher *d);
 
-/* Cancels an open job. JobRecord describes `spare_installer`. */
-void dispatcher_cancel(Dispatcher *d, Job *j, bool spare_installer);
+/* Cancels an open job, as "dhetcd cancel" requests. */
+void dispatcher_cancel(Dispatcher *d, Job *j);
+
+/* Returns whether dispatcher_stop() would let the job continue. */
+bool dispatcher_job_outlives_stop(const Dispatcher *d, const Job *j);
 
 /* Handles the stop of a unit that has requested an open job. Returns true if the job continues without the unit. */
 bool dispatcher_stop(Dispatcher *d, Job *j);

@@ -60,10 +60,12 @@ static int refuse_while_canceling(const JobStore *s, const JobRequest *q, Error 
 
 /* A unit that is restarted while its job continues follows that job again. A second job would run the installer as
  * soon as the first one has failed or is canceled. */
-static Job *find_job_to_follow(const JobStore *s, const JobRequest *q) {
-        Job *j = job_queue_running(&s->queue);
+static Job *find_job_to_follow(const Manager *m, const JobRequest *q) {
+        Job *j = job_queue_running(&m->store.queue);
 
-        if (!q->gather || q->nodes[1] || !j || j->revert || !json_object_get(j->options, "installer-dir"))
+        if (!q->gather || q->nodes[1] || !j || j->revert || !j->kind->runs_installer)
+                return NULL;
+        if (j->cancel && !dispatcher_job_outlives_stop(m->dispatcher, j))
                 return NULL;
         if (!j->audit.requested_by || !strv_contains(j->units, j->audit.requested_by->unit ?: ""))
                 return NULL;
@@ -84,13 +86,13 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         if (r < 0)
                 return r;
 
+        *ret = find_job_to_follow(m, q);
+        if (*ret)
+                return 0;
+
         r = refuse_while_canceling(&m->store, q, reterr);
         if (r < 0)
                 return r;
-
-        *ret = find_job_to_follow(&m->store, q);
-        if (*ret)
-                return 0;
 
         r = gather_join(&m->gather, q, &caller, ret, reterr);
         if (r != 0)
@@ -204,7 +206,7 @@ int manager_method_cancel_job(sd_bus_message *message, void *userdata, sd_bus_er
                                          job_state_to_string(j->state));
         if (j->revert)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is already being rolled back", j->id);
-        dispatcher_cancel(m->dispatcher, j, /* spare_installer= */ false);
+        dispatcher_cancel(m->dispatcher, j);
         return sd_bus_reply_method_return(message, NULL);
 }
 

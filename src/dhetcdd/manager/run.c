@@ -262,7 +262,7 @@ void job_run_cancel(JobRun *t) {
                 return;
 
         /* Stopping the worker's unit would also stop the installer's unit, which is bound to it. With only a signal,
-         * the worker decides, and an installer that has just started is not terminated. */
+         * the worker can still start the last run, and an installer that has just started is not terminated. */
         if (t->job->spare_installer) {
                 (void) sd_bus_call_method_async(t->store->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                                 "KillUnit", NULL, NULL, "ssi", t->unit, "main", SIGINT);

@@ -10,7 +10,7 @@ const JobKind kind_grow = {
         .nodes_max = JOB_NODES_MAX,
         .adds = true,
         .previews = true,
-        .cancels_late = true,
+        .runs_installer = true,
         .local = true,
         .options = JOB_OPTIONS(INSTALLER_OPTIONS(/* is_required= */ true), ADDITION_OPTIONS, UNATTENDED_OPTIONS,
                                { "announced-version", 's' }),

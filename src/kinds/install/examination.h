@@ -33,8 +33,3 @@ int install_note_processes(Work *w, Error **reterr) _must_check_;
 
 /* For Program.on_overdue: notes what is down, and has the job's notification sent at once. */
 void install_report_overdue(Work *w);
-
-/* ---- members.c ---- */
-
-/* As program_run(). Starts each member that ran before and is stopped afterwards, if that is safe; notes the others. */
-int program_run_keeping_members(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) _must_check_;

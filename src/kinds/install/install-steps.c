@@ -19,6 +19,8 @@
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
+#include "may-run.h"
+#include "members.h"
 #include "outcome.h"
 #include "state.h"
 
@@ -129,20 +131,23 @@ static bool is_left_to_next_step(Work *w, int error) {
         return error == -ECANCELED && !work_is_interrupted(w);
 }
 
-static void end_overdue(Work *w) {
+/* Tells dhetcdd and the doctor that master_install.sh is no longer running. */
+static void note_script_ended(Work *w) {
+        if (NOTES(w, job_notes).installer_running)
+                (void) (NOTE(w, job_notes, installer_running, false, NULL) < 0);
         if (NOTES(w, job_notes).installer_overdue)
                 (void) (NOTE(w, job_notes, installer_overdue, false, NULL) < 0);
 }
 
 /* Returns 1 if the installation is complete. */
-static int run_and_judge_script(Work *w, const Program *script, bool expects, ProgramEnd *end, Error **reterr) {
+static int run_and_judge_script(Work *w, const Program *script, MembersBefore *members, bool expects, ProgramEnd *end,
+                                Error **reterr) {
         _cleanup_free_ Error *failure = NULL;
         int r;
 
-        r = program_run_keeping_members(w, script, end, &failure);
-        end_overdue(w);
-        if (expects)
-                (void) (NOTE(w, install_notes, first_run_exited, true, NULL) < 0);
+        r = program_run(w, script, end, &failure);
+        note_script_ended(w);
+        members_put_back(w, members, end);
         if (r < 0 && end->status <= 0)
                 return fail_with(reterr, r, failure);
 
@@ -186,12 +191,60 @@ static int note_complete(Work *w, Error **reterr) {
         return NOTE(w, install_notes, complete, true, reterr);
 }
 
+static bool last_run_is_awaited(const Work *w) {
+        const EngineNotes notes = NOTES(w, engine_notes);
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+
+        return deephaven_awaits_last_run(notes.installer_began_usec > 0, installation_is_unfinished(&earlier),
+                                         notes.deephaven_before, notes.n_deephaven_before);
+}
+
+/* Returns why master_install.sh must not start now, or NULL. A worker that recovers the job never starts it, since that
+ * worker may run on another host, or as a part of stopping the first worker. */
+static const char *find_run_obstacle(Work *w) {
+        RunFacts facts = { .awaited = w->step == &step_install_again && last_run_is_awaited(w) };
+
+        facts.interrupted = w->stop_fd < 0 || work_is_interrupted(w);
+        facts.canceled_outright = work_is_stopped(w);
+        facts.canceled = facts.canceled_outright || work_is_canceled(w);
+        facts.window_ended = w->request->deadline > 0 && now_real() >= w->request->deadline;
+        return installer_run_obstacle(&facts);
+}
+
+/* Returns STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
 static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) {
         const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL }, deadline,
                                  .on_overdue = install_report_overdue };
         _cleanup_free_ char *upgrade = installer_upgrade(i), *before = realpath(DH_LATEST, NULL), *after = NULL;
+        _cleanup_(members_before_done) MembersBefore members = {};
         _cleanup_(program_end_done) ProgramEnd end = {};
+        const char *obstacle;
         int r;
+
+        r = members_inspect(w, &members);
+        if (r < 0)
+                return r;
+
+        /* This is the last moment at which the job can end without stopping Deephaven. The note comes first, so that a
+         * cancel request is either seen here, or finds the installer running. */
+        r = NOTE(w, job_notes, installer_running, true, reterr);
+        if (r < 0)
+                return r;
+
+        obstacle = find_run_obstacle(w);
+        if (obstacle) {
+                note_script_ended(w);
+                (void) skip_step(reterr, obstacle);
+                return STEP_RESULT_SKIPPED;
+        }
+
+        if (expects)
+                work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
+                                 " while the new nodes are not yet members");
+        if (w->step == &step_install_again && work_is_canceled(w))
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                           "The last installer run starts although the job was canceled, because Deephaven is waiting "
+                           "for that run");
 
         r = note_run(w, upgrade, /* only_prepared= */ false, reterr);
         if (r < 0)
@@ -202,7 +255,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         if (r < 0)
                 return r;
 
-        r = run_and_judge_script(w, &script, expects, &end, reterr);
+        r = run_and_judge_script(w, &script, &members, expects, &end, reterr);
         if (r > 0)
                 return note_complete(w, reterr);
 
@@ -302,27 +355,26 @@ static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **re
         return note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
 }
 
-/* Returns whether the job was canceled without terminating a program. `result` is that of the work so far. */
-static bool is_canceled_cleanly(Work *w, int result) {
-        return work_is_canceled(w) && (result >= 0 || (result == -ECANCELED && !work_is_stopped(w)));
+/* Returns whether this error comes from a cancellation that has terminated no program. */
+static bool is_canceled_cleanly(Work *w, int error) {
+        return error == -ECANCELED && work_is_canceled(w) && !work_is_stopped(w);
 }
 
+/* Returns as run_script() does. */
 static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
+        _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = prepare_and_note(w, deadline, &i, reterr);
-
-        /* This is the last moment at which an addition can be canceled without stopping Deephaven. */
-        if (w->step == &step_install && w->request->kind->adds && is_canceled_cleanly(w, r))
+        r = prepare_and_note(w, deadline, &i, &why);
+        if (is_canceled_cleanly(w, r)) {
+                (void) skip_step(reterr, "the job was canceled");
                 return STEP_RESULT_SKIPPED;
+        }
         if (r < 0)
-                return r;
+                return fail_with(reterr, r, why);
 
-        if (expects)
-                work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
-                                 " while the new nodes are not yet members");
         return run_script(w, &i, deadline, expects, reterr);
 }
 
@@ -337,7 +389,7 @@ static int abandon(void *world, Error **reterr) {
                 return r;
 
         (void) (installer_run_renew(w->job, NULL) < 0);
-        end_overdue(w);
+        note_script_ended(w);
         return 0;
 }
 
@@ -374,7 +426,7 @@ static int prepare_apply(void *world, Error **reterr) {
 
         forget_examination(w);
         r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
-        if (r < 0 && is_canceled_cleanly(w, r))
+        if (is_canceled_cleanly(w, r))
                 return STEP_RESULT_SKIPPED;
         return r;
 }
@@ -451,7 +503,10 @@ static int install_apply(void *world, Error **reterr) {
         forget_examination(w);
         w->after_installer = true;
 
+        /* After a cancellation or the end of the window, the next step of an addition rolls the job back. */
         r = run_all(w, expects_setup_check(w) || w->request->kind->adds, reterr);
+        if (r == STEP_RESULT_SKIPPED && (!w->request->kind->adds || work_is_interrupted(w)))
+                return fail_prefix(reterr, -ECANCELED, "the installer was not started");
         if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
         if (w->steps.n == 1) /* this step is the whole job */
@@ -498,41 +553,25 @@ Error *install_again_missing(Work *w) {
         return why;
 }
 
-/* Returns whether only the installer's last run brings Deephaven back, after this job's first run or an earlier one. */
-static bool deephaven_awaits_last_run(const Work *w) {
-        const EngineNotes notes = NOTES(w, engine_notes);
-        _cleanup_(installer_run_done) InstallerRun earlier = {};
-
-        if (!first_run_is_left_out(w))
-                return true;
-
-        FOREACH_ITEM (host, &notes, deephaven_before)
-                if (processes_are_alive(host) || (host->error && !host->monit_down))
-                        return false;
-        return installation_is_unfinished(&earlier);
-}
-
-/* Only the job's first worker starts the installer, and not while it is being stopped. A worker that recovers the job
- * does not, since it may run on another host, or as a part of stopping the first worker. */
 static int install_again_check(void *world, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
+        const char *obstacle;
         Work *w = world;
+        int r;
 
         if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "it has finished");
-        if (w->stop_fd < 0 || work_is_stopped(w))
-                return left(w, -ECANCELED, PLAIN("the job was interrupted"), reterr);
 
-        if (!deephaven_awaits_last_run(w)) {
-                int r = install_examine_again(w, &why);
+        /* run_script() asks again, because the checks below take time. */
+        obstacle = find_run_obstacle(w);
+        if (obstacle)
+                return left(w, -ECANCELED, PLAIN(obstacle), reterr);
+        if (last_run_is_awaited(w))
+                return 1;
 
-                if (r < 0)
-                        return left(w, r, CAUSE(why, r), reterr);
-        }
-
-        /* After a first run only the last one brings Deephaven back. Without it, Deephaven is running. */
-        if (first_run_is_left_out(w) && w->request->deadline > 0 && now_real() >= w->request->deadline)
-                return left(w, -ETIME, PLAIN("the maintenance window has ended"), reterr);
+        r = install_examine_again(w, &why);
+        if (r < 0)
+                return left(w, r, CAUSE(why, r), reterr);
         return 1;
 }
 
@@ -542,6 +581,8 @@ static int install_again_apply(void *world, Error **reterr) {
         int r;
 
         r = run_all(w, /* expects= */ false, &why);
+        if (r == STEP_RESULT_SKIPPED)
+                return left(w, -ECANCELED, CAUSE(why, -ECANCELED), reterr);
         if (r < 0)
                 return fail(reterr, r, "the nodes are members, but the last installer run failed: %s", CAUSE(why, r),
                             advise("Fix the cause, then run the installer again, which may stop Deephaven",

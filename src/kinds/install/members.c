@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The installer may stop a member, as where monit supervises etcd. The job starts such a member once. */
+#include "members.h"
 
 #include "engine/gather.h"
 #include "engine/notes.h"
-#include "engine/processes/ask.h"
-#include "examination.h"
 #include "inspect/hazards.h"
 
 #define START "systemctl start " DH_ETCD_UNIT
@@ -65,52 +63,55 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
         return (Obstacle){};
 }
 
-static void put_back_members(Work *w, ProcessHosts *hosts, HostFacts *before, const View *v, const ProgramEnd *end) {
+void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end) {
+        ProcessHosts *hosts = &before->hosts;
         EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&hosts->pool, hosts->n, sizeof(ProcessNote)) };
 
         for (size_t i = 0; i < hosts->n; i++) {
-                const Obstacle obstacle = put_back_member(w, hosts->items + i, before + i,
-                                                          view_member_by_id(v, before[i].identity.member_id), end);
+                const HostFacts *facts = before->facts + i;
+                const Obstacle obstacle = put_back_member(
+                        w, hosts->items + i, facts, view_member_by_id(&before->view, facts->identity.member_id), end);
 
                 if (obstacle.why && trouble.members)
                         trouble.members[trouble.n_members++] =
                                 (ProcessNote){ hosts->items[i].address, "etcd", obstacle.why, obstacle.command };
-                host_facts_done(before + i);
         }
         if (trouble.n_members > 0)
                 (void) (NOTE(w, job_notes, etcd_trouble, &trouble, NULL) < 0);
 }
 
-int program_run_keeping_members(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
+void members_before_done(MembersBefore *before) {
+        for (size_t i = 0; before->facts && i < before->hosts.n; i++)
+                host_facts_done(before->facts + i);
+        view_done(&before->view);
+        host_facts_done(&before->own);
+        process_hosts_done(&before->hosts);
+}
+
+int members_inspect(Work *w, MembersBefore *ret) {
         const EngineNotes notes = NOTES(w, engine_notes);
-        _cleanup_(process_hosts_done) ProcessHosts hosts = {};
-        _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_(view_done) View v = {};
-        HostFacts *before;
+        ProcessHosts *hosts = &ret->hosts;
         int cancel_fd = w->cancel_fd, r;
 
-        r = process_hosts_open_noted(w, &hosts);
+        r = process_hosts_open_noted(w, hosts);
         if (r < 0)
                 return r;
 
-        before = pool_calloc(&hosts.pool, hosts.n, sizeof(HostFacts));
-        if (!before)
+        ret->facts = pool_calloc(&hosts->pool, hosts->n, sizeof(HostFacts));
+        if (!ret->facts)
                 return -ENOMEM;
 
-        for (size_t i = 0; i < hosts.n; i++) {
-                host_client_set_cancel(hosts.items[i].client, -1); /* the window may end during the run */
+        for (size_t i = 0; i < hosts->n; i++) {
+                host_client_set_cancel(hosts->items[i].client, -1); /* the window may end during the run */
                 if (!notes.deephaven_before[i].by_login && !notes.deephaven_before[i].silent)
-                        (void) (host_describe(hosts.items[i].client, CALL_TIMEOUT, before + i, NULL) < 0);
+                        (void) (host_describe(hosts->items[i].client, CALL_TIMEOUT, ret->facts + i, NULL) < 0);
         }
 
-        /* The installer's host may have no root client, and the installer may change that. A stop that is too late to
-         * prevent the run must not cancel this query, because no member could be started again without its answer. */
+        /* The installer's host may have no root client, and the installer may change that. A stop that does not prevent
+         * the run must not cancel this query, because no member could be started again without its answer. */
         w->cancel_fd = -1;
-        (void) (view_open(w, &own, NULL) >= 0 && view_gather_cluster(w, &own, &v, NULL) >= 0);
+        (void) (view_open(w, &ret->own, NULL) >= 0 && view_gather_cluster(w, &ret->own, &ret->view, NULL) >= 0);
         w->etcd = etcd_client_free(w->etcd);
         w->cancel_fd = cancel_fd;
-
-        r = program_run(w, p, ret, reterr);
-        put_back_members(w, &hosts, before, &v, ret);
-        return r;
+        return 0;
 }

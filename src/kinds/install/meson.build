@@ -5,6 +5,7 @@ kind_sources += files(
   'folder.c',
   'install-steps.c',
   'installer-ssh.c',
+  'may-run.c',
   'members.c',
   'outcome.c',
   'plan.c',

@@ -11,7 +11,6 @@ DEFINE_RECORD(InstallOptions, install_options,
 
 DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
-        FIELD(first_run_exited, .key = "first-run-exited"),
         FIELD(cnf_original, .key = "cnf-original"),
         FIELD(cnf_edited, .key = "cnf-edited"),
         FIELD(undone_step, .key = "undone-step"),

@@ -13,7 +13,6 @@ DECLARE_RECORD_PART(InstallOptions, install_options);
 
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
-        bool first_run_exited;                 /* dhetcdd reads this note when a unit is stopped */
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *undone_step;               /* the job's view shows it as undone */

@@ -14,6 +14,7 @@ const JobKind kind_install = {
         .name = "install",
         .action = "org.dhetcd1.install",
         .ignores_stuck = true,
+        .runs_installer = true,
         .local = true,
         .options = options,
         .doing = "running the Deephaven installer on node",

@@ -211,7 +211,7 @@ class Grow:
     def check(self, bench: Bench, job: str, writer: Writer, point: str, fault: str) -> str:
         lab, before, is_revert = bench.lab, bench.before, points.is_revert(point)
         state = oracle.check_end(lab, job, is_revert, may_be_retold=fault in ("kill-daemon", "power-job"),
-                                 may_fail=fault != "stop")
+                                 may_fail=fault != "stop" or lab.installer_runs() == 0)
         has_committed = any(record["type"] == "commit" for record in oracle.log(lab, job))
         has_grown = has_committed and not is_revert
         need(has_grown or state != "succeeded", "it has succeeded without a commit")
@@ -220,7 +220,7 @@ class Grow:
         night.check(lab, account, self.before, away=self.away(lab, fault))
         if not is_revert:
             night.check_mail(lab, account, lab.first_mail())
-            self.check_no_false_alarm(lab, account, state, fault)
+            self.check_no_false_alarm(lab, account, state, point, fault)
         self.check_calls(lab, account, state, has_committed)
         self.check_doctor(lab, state)
 
@@ -248,11 +248,13 @@ class Grow:
             return [host.name for host in lab.hosts]
         return {"power-member": [lab.roles.other], "power-job": [lab.roles.job]}.get(fault, [])
 
-    def check_no_false_alarm(self, lab: Growing, account: night.Account, state: str, fault: str) -> None:
+    def check_no_false_alarm(self, lab: Growing, account: night.Account, state: str, point: str, fault: str) -> None:
         if fault.startswith(faults.AWAY_FAULTS) or fault == "kill-daemon":
             return
         if fault in CANCEL_COMMANDS and state == "rolled-back" and self.installer == "stops":
             need(not account.missing, f"the canceled job has not started {night.listed(account.missing)}")
+        if fault in CANCEL_COMMANDS and points.phase_of(point) == "forward":
+            need(not account.missing, f"the {fault} after the promotion has left {night.listed(account.missing)} down")
         if state == "succeeded":
             night.check_good(account)
         if self.installer == "keeps" or lab.installer_runs() == 0:

@@ -31,7 +31,7 @@ class InstallerCase(LabCase):
 
     def wait_program(self, job):
         """The installer runs; nothing but its lines is shown of that before."""
-        self.wait("the installer runs", lambda: "activating" in self.units(f"dhetcd-installer-{job}-*"))
+        self.wait("the installer runs", lambda: "activating" in self.units(f"dhetcd-installer-{job}-master-install*"))
 
     def without_deephaven(self, host):
         """Returns the function that gives it back."""

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Decides whether master_install.sh may start. These functions read no file and no clock. */
+
+#include "protocol/deephaven-facts.h"
+
+typedef struct RunFacts {
+        bool interrupted; /* the host is shutting down, the worker's unit was stopped directly, or this is a recovery */
+        bool canceled;
+        bool canceled_outright; /* the request does not spare the installer */
+        bool window_ended;
+        bool awaited; /* this is the last run, and deephaven_awaits_last_run() is true */
+} RunFacts;
+
+/* Returns why the installer must not start, as a clause that follows "because", or NULL if it may start. */
+const char *installer_run_obstacle(const RunFacts *facts);
+
+/* Returns whether only the last installer run can bring Deephaven back. That is assumed after this job's own first run.
+ * After an unfinished run of an earlier job, Deephaven must have been down on all hosts when this job started. `before`
+ * has their state at that time. A host whose state is unknown may be running Deephaven. */
+bool deephaven_awaits_last_run(bool first_run_started, bool installation_unfinished, const DeephavenFacts *before,
+                               size_t n_before);

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The installer may stop an etcd member, for example if monit supervises etcd. The job starts such a member once. */
+
+#include "engine/processes/ask.h"
+#include "inspect/view.h"
+#include "run-installer.h"
+
+typedef struct MembersBefore {
+        ProcessHosts hosts;
+        HostFacts *facts; /* one for each of `hosts`; empty if the host did not answer */
+        HostFacts own;
+        View view;
+} MembersBefore;
+
+void members_before_done(MembersBefore *before);
+
+/* Records the state of the members before an installer run. Call members_before_done() even after a failure. */
+int members_inspect(Work *w, MembersBefore *ret) _must_check_;
+
+/* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes. */
+void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);
