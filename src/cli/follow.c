@@ -41,17 +41,15 @@ typedef struct Follow {
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
         bool silence_reported, stop_error_reported;
-        bool stopping;  /* systemd is stopping the unit of this process */
-        bool any_line;  /* the journal can be read */
-        bool end_shown; /* the newest line of the journal was the job's end */
-        sigset_t mask;  /* the signal mask before the job was followed */
+        bool terminated; /* this process has received SIGTERM, and is waiting for the job to end */
+        bool stopping;   /* systemd is stopping the unit of this process */
+        bool any_line;   /* the journal can be read */
+        bool end_shown;  /* the newest line of the journal was the job's end */
+        sigset_t mask;   /* the signal mask before the job was followed */
         unsigned interrupts;
         unsigned installer_step; /* the number of the last step with output of the installer, or 0 */
         int signal;              /* the signal that ended the following early, or 0 */
 } Follow;
-
-/* systemd refuses to start the daemon with this error during a shutdown. */
-#define ERROR_SHUTTING_DOWN "org.freedesktop.systemd1.ShuttingDown"
 
 static void disconnect_bus(Follow *f) {
         sd_bus_close(f->bus);
@@ -249,6 +247,10 @@ static int on_job_changed(sd_bus_message *signal, void *userdata, sd_bus_error *
         return 0;
 }
 
+static bool job_host_goes_down(void) {
+        return !args.host && host_goes_down();
+}
+
 /* The daemon cannot answer during a shutdown, and this process must not delay the shutdown. */
 static int leave_to_next_boot(Follow *f) {
         fprintf(stderr, "dhetcd: This host is shutting down; job %s continues after the next boot.\n", f->job);
@@ -281,7 +283,7 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
                 (void) client_error(error);
                 return sd_event_exit(f->event, -ENOENT);
         }
-        if (error && sd_bus_error_has_name(error, ERROR_SHUTTING_DOWN) && !args.host)
+        if (error && job_host_goes_down()) /* The name of the error depends on the bus daemon. */
                 return leave_to_next_boot(f);
         report_silence(f, error);
         if (!error && sd_bus_message_read_basic(reply, 's', &text) > 0)
@@ -368,8 +370,12 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
                 journal_follow_read(f->journal);
         if (f->end && (f->end_shown || now_boot() >= f->leave_at))
                 return sd_event_exit(f->event, 0);
-        if (!f->end && now_boot() >= f->ask_at)
+        if (!f->end && now_boot() >= f->ask_at) {
+                /* A shutdown sends no further signal to a unit that is already stopping. */
+                if (f->terminated && job_host_goes_down())
+                        return leave_to_next_boot(f);
                 poll_job(f);
+        }
         remind_of_job(f);
         if (f->live && !f->end_shown)
                 draw(f);
@@ -408,7 +414,8 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
         Follow *f = userdata;
         bool asks_first = si->ssi_signo == SIGINT && isatty(STDIN_FILENO);
 
-        if (si->ssi_signo == SIGTERM && !args.host && host_goes_down())
+        f->terminated = f->terminated || si->ssi_signo == SIGTERM;
+        if (f->terminated && job_host_goes_down())
                 return leave_to_next_boot(f);
         if (args.unit && f->mode == FOLLOW_OWN) {
                 args.canceled = f->stopping = true;
