@@ -597,7 +597,10 @@ pipe, each item is a single line.
 
 # SIGNALS
 
-If the command has started the job, as *add* and *grow* do, a signal cancels the job:
+If the command has started the job, as *add* and *grow* do, a signal cancels the job like a first
+*dhetcd cancel*. *That terminates a running installer, so Deephaven may stay down.* Further signals do not
+count as a second cancel, and closing the terminal does not affect the job. In a script that may be
+terminated, start the job with *--no-block*, and follow it with *watch*.
 
 SIGINT (Ctrl-C)
 	On a terminal, the first Ctrl-C only prints a hint. The second cancels the job and waits for it to

@@ -13,6 +13,7 @@
 #include "cli.h"
 #include "job-text.h"
 #include "journal-follow.h"
+#include "kinds/kinds.h"
 #include "live.h"
 #include "systemd/host-state.h"
 #include "systemd/signal-sender.h"
@@ -41,6 +42,8 @@ typedef struct Follow {
         char *account;       /* the job's account, kept until the journal's last line arrives */
         uint64_t printed_at; /* when the last line was printed, as now_boot() */
         bool silence_reported, stop_error_reported;
+        bool runs_installer; /* the job's record has shown that */
+        bool cancel_sent;
         bool terminated; /* this process has received SIGTERM, and is waiting for the job to end */
         bool stopping;   /* systemd is stopping the unit of this process */
         bool any_line;   /* the journal can be read */
@@ -288,8 +291,11 @@ static int on_job(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         report_silence(f, error);
         if (!error && sd_bus_message_read_basic(reply, 's', &text) > 0)
                 v = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
-        if (job_record_read(v, &job, NULL) >= 0 && job.state && job.text)
-                on_state(f, job.state, job.text);
+        if (job_record_read(v, &job, NULL) < 0 || !job.state || !job.text)
+                return 0;
+
+        f->runs_installer = job_runs_installer(job.order.kind);
+        on_state(f, job.state, job.text);
         return 0;
 }
 
@@ -387,15 +393,28 @@ static int on_tick(sd_event_source *source, uint64_t usec, void *userdata) {
 
 static int on_canceled(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         const sd_bus_error *error = sd_bus_message_get_error(reply);
+        Follow *f = userdata;
 
-        if (error)
-                (void) client_error(error);
+        if (!error)
+                return 0;
+
+        f->cancel_sent = false;
+        (void) client_error(error);
         return 0;
 }
 
+static const char *cancel_warning(bool runs_installer) {
+        return runs_installer ? ". Canceling terminates a running installer, and Deephaven may then stay down" : "";
+}
+
+/* Sends at most one request. Programs such as timeout(1) repeat their signal, and a second request may leave Deephaven
+ * down. */
 static void cancel(Follow *f) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = -ENOTCONN;
+
+        if (f->cancel_sent)
+                return;
 
         args.canceled = true;
         if (f->bus && client_new_call(f->bus, "CancelJob", &call) == EXIT_DONE) {
@@ -403,6 +422,7 @@ static void cancel(Follow *f) {
                 if (r >= 0)
                         r = sd_bus_call_async(f->bus, &f->cancel_slot, call, on_canceled, f, 0);
         }
+        f->cancel_sent = r >= 0;
         if (r < 0)
                 say_error("Job %s could not be canceled (%s)", f->job, strerror(-r),
                           advise("Run", "dhetcd cancel %s", f->job));
@@ -432,7 +452,8 @@ static int on_signal(sd_event_source *source, const struct signalfd_siginfo *si,
                 return sd_event_exit(f->event, 0);
         }
         if (asks_first && f->interrupts == 1)
-                say_note("\nJob %s continues even if this terminal is closed", f->job,
+                say_note("\nJob %s continues even if this terminal is closed%s", f->job,
+                         cancel_warning(f->runs_installer),
                          advise("Press ^C again to cancel it, or run", "dhetcd cancel %s", f->job));
         else
                 cancel(f);
@@ -542,7 +563,8 @@ int follow_job(const char *job, uint64_t since, FollowMode mode) {
         return print_end(&f);
 }
 
-int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
+/* Sends a call that returns a job, and follows the job. With --no-block, only prints its ID. */
+static int follow_call(sd_bus *bus, sd_bus_message *call, const char *kind, uint64_t since) {
         _cleanup_free_ char *job = NULL;
         int k = client_call_string(bus, call, &job);
 
@@ -555,8 +577,9 @@ int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since) {
                 return EXIT_DONE;
         }
         if (!args.quiet && args.json == JSON_OFF && !args.unit)
-                say_note("Job %s continues if this command is interrupted", job,
-                         advise("To follow it again", "dhetcd watch %s", job));
+                say_note("Job %s continues if the terminal is closed, but SIGTERM or %s cancels it%s", job,
+                         isatty(STDIN_FILENO) ? "a second ^C" : "SIGINT", cancel_warning(job_runs_installer(kind)),
+                         advise("To follow it from another terminal", "dhetcd watch %s", job));
         return follow_job(job, since, FOLLOW_OWN);
 }
 
@@ -577,5 +600,5 @@ int start_job(sd_bus *bus, const char *kind, char **nodes) {
 
         if (args.unit) /* A stop must not terminate this process between the request and follow_job(). */
                 follow_block_signals(NULL);
-        return follow_call(bus, call, since);
+        return follow_call(bus, call, kind, since);
 }

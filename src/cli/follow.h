@@ -21,7 +21,5 @@ int follow_job(const char *job, uint64_t since, FollowMode mode);
  * cancel. */
 void follow_block_signals(sigset_t *ret_before);
 
-/* Sends a call that returns a job, and follows the job; with --no-block, only names it. */
-int follow_call(sd_bus *bus, sd_bus_message *call, uint64_t since);
-/* The same with StartJob, from `args`. */
+/* Requests a job with the options in `args`, and follows it. With --no-block, only prints its ID. */
 int start_job(sd_bus *bus, const char *kind, char **nodes);

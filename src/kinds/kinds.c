@@ -19,6 +19,12 @@ const JobKind *job_kind_from_string(const char *name) {
         return NULL;
 }
 
+bool job_runs_installer(const char *kind) {
+        const JobKind *found = job_kind_from_string(kind);
+
+        return found && found->runs_installer;
+}
+
 bool job_outcome_precedes_installer(const char *kind, const char *outcome) {
         return streq(kind, kind_grow.name) && streq(outcome, "succeeded");
 }

@@ -14,6 +14,9 @@ extern const JobKind *const job_kinds[JOB_KINDS_COUNT + 1]; /* ends with NULL */
 /* Returns NULL for an unknown name, and for NULL. */
 const JobKind *job_kind_from_string(const char *name);
 
+/* Returns JobKind.runs_installer, or false for an unknown name. */
+bool job_runs_installer(const char *kind);
+
 /* Returns whether an outcome in the history, or on a host other than the job's own, only means that the nodes were
  * added. The last installer run comes after the hosts are unlocked, and can still fail the job. */
 bool job_outcome_precedes_installer(const char *kind, const char *outcome);

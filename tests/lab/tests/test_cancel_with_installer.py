@@ -44,9 +44,18 @@ class DeephavenWaitsForLastRun(HeldJob):
         self.assertEqual((ended["state"], self.lab.installer_runs(), len(self.job_files("dh1"))), ("succeeded", 2, 1))
         self.assertEqual(self.judge(ended).down, set())
 
-    def test_second_cancel_prevents_it(self):
-        job = self.start_command_and_hold("forward.finish.applied", "grow", *NEW)
-        self.said("cancel", job)
+    def test_only_a_second_cancel_prevents_it(self):
+        """The first cancel comes from signals to the command, which count once."""
+        self.wait_at("forward.finish.applied")
+        self.lab.exec("dh1", ["systemd-run", "--unit=script", "dhetcd", "grow", AT, *NEW])
+        self.wait("the nodes have joined", self.is_reached, 400)
+        job = self.newest_job()["job"]
+        for signal in ("TERM", "TERM", "INT"):
+            self.systemctl("kill", f"--signal={signal}", "script")
+            time.sleep(1)
+        self.wait("the cancel is recorded", lambda: self.job(job)["cancel"], 30)
+        self.assertTrue(self.job(job)["spare_installer"])
+
         self.said("cancel", job)
         self.assertNotIn("spare_installer", self.job(job))
         self.disarm()
