@@ -128,9 +128,10 @@ has been removed, and does not run the installer while an earlier installation i
 
 ## Timers that fire at the wrong time
 
-systemd fires a timer immediately if you edit or restart it after a matching time has passed. To prevent an
-unplanned job, dhetcd checks that the timer fired within one minute of the scheduled time, plus *AccuracySec=*
-and *RandomizedDelaySec=*. If it did not, dhetcd logs a warning and starts nothing.
+systemd fires a timer immediately if you edit or restart it after a matching time has passed, or if the
+clock steps past such a time. To prevent an unplanned job, dhetcd checks that the timer fired within one
+minute of the scheduled time, plus *AccuracySec=* and *RandomizedDelaySec=*. If it did not, dhetcd logs a
+warning and starts nothing.
 
 The service fails without starting a job, and a notification is sent, if it starts more than 5 minutes after
 the timer fired. The same happens if dhetcd cannot determine which scheduled time triggered it. Before systemd

@@ -35,6 +35,12 @@ int trigger_matches_calendar(const TimerState *state, const TimerSettings *setti
         return result;
 }
 
+/* systemd replaces a calendar time from before the boot with the time of the boot. If the clock steps forward soon
+ * after a boot, a time that has long passed therefore looks recent. The boot time is hardly ever a whole second. */
+static bool may_be_scheduled_time(const TimerEntry *entry, int calendar_match) {
+        return entry->relative || (calendar_match != 0 && entry->usec % USEC_PER_SEC == 0);
+}
+
 TriggerVerdict trigger_judge(const TimerState *state, const TimerSettings *settings, int calendar_match, uint64_t now) {
         bool has_calendar = false, has_relative = false, calendar_passed = false, relative_passed = false;
 
@@ -47,7 +53,8 @@ TriggerVerdict trigger_judge(const TimerState *state, const TimerSettings *setti
                 uint64_t trigger = entry->relative ? state->elapsed_monotonic_usec : state->elapsed_usec;
                 bool passed = entry->usec > 0 && entry->usec <= trigger;
 
-                if (passed && entry->usec >= earliest_on_time(settings, trigger))
+                if (passed && entry->usec >= earliest_on_time(settings, trigger) &&
+                    may_be_scheduled_time(entry, calendar_match))
                         return TRIGGER_DUE;
 
                 if (entry->relative) {

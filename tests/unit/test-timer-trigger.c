@@ -23,7 +23,7 @@ static void test_calendar(void **state) {
         assert_int_equal(verdict(&settings, OLD_SYSTEMD), TRIGGER_DUE);
         assert_int_equal(trigger_judge(&fired, &settings, 1, FIRED + SECONDS(301)), TRIGGER_DELAYED);
 
-        entry.usec--;
+        entry.usec -= SECONDS(1);
         assert_int_equal(verdict(&settings, OLD_SYSTEMD), TRIGGER_NOT_DUE);
         assert_int_equal(verdict(&settings, 0), TRIGGER_NOT_DUE);
 
@@ -41,6 +41,18 @@ static void test_calendar(void **state) {
         settings.random_usec = 0;
         settings.persistent = true;
         assert_int_equal(verdict(&settings, 0), TRIGGER_DUE);
+}
+
+static void test_clock_step_after_boot(void **state) {
+        TimerEntry entry = { .usec = FIRED - SECONDS(20) + 123456 }; /* the time of the boot */
+        TimerSettings settings = { .entries = &entry, .n_entries = 1, .accuracy_usec = SECONDS(1) };
+
+        assert_int_equal(verdict(&settings, 0), TRIGGER_NOT_DUE);
+        assert_int_equal(verdict(&settings, -ETIMEDOUT), TRIGGER_NOT_DUE);
+        assert_int_equal(verdict(&settings, 1), TRIGGER_DUE);
+
+        entry.usec = FIRED - SECONDS(20);
+        assert_int_equal(verdict(&settings, 0), TRIGGER_NOT_DUE);
 }
 
 static void test_after_reload(void **state) {
@@ -75,8 +87,10 @@ static void test_relative_and_calendar(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 TimerEntry entries[] = { { .relative = true, .usec = cases[i].relative },
                                          { .usec = cases[i].calendar } };
+                const TimerSettings settings = { .entries = entries, .n_entries = 2 };
 
-                assert_int_equal(verdict(&(TimerSettings){ .entries = entries, .n_entries = 2 }, 0), cases[i].expected);
+                assert_int_equal(verdict(&settings, cases[i].calendar == FIRED), cases[i].expected);
+                assert_int_equal(verdict(&settings, OLD_SYSTEMD), cases[i].expected);
         }
 }
 
@@ -91,9 +105,8 @@ static void test_calendar_match(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_calendar),
-                cmocka_unit_test(test_after_reload),
-                cmocka_unit_test(test_relative_and_calendar),
+                cmocka_unit_test(test_calendar),       cmocka_unit_test(test_clock_step_after_boot),
+                cmocka_unit_test(test_after_reload),   cmocka_unit_test(test_relative_and_calendar),
                 cmocka_unit_test(test_calendar_match),
         };
 
