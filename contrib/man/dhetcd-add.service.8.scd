@@ -138,7 +138,8 @@ the timer fired. The same happens if dhetcd cannot determine which scheduled tim
 244, that is the case if *systemctl daemon-reload* runs at the same moment.
 
 Timers with *Persistent=true* or a relative setting such as *OnBootSec=* are exempt from this check. With
-those settings, a boot or an edit can start the job immediately.
+those settings, a boot or an edit can start the job immediately. *dhetcd schedule* and *dhetcd doctor*
+therefore warn about *Persistent=true*.
 
 # SCHEDULES
 

@@ -325,7 +325,8 @@ directories per host, and up to 16 endpoints per directory.
 *timer-settings* (warning)
 	A _dhetcd-add@ADDRESS.timer_ will not fire as intended. It has no valid time, its time is in the past,
 	or it must be restarted to use a new time. This finding also reports a random delay that splits
-	several timers into separate jobs, and a drop-in that overrides the time set by *dhetcd schedule*.
+	several timers into separate jobs, a drop-in that overrides the time set by *dhetcd schedule*, and
+	*Persistent=true*, with which a boot or an edit can start the job immediately.
 
 ## Backups and notifications
 

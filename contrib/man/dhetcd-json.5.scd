@@ -1108,6 +1108,9 @@ Unknown values are omitted, except where null is mentioned.
 	- "overridden": a drop-in changes the scheduled time
 	- "blocked": it starts no job, because its node is part of a schedule
 
+*persistent* (boolean, optional)
+	The timer was configured with *systemctl*, and has *Persistent=true*.
+
 ## A new schedule
 
 *node* (string)

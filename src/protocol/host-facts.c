@@ -42,6 +42,7 @@ DEFINE_RECORD(ScheduleFacts, schedule_facts,
         FIELD(date, .required = true),
         FIELD(timer),
         FIELD(fault),
+        FIELD(persistent, .empty = EMPTY_OMIT),
         FIELD(job));
 
 DEFINE_RECORD(NightFacts, night_facts,

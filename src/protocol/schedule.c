@@ -29,6 +29,7 @@ DEFINE_RECORD(ScheduleEntry, schedule_entry,
         FIELD(asked_usec),
         FIELD(armed),
         FIELD(fault),
+        FIELD(persistent, .empty = EMPTY_OMIT),
         FIELD(next_usec));
 
 DEFINE_RECORD(ScheduleList, schedule_list,
@@ -49,6 +50,12 @@ const ScheduleEntry *schedule_list_find(const ScheduleList *list, const char *no
                         return entry;
         return NULL;
 }
+
+const TimerFault timer_persistent = {
+        .text = "has Persistent=true, so a boot, a restart of the timer or a change of its time can start the job "
+                "immediately. Remove that setting unless you want this",
+        .verb = "edit",
+};
 
 const TimerFault *timer_fault_find(const char *id) {
         static const TimerFault faults[] = {

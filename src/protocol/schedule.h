@@ -52,6 +52,9 @@ typedef struct TimerFault {
 /* Returns NULL for NULL and for an unknown ID. */
 const TimerFault *timer_fault_find(const char *id);
 
+/* The warning for ScheduleEntry.persistent. It is not a fault ID, because a timer can have a fault as well. */
+extern const TimerFault timer_persistent;
+
 typedef struct ScheduleEntry {
         Schedule schedule;
         const char *timer;        /* the name of an admin's timer; NULL for a stored schedule */
@@ -61,6 +64,7 @@ typedef struct ScheduleEntry {
         uint64_t since_usec;      /* when it was made, or else when its file was written */
         const ScheduleTurn *last; /* NULL: no date has got a job */
         const char *fault;        /* the ID of a TimerFault, or NULL */
+        bool persistent;          /* the admin's timer has Persistent=true */
         uint64_t next_usec;       /* 0: no date is left */
         const json_t *asked_usec, *armed; /* 0.1.0 stored these, and they are passed on */
 } ScheduleEntry;

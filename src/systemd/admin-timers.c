@@ -121,6 +121,7 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
                 .schedule.until = "",
                 .timer = pool_strdup(&list->pool, timer),
                 .fault = fault,
+                .persistent = settings.persistent,
                 .next_usec = state.next_usec,
         };
         if (!entry->schedule.nodes || !entry->schedule.options || !entry->schedule.on || !entry->timer)

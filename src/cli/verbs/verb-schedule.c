@@ -257,8 +257,7 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
         return client_ask_array(bus, "ListSchedules", schedule_list_type(), ret, ret_json);
 }
 
-static void print_fault(const ScheduleEntry *entry) {
-        const TimerFault *fault = timer_fault_find(entry->fault);
+static void print_fault(const ScheduleEntry *entry, const TimerFault *fault) {
         _cleanup_free_ char *timer = add_timer_of(entry);
 
         if (!fault || !timer)
@@ -272,7 +271,7 @@ static void print_fault(const ScheduleEntry *entry) {
 static void print_remarks(const ScheduleEntry *entry) {
         const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
 
-        if (args.legend && entry->timer && !entry->fault)
+        if (args.legend && entry->timer && !entry->fault && !entry->persistent)
                 printf("%s was configured with systemctl: it has no maintenance window, and dhetcd does not repeat a "
                        "missed run.\n",
                        entry->timer);
@@ -315,8 +314,11 @@ int schedules_print(const ScheduleList *schedules) {
 
         FOREACH_ITEM (entry, schedules, items)
                 print_remarks(entry);
-        FOREACH_ITEM (entry, schedules, items)
-                print_fault(entry);
+        FOREACH_ITEM (entry, schedules, items) {
+                if (entry->persistent)
+                        print_fault(entry, &timer_persistent);
+                print_fault(entry, timer_fault_find(entry->fault));
+        }
         return EXIT_DONE;
 }
 

@@ -163,7 +163,8 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
 
         *ret = (ScheduleFacts){ .nodes = pool_texts(pool, entry->schedule.nodes),
                                 .timer = pool_text(pool, entry->timer),
-                                .fault = entry->fault };
+                                .fault = entry->fault,
+                                .persistent = entry->persistent };
         if (!name || timer_read_state(bus, name, &timer) < 0)
                 timer = (TimerState){ .active = true };
 

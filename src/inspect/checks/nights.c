@@ -265,22 +265,33 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
         }
 }
 
+static void add_timer_finding(Examiner *e, const ViewHost *h, const ScheduleFacts *s, const TimerFault *fault) {
+        const char *node = shell_word(s->nodes[0], "NODE");
+        _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node);
+        Finding *f;
+
+        if (!fault || !timer)
+                return;
+
+        f = finding_add(e, h->address, node, "%s %s", SHORT(timer), fault->text);
+        finding_command(f, h->address, "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer)));
+}
+
 void check_timer_settings(Examiner *e, const ViewHost *h) {
         if (!h->facts.nights)
                 return;
 
         FOREACH_ITEM (s, h->facts.nights, schedules) {
-                const char *node = shell_word(s->nodes[0], "NODE");
-                _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node);
-                const TimerFault *fault = timer_fault_find(s->fault);
-                Finding *f;
-
-                /* check_schedule_stopped() reports a stopped timer. */
-                if (!fault || !timer || streq(s->fault, TIMER_STOPPED) || all_are_members(e->view, s->nodes))
+                if (all_are_members(e->view, s->nodes))
                         continue;
 
-                f = finding_add(e, h->address, node, "%s %s", SHORT(timer), fault->text);
-                finding_command(f, h->address, "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer)));
+                /* This comes first, because the fix of another fault could start the job. */
+                if (s->persistent)
+                        add_timer_finding(e, h, s, &timer_persistent);
+
+                /* check_schedule_stopped() reports a stopped timer. */
+                if (!streq(s->fault, TIMER_STOPPED))
+                        add_timer_finding(e, h, s, timer_fault_find(s->fault));
         }
 }
 

@@ -97,6 +97,17 @@ class Warnings(TimerCase):
         self.assertEqual(self.ended()["state"], "succeeded")
         self.assertEqual(self.evidence("timer-settings"), "")
 
+    def test_persistent_timer(self):
+        self.edit(f"{FAR}\nPersistent=true")
+        self.assert_fault(None)
+        self.assertTrue(json.loads(self.dhetcd("schedule", "--json=short").stdout)[0]["persistent"])
+
+        # The fix of another fault would start the timer, so the warning has to stay.
+        self.systemctl("stop", TIMER)
+        self.assert_fault("stopped")
+        self.edit(FAR)
+        self.assertEqual(self.evidence("timer-settings"), "")
+
     def test_drop_in_against_schedule(self):
         schedule = ("schedule", "--no-check", "--on=2097-01-01", NEW[0])
         for settings in ("RandomizedDelaySec=30d", "AccuracySec=1d", "OnCalendar=2096-01-01", f"OnCalendar=\n{FAR}"):
