@@ -48,10 +48,12 @@ mistyped address. It is also refused if a unit has sent no request after 10 seco
 stopped. The error identifies the unit. Correct the command and run it again. You do not
 need *systemctl reset-failed*.
 
-There are four cases in which some nodes are added without the others:
+There are five cases in which some nodes are added without the others:
 
 - systemd never started one of the units, because it is masked or polkit denied the request. dhetcd cannot see
   such a unit.
+- You run *systemctl start* without *sudo*, and polkit asks for a password. It asks once for each unit, so the
+  units start too far apart to share a job. Use *sudo*, or join the group *dhetcd*.
 - You restart only one unit of a pair. If that cancels the job, the restarted unit requests a new job for its
   own node only.
 - One of the nodes already belongs to a running job. It stays in that job, and the other nodes form a second
