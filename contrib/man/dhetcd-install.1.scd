@@ -96,6 +96,10 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 	the members, Deephaven is now installed on the new nodes, and the failure did not follow an unanswered
 	prompt.
 
+*--expect=success*
+	With *install*, run the installer even though the etcd nodes in _cluster.cnf_ do not appear to be the
+	members. Use this only if that check is mistaken, because a failed run can leave Deephaven stopped.
+
 *--file=*_FILE_
 	The file that *cnf* reads or edits. The default is _cluster.cnf_ in the directory given with
 	*--installer-dir=*, or otherwise _/etc/sysconfig/deephaven/cluster.cnf_.
@@ -151,9 +155,17 @@ ssh and sudo
 
 Cluster and hosts
 	All preflight checks of an addition must pass, except that the Deephaven scripts, the service users
-	and etcd may be missing on new nodes. No host may be locked by another job. The etcd nodes in
-	_cluster.cnf_ must be the current members plus the nodes being added. These checks do not apply to
-	*install*.
+	and etcd may be missing on new nodes. No host may be locked by another job. These checks do not apply
+	to *install*.
+
+etcd nodes
+	The etcd nodes in _cluster.cnf_ must be the current members plus any nodes being added. Otherwise the
+	installer fails its own check of etcd, possibly after it has stopped Deephaven.
+
+	*install* is refused only if the difference is certain, and never with *--expect=*. It warns instead
+	if it cannot read the member list, or if the unmatched nodes might be the unmatched members under names
+	that do not resolve or under other addresses. To find out, it asks dhetcd on those hosts for their
+	addresses.
 
 *grow* repeats the installer checks just before a run that may stop Deephaven. It does not run an installer
 whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is

@@ -413,9 +413,9 @@ For details of these options, see *dhetcd-install*(1).
 	With *install*, *grow*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh logins and
 	sudo access in advance.
 
-*--expect=*_etcd-setup-check_
-	With *install*, count it as a success if the installer fails because the new nodes are not members
-	yet.
+*--expect=*_RESULT_
+	With *install*, "etcd-setup-check" counts it as a success if the installer fails because the new nodes
+	are not members yet. "success" runs the installer even if its _cluster.cnf_ does not list the members.
 
 *--file=*_FILE_
 	With *cnf*, use this file instead of the installed _cluster.cnf_.

@@ -194,7 +194,8 @@ Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
 	*announced-version* and in a schedule.
 
 *expect* (s)
-	For "install". Either "success", which is the default, or "etcd-setup-check".
+	For "install". Either "success" or "etcd-setup-check", like *--expect=* in *dhetcd-install*(1). Without
+	it, the installer has to succeed, and the job is refused if it certainly cannot.
 
 ## Other jobs
 

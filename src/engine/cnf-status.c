@@ -62,6 +62,11 @@ static bool was_removed(const CnfNode *of_cnf, const void *work) {
 
 /* ---- cluster.cnf ---- */
 
+int cnf_status_with(const Work *w, const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members,
+                    CnfStatus *ret) {
+        return compare_cnf(hosts, cnf, members, was_removed, w, ret);
+}
+
 int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
@@ -71,7 +76,7 @@ int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, Cn
         if (r < 0)
                 return r;
 
-        return compare_cnf(&hosts, cnf, members, was_removed, w, ret);
+        return cnf_status_with(w, &hosts, cnf, members, ret);
 }
 
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) {

@@ -9,6 +9,11 @@
 /* inspect_cnf() with all hosts of the roster. */
 int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
 int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) _must_check_;
+
+/* The same with other hosts. */
+int cnf_status_with(const Work *w, const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members,
+                    CnfStatus *ret) _must_check_;
+
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
 /* Returns whether the file has one new node, and lacks one member, which does not answer. */

@@ -14,6 +14,24 @@ int skip_step(Error **ret_why, const char *why) {
         return 0;
 }
 
+int describe_address(Work *w, const char *address, HostFacts *ret) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        if (address_check(address) < 0)
+                return 0;
+
+        r = host_client_new(address, address_is_local(address) > 0, &ssh, w->cancel_fd, &client);
+        if (r < 0)
+                return r;
+
+        r = host_describe(client, CALL_TIMEOUT, ret, NULL);
+        if (r == -ECANCELED)
+                return r;
+        return r >= 0;
+}
+
 int describe_host(Work *w, Host *h, Error **reterr) {
         host_facts_done(&h->facts);
         return host_describe(h->client, CALL_TIMEOUT, &h->facts, reterr);

@@ -114,6 +114,22 @@ static int compare_nodes(CnfStatus *s, char *const *members, CnfWasRemoved was_r
         return 0;
 }
 
+CnfFit cnf_judge_fit(const CnfStatus *s, char *const *answered) {
+        if (s->has_errors)
+                return CNF_MAY_FIT;
+
+        /* Each unmatched member would have to be one of the unmatched nodes. */
+        if (s->removed || strv_length(s->missing) != strv_length(s->others) + strv_length(s->unresolved))
+                return CNF_DIFFERS;
+
+        /* A host that has answered would have been matched if one of its addresses were that of a member. */
+        STRV_FOREACH (node, s->others)
+                if (strv_contains(answered, *node))
+                        return CNF_DIFFERS;
+
+        return s->missing ? CNF_MAY_FIT : CNF_FITS;
+}
+
 char *find_installer_dir(void) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         char *dir = installer_dir_unless_older(installer_configured_dir())

@@ -35,6 +35,15 @@ static inline bool cnf_status_differs(const CnfStatus *s) {
         return s->has_errors || s->missing || s->removed || s->others;
 }
 
+typedef enum CnfFit {
+        CNF_FITS,    /* the file's etcd nodes are the members */
+        CNF_MAY_FIT, /* they may be the members under other names or addresses, or the file cannot be judged */
+        CNF_DIFFERS, /* they are certainly not the members */
+} CnfFit;
+
+/* A pure function. `answered` lists the addresses at which a host has reported all of its own addresses. */
+CnfFit cnf_judge_fit(const CnfStatus *s, char *const *answered);
+
 /* A name or address by which "dhetcd cnf" finds the node; NULL if it has no valid one. */
 const char *cnf_node_label(const CnfNode *node);
 

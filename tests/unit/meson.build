@@ -12,6 +12,7 @@ else
     'checks' : [['view-fixture.c'], inspect],
     'client-folder' : [[], survey],
     'cluster-cnf' : [[], disk],
+    'cnf-compare' : [[], inspect],
     'config' : [[], basic],
     'config-settings' : [[], disk],
     'config-yaml' : [[], disk],

@@ -5,7 +5,8 @@
 #include <assert.h>
 
 #include "basic/advice.h"
-#include "engine/cnf-status.h"
+#include "cnf-members.h"
+#include "engine/hosts.h"
 #include "folder.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -24,22 +25,16 @@ bool install_is_requested(const Work *w) {
 /* The installer may know a host by another of its addresses than etcd will use. Stores the address by which cluster.cnf
  * knows the host, or else the given one. A host that does not answer may not have dhetcd yet. */
 static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, char ret[static ADDRESS_MAX]) {
-        _cleanup_(host_client_freep) HostClient *client = NULL;
         _cleanup_(host_facts_done) HostFacts facts = {};
-        SshOptions ssh = work_ssh_options(w);
         int r;
 
         (void) snprintf(ret, ADDRESS_MAX, "%s", address);
         if (cnf_nodes_find(nodes, address))
                 return 0;
 
-        r = host_client_new(address, /* local= */ false, &ssh, w->cancel_fd, &client);
-        if (r < 0)
+        r = describe_address(w, address, &facts);
+        if (r <= 0)
                 return r;
-
-        r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
-        if (r < 0)
-                return r == -ECANCELED ? r : 0;
 
         for (size_t i = 0; i < strv_length(facts.addresses); i++) {
                 const char *other = facts.addresses[i];
@@ -189,6 +184,12 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
+        if (!w->request->kind->adds && !install_expects_setup_check(w)) {
+                r = cnf_check_before_run(w, &i, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         r = missing_in_cnf(w, &i, &missing, reterr);
         if (r < 0)
                 return r;
@@ -216,67 +217,14 @@ int install_examine(Work *w, Error **reterr) {
 
 /* ---- the installer and the cluster ---- */
 
-/* Lists the addresses of the members as the job will leave them. */
-static int list_future_members(Work *w, char ***ret, Error **reterr) {
-        int r;
-
-        r = member_addresses(w, ret);
-        if (r < 0)
-                return fail(reterr, r, "the member list cannot be read",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
-
-        STRV_FOREACH (node, w->request->named)
-                if (strv_append_once(ret, *node) < 0)
-                        return -ENOMEM;
-        return 0;
-}
-
-static int refuse_cnf(const Installer *i, const char *fault, const char *verb, char *const *hosts, Error **reterr) {
-        _cleanup_free_ char *list = strv_join(hosts, ", "), *command = cnf_command(verb, i->dir, hosts);
-
-        if (!list || !command)
-                return -ENOMEM;
-
-        return fail(reterr, -EUCLEAN,
-                    "the installer's last run could not pass " INSTALLER_EXPECTED ", because %s/" CNF_FILE " %s: %s",
-                    i->dir, fault, list, advise("To correct the file, run", "%s", command));
-}
-
-/* The job adds its own nodes to the file. A name that does not resolve may stand for any member. */
-static int check_cnf_fits(Work *w, const Installer *i, char *const *members, Error **reterr) {
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        _cleanup_strv_ char **lacking = NULL;
-        int r;
-
-        r = cnf_status_of(w, i->cnf, members, &cnf);
-        if (r < 0 || cnf.unresolved)
-                return r;
-
-        STRV_FOREACH (member, cnf.missing)
-                if (!strv_contains(w->request->named, *member) && strv_append(&lacking, *member) < 0)
-                        return -ENOMEM;
-
-        if (lacking)
-                return refuse_cnf(i, "lacks these members", "add", lacking, reterr);
-        if (cnf.removed || cnf.others)
-                return refuse_cnf(i, "lists etcd nodes that are neither members nor part of this job", "remove",
-                                  cnf.removed ?: cnf.others, reterr);
-        return 0;
-}
-
 static int check_folder_fits(Work *w, Installer *ret, Error **reterr) {
-        _cleanup_strv_ char **members = NULL;
         int r;
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, ret, reterr);
         if (r < 0)
                 return r;
 
-        r = list_future_members(w, &members, reterr);
-        if (r < 0)
-                return r;
-
-        return check_cnf_fits(w, ret, members, reterr);
+        return cnf_check_after_addition(w, ret, reterr);
 }
 
 int install_examine_cluster(Work *w, Error **reterr) {

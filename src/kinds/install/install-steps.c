@@ -27,11 +27,6 @@
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
 #define CLUSTER_RETURN_TIMEOUT (60 * USEC_PER_SEC)
 
-/* Returns whether the installer is to run up to the failure that the vendor's page expects. */
-static bool expects_setup_check(const Work *w) {
-        return streq(OPTIONS(w, install_options).expect, "etcd-setup-check");
-}
-
 /* ---- cluster.cnf ---- */
 
 static bool ended_at_question(const ProgramEnd *end) {
@@ -504,7 +499,7 @@ static int install_apply(void *world, Error **reterr) {
         w->after_installer = true;
 
         /* After a cancellation or the end of the window, the next step of an addition rolls the job back. */
-        r = run_all(w, expects_setup_check(w) || w->request->kind->adds, reterr);
+        r = run_all(w, install_expects_setup_check(w) || w->request->kind->adds, reterr);
         if (r == STEP_RESULT_SKIPPED && (!w->request->kind->adds || work_is_interrupted(w)))
                 return fail_prefix(reterr, -ECANCELED, "the installer was not started");
         if (r < 0 || r == STEP_RESULT_SKIPPED)
@@ -604,7 +599,7 @@ void install_describe_aftermath(Work *w, Aftermath *aftermath) {
 
         aftermath->installer_dir = installer_dir(w);
         aftermath->installer_ran = complete && !back;
-        aftermath->installer_awaits_nodes = expects_setup_check(w) && !complete && !back;
+        aftermath->installer_awaits_nodes = install_expects_setup_check(w) && !complete && !back;
 
         /* The log of an earlier release, or of a takeover, has no time of the first run. */
         aftermath->installer_began = NOTES(w, engine_notes).installer_began_usec > 0 ||

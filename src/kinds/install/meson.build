@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 kind_traits += files('traits.c')
 kind_sources += files(
+  'cnf-members.c',
   'examination.c',
   'folder.c',
   'install-steps.c',

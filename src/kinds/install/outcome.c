@@ -3,7 +3,7 @@
 #include "outcome.h"
 
 #include "basic/advice.h"
-#include "engine/cnf-status.h"
+#include "cnf-members.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
 #include "installer-ssh.h"
@@ -12,21 +12,14 @@
 
 /* Returns 1 if the node has Deephaven, and 0 if not. A node that has no dhetcd yet is asked as the installer would. */
 static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, Error **reterr) {
-        SshOptions ssh = work_ssh_options(w);
-
         STRV_FOREACH (address, node->addresses) {
-                _cleanup_(host_client_freep) HostClient *client = NULL;
                 _cleanup_(host_facts_done) HostFacts facts = {};
                 int r;
 
-                r = host_client_new(*address, address_is_local(*address) > 0, &ssh, w->cancel_fd, &client);
+                r = describe_address(w, *address, &facts);
                 if (r < 0)
                         return r;
-
-                r = host_describe(client, CALL_TIMEOUT, &facts, NULL);
-                if (r == -ECANCELED)
-                        return r;
-                if (r >= 0)
+                if (r > 0)
                         return host_has_deephaven(&facts);
         }
 
@@ -76,35 +69,6 @@ static int read_cnf_status(Work *w, const Installer *i, CnfStatus *ret) {
         return cnf_status_of(w, i->cnf, members, ret);
 }
 
-/* The installer's check of etcd cannot pass while the etcd nodes of cluster.cnf are not the members. */
-static int explain_difference(Work *w, const Installer *i, const CnfStatus *s, Error **reterr) {
-        char *const *different = s->missing ?: s->removed ?: s->others;
-        _cleanup_free_ char *hosts = strv_join(different, " "),
-                            *command = cnf_command(s->missing ? "add" : "remove", i->dir, different);
-
-        if (!hosts || !command)
-                return -ENOMEM;
-
-        if (cnf_replaces_dead_member(w, s))
-                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the member %s, which does not answer", hosts,
-                            advise("If the new node is to take its place, replace it, then run the installer again, "
-                                   "which may stop Deephaven",
-                                   "dhetcd replace %s %s", hosts, s->others[0]));
-        if (s->missing)
-                return fail(reterr, -EREMOTEIO, "cluster.cnf lacks the members %s", hosts,
-                            advise("Add them to it, then run the installer again, which may stop Deephaven", "%s",
-                                   command));
-        if (s->removed)
-                return fail(reterr, -EREMOTEIO, "cluster.cnf still has the removed members %s", hosts,
-                            advise("Remove them from it, then run the installer again, which may stop Deephaven", "%s",
-                                   command));
-
-        return fail(reterr, -EREMOTEIO, "these etcd nodes of cluster.cnf are not members: %s", hosts,
-                    advise("If they have left the cluster, run", "%s", command),
-                    advise("If they are new, add them, then run the installer again, which may stop Deephaven",
-                           "dhetcd add %s", hosts));
-}
-
 static Advice *advise_output(const Work *w) {
         return advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job);
 }
@@ -142,6 +106,7 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
                 return fail(reterr, -EREMOTEIO, "%s", failure, advise_output(w),
                             advise("If the error is about etcd, run", "dhetcd doctor"));
 
-        r = explain_difference(w, i, &status, &why);
-        return fail(reterr, r, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, CAUSE(why, r));
+        r = cnf_explain_difference(w, i, &status, &why);
+        return fail(reterr, -EREMOTEIO, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure,
+                    CAUSE(why, r));
 }

@@ -22,3 +22,8 @@ DECLARE_RECORD_PART(InstallNotes, install_notes);
 static inline const char *installer_dir(const Work *w) {
         return OPTIONS(w, install_options).dir;
 }
+
+/* Returns whether the installer is to run only up to the failure that the Deephaven procedure expects. */
+static inline bool install_expects_setup_check(const Work *w) {
+        return streq(OPTIONS(w, install_options).expect, "etcd-setup-check");
+}

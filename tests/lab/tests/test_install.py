@@ -174,7 +174,7 @@ class Install(InstallerCase):
         self.assertIn("failed, as expected", said)
         self.assertRegex(said, f"Left to do: .*: dhetcd add {address(2)} {address(3)}\n.*Left to do: .*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
-        said = self.ends("failed", "are not members", f"dhetcd add {address(2)} {address(3)}", argv=())  # the same, but not asked for
+        said = self.ends("failed", "are not members", f"{address(2)} {address(3)}", argv=("--expect=success",))
         self.assertIn("FAILED: etcd_configure.sh.setup_check", said)
 
         self.lab.break_script("dh1", "master_install", "fail")
@@ -188,7 +188,7 @@ class Install(InstallerCase):
         self.assertEqual(len([message for message in reported if broken in message]), 1, reported)
         self.assertNotIn("broken for a test", job["text"], "everybody may read it")
         self.lab.break_script("dh1", "master_install", "stderr")
-        self.ends("failed", "ended with exit status 0, but", argv=())
+        self.ends("failed", "ended with exit status 0, but", argv=("--expect=success",))
         self.lab.break_script("dh1", "master_install", "hang")
         self.lab.write("dh1", CONF, "[install]\nTimeoutSec=2\n")
         self.ends("failed", "timed out after")

@@ -2,7 +2,6 @@
 """What a site has of its own, and what it is told: the members' settings, outages, and what is left to do."""
 
 import json
-import re
 import unittest
 
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, LabCase, address, members, states
@@ -133,7 +132,7 @@ class LeftToDo(SiteCase):
         self.ends("cnf", "add", f"--installer-dir={DIR}", "dh3")  # as if nobody had removed it
         said = self.ends("install", f"--installer-dir={DIR}", expect=REFUSED)
         self.assertNotIn("dhetcd add", said)
-        self.sh("dh1", re.findall("Deephaven: (dhetcd cnf remove .*)", said)[-1])
+        self.sh("dh1", self.newest("show")["next"][0]["command"])
 
         said = self.add(address(4))
         job = self.newest_job()["job"]

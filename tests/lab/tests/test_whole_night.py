@@ -158,7 +158,7 @@ class BeforeTheInstaller(NightCase):
 
         self.lab.exec("dh1", ["pkill", "-f", "the-daemon$"])
         self.lab.break_script("dh1", "master_install", "half-hang")
-        job = self.said("install", AT, "--no-block").split()[0]
+        job = self.said("install", AT, "--expect=success", "--no-block").split()[0]
         self.wait("the installer hangs", lambda: self.pids("^sleep 2"))
         self.said("cancel", job)
         self.ended()
