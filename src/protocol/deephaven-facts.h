@@ -25,6 +25,7 @@ typedef struct DeephavenProcess {
         bool outdated;       /* it began before the last change of the host's client files */
         uint64_t began_usec; /* CLOCK_REALTIME; 0: unknown */
         bool inherited;      /* the caller adds this: the service ran before an installation that is still unfinished */
+        bool reinstalled;    /* the caller adds this: the job's last, complete installer run has started it */
 } DeephavenProcess;
 DECLARE_RECORD_PART(DeephavenProcess, deephaven_process);
 
@@ -38,12 +39,15 @@ typedef struct DeephavenFacts {
         DeephavenProcess *processes;
         size_t n_processes;
         const char *unfinished_by; /* the job of this host whose installer has not run to its end, or NULL */
+        /* By the host's CLOCK_REALTIME; 0 if unknown, as with releases up to 1.7.0. */
+        uint64_t now_usec, clients_changed_usec;
 
         /* The caller adds these. */
         const char *host;
-        bool silent;   /* the host itself gave no answer, or was not asked; `error` says why */
-        bool outside;  /* it is a node of cluster.cnf, but no host of the job */
-        bool by_login; /* it is asked through the installer's login, and not through dhetcd */
+        int64_t clock_offset; /* how far the host's clock is ahead of the caller's; valid with `now_usec` */
+        bool silent;          /* the host itself gave no answer, or was not asked; `error` says why */
+        bool outside;         /* it is a node of cluster.cnf, but no host of the job */
+        bool by_login;        /* it is asked through the installer's login, and not through dhetcd */
 } DeephavenFacts;
 DECLARE_RECORD(DeephavenFacts, deephaven_facts);
 

@@ -60,7 +60,7 @@ static uint64_t process_began_at(unsigned pid) {
 }
 
 static void ask_kernel(DeephavenFacts *facts) {
-        uint64_t changed = clients_changed_at();
+        facts->clients_changed_usec = clients_changed_at();
 
         FOREACH_ITEM (process, facts, processes) {
                 if (process->pid == 0)
@@ -73,7 +73,7 @@ static void ask_kernel(DeephavenFacts *facts) {
 
                 process->began_usec = process_began_at(process->pid);
                 process->dated = process->began_usec > 0;
-                process->outdated = process->dated && process->began_usec < changed;
+                process->outdated = process->dated && process->began_usec < facts->clients_changed_usec;
         }
 }
 
@@ -122,6 +122,7 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
                 facts.monit_down = facts.monit_down && r >= 0;
         }
 
+        facts.now_usec = now_real();
         *ret = deephaven_facts_write(&facts);
         return *ret ? 0 : -ENOMEM;
 }
