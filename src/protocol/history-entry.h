@@ -16,6 +16,11 @@
 #define ENTRY_ADOPTION "adoption" /* somebody has changed the cluster without dhetcd */
 #define ENTRY_ROLLBACK "rollback" /* of the job that the entry names */
 
+/* What a renewal has done with the CA that clients need. */
+#define ENTRY_CA_KEPT "kept"
+#define ENTRY_CA_NEW "new"
+#define ENTRY_CA_OF_FIRST_PHASE "first-phase" /* it has switched to the new CA of an earlier job */
+
 typedef struct EntryHost {
         const char *address;
         bool member;
@@ -60,7 +65,7 @@ typedef struct HistoryEntry {
         const char *host; /* that ran the job */
         Requester requested_by;
         const Requester *taken_over_by;
-        uint64_t usec;       /* by that host's clock, and only for display */
+        uint64_t usec;       /* by that host's clock; it never orders entries */
         const char *outcome; /* "decided", "succeeded", "failed" or "rolled-back" */
         bool back;           /* the job's hosts get their old files back */
         bool open;           /* the job was still at work */
@@ -68,6 +73,8 @@ typedef struct HistoryEntry {
         bool handed_over;    /* none of the earlier members is left, but they were adding these members */
         bool imported;       /* from the records of a release without a history */
         char *const *ends;   /* the jobs that must not go on; a takeover names its own */
+        const char *ca;      /* of a renewal: one of ENTRY_CA_*; NULL if unknown, as up to release 1.7.0 */
+        uint64_t ca_usec;    /* when the job's hosts had the new CA in their client files; 0: unknown */
 
         /* The state that it left. */
         const char *cluster_id, *etcd_cluster_id; /* the vendor's, and etcd's in hexadecimal if it is known */

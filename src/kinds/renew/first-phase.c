@@ -51,9 +51,19 @@ int first_phase_take(const Work *w, Error **reterr) {
         return package_copy(UNFINISHED_PACKAGE, package, 0600, reterr);
 }
 
+static const char *describe_ca(const Work *w) {
+        const RenewNotes notes = NOTES(w, renew_notes);
+
+        if (notes.new_ca)
+                return notes.resumed ? ENTRY_CA_OF_FIRST_PHASE : ENTRY_CA_NEW;
+        return w->taken_over_from ? NULL : ENTRY_CA_KEPT; /* A takeover may lack the notes. */
+}
+
 int first_phase_describe(Work *w, HistoryEntry *entry) {
         Unfinished *first;
 
+        entry->ca = describe_ca(w);
+        entry->ca_usec = w->taken_over_from ? 0 : NOTES(w, renew_notes).ca_usec; /* It is from another host's clock. */
         entry->unfinished = NULL;
         if (!NOTES(w, renew_notes).pauses)
                 return 0;

@@ -119,6 +119,15 @@ static int trust_both(Work *w, Host *h, Error **reterr) {
         return renewal_trust_host(w, h, /* check= */ false, reterr);
 }
 
+/* A process that starts from now on knows the new CA, even if the job takes a while longer. */
+static int note_ca_time(Work *w, Error **reterr) {
+        const RenewNotes notes = NOTES(w, renew_notes);
+
+        if (!notes.new_ca || notes.ca_usec > 0 || (notes.resumed && !notes.relearns))
+                return 0;
+        return NOTE(w, renew_notes, ca_usec, now_real(), reterr);
+}
+
 /* The hosts' facts are still those from before this step, and so tell which members have to be restarted. */
 static int trust_apply(void *world, Error **reterr) {
         Work *w = world;
@@ -133,6 +142,10 @@ static int trust_apply(void *world, Error **reterr) {
         }
 
         r = on_hosts(w, NULL, trust_both, reterr);
+        if (r < 0)
+                return r;
+
+        r = note_ca_time(w, reterr);
         if (r < 0 || renewal_is_expired(w))
                 return r;
 

@@ -26,6 +26,7 @@ typedef struct RenewNotes {
         bool forced;        /* --force was given, in this job or in its first phase */
         bool new_ca;        /* clients have to learn a CA */
         bool relearns;      /* a member has lost what the first phase had made it trust */
+        uint64_t ca_usec;   /* CLOCK_REALTIME: when the client files of all hosts had the new CA */
         const json_t *tls;  /* { ADDRESS: the fact "tls" that the member will have } */
         const char *pauses; /* why the job ends after its first phase */
 } RenewNotes;

@@ -17,6 +17,7 @@ DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(forced),
         FIELD(new_ca, .key = "new-ca"),
         FIELD(relearns),
+        FIELD(ca_usec, .key = "ca-installed"),
         FIELD(tls, .key = "renewed-tls"),
         FIELD(pauses));
 /* clang-format on */
