@@ -210,6 +210,12 @@ means that something is likely to stop working, or could not be checked. A _note
 	changed the etcd nodes. It is also reported if the installer is still running after its maintenance
 	window. See *dhetcd-install*(1).
 
+*restart-needed* (warning or note)
+	Deephaven processes started before a restore, a rescue or a renewal with a new CA, or they know none of
+	the current members. The finding names them until each has been restarted. Between the two phases of a
+	renewal it is a note, and names the processes that the second phase would cut off. See RUNNING
+	PROCESSES in *dhetcd*(1).
+
 *clients-behind* (note)
 	Some processes started before a job added members. They do not use the new members until they are
 	restarted.
@@ -288,7 +294,8 @@ directories per host, and up to 16 endpoints per directory.
 	A job is running, which may explain other findings.
 
 *job-unfinished* (note)
-	A certificate renewal has completed only its first phase.
+	A certificate renewal has completed only its first phase. The doctor suggests *renew --continue* only
+	if no process on the hosts that it can query still lacks the new CA.
 
 *lock-left* (error)
 	A host is locked by a job that has finished, or by a job whose host is unreachable.

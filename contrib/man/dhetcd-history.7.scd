@@ -16,7 +16,7 @@ The history has an entry for each job that changed the cluster or continued with
 - who requested the job and on which host, its result, and any other jobs that it superseded
 - the resulting cluster ID, members and certificates
 - the hosts that still have to stop etcd or catch up
-- any unfinished certificate renewal
+- any unfinished certificate renewal, and whether a renewal introduced a new CA
 
 Entries are ordered by their parent links, not by timestamps, and are never deleted. A job that was rolled
 back on every host leaves no entry, but *dhetcd rollback* does. If you change the members manually, the next

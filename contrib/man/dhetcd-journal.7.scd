@@ -402,7 +402,8 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad5
 
 	Deephaven or etcd is down, or may be down. A service that should be running is stopped, failing or
-	still starting, or could not be checked after the installer ran. Priority: err.
+	still starting, or could not be checked after the installer ran. Or running processes cannot rely on
+	etcd until they are restarted. Priority: err.
 
 ## Rehearsals and schedules
 

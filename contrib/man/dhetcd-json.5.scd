@@ -565,6 +565,10 @@ In these objects, a value is null if it is unknown or the event has not happened
 	*outdated_known* (boolean)
 		Whether that could be determined for all processes.
 
+	*needs_restart* (array, optional)
+		The Deephaven processes that cannot rely on etcd after this job until they are restarted. See
+		RUNNING PROCESSES in *dhetcd*(1).
+
 	*unchecked* (array)
 		The hosts whose services could not be checked.
 
@@ -614,7 +618,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 *condition* (string, optional)
 	In *down*, one of "stopped", "starting", "unknown", "failing" (a monit test fails) and "as-before"
-	(the service was no better before the job).
+	(the service was no better before the job). In *needs_restart*, the reason: "new-ca", "restore",
+	"rescue", "abandon" or "no-member".
 
 *command* (string, optional)
 	The command that starts or inspects the service on its host.
@@ -702,6 +707,9 @@ of the changes that a successful job made there:
 
 *installs* (string, optional)
 	The Deephaven version of the installer.
+
+*cuts_off* (string, optional)
+	The item of *hazards* that names the running processes which a renewal may cut off from etcd.
 
 *without_etcd* (array of strings, optional)
 	The nodes that are missing etcd or the etcd user, if there is no other reason to refuse the job.

@@ -228,6 +228,10 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 	Generate new certificates with Deephaven's _config_generator.sh_, and install them for all members and
 	for the clients on their hosts. A completed renewal cannot be rolled back.
 
+	With a new CA, the renewal cuts off the Deephaven processes that have not been restarted since its
+	first phase. The plan and the confirmation prompt name them, and *--yes* proceeds regardless. See
+	RUNNING PROCESSES.
+
 *prune-data*
 	Delete the data directories that jobs have moved aside on this host and on the members, and the files
 	that rollbacks have displaced. These are never deleted automatically. A directory is kept if
@@ -585,6 +589,39 @@ For details, see *dhetcd-backup*(1), *dhetcd-restore*(1) and *dhetcd-rescue*(1).
 
 *rescued*
 	The job was stuck, and a rescue or a restore has superseded it.
+
+# RUNNING PROCESSES
+
+A Deephaven process reads the CAs and the list of members only when it starts, and keeps logins, watches and
+cached data. dhetcd never restarts a process, but reports which ones need a restart:
+
+[[ *The process started before*
+:[ *Restart it*
+|  a member was added
+:  at the next maintenance
+|  its host had the new CA of a renewal
+:  before the second phase, or else at once
+|  any of the current members was added
+:  at once
+|  a restore or a rescue
+:  at once
+|  the member on its host was abandoned
+:  at once
+
+If a job leaves a process that needs a restart at once, its summary and the mail subject start with "Deephaven
+needs a restart". The exit status is not affected. The summary has a *restart* task with the command for each
+host. Later jobs repeat these tasks, and the doctor reports *restart-needed*, until the processes have been
+restarted.
+
+Only the summary mentions what dhetcd could not determine: hosts that it cannot query, processes whose start
+time is unknown, and monit services that are not among Deephaven's standard ones. After the second phase of a
+renewal, such tasks have the ID *restart-check*.
+
+dhetcd compares the start of each process with the time of the job in the cluster's history, and corrects for
+the measured difference between the clocks of the two hosts. If the job's host is unreachable, or either host
+has dhetcd 1.7.0 or earlier, it cannot tell for a process that started within a minute of the job. On a host
+that the renewal did not update, it assumes that client files which changed after the first phase contain the
+new CA.
 
 # WHEN SOMETHING FAILS
 

@@ -85,7 +85,7 @@ static char *describe_services(const JobView *view) {
         return NULL;
 }
 
-char *job_describe_warning(const JobView *view) {
+static char *describe_outage(const JobView *view) {
         _cleanup_free_ char *services = describe_services(view);
         const EtcdTrouble *etcd = view->etcd_trouble;
 
@@ -99,7 +99,24 @@ char *job_describe_warning(const JobView *view) {
                       services ? "; " : "", services ?: "");
 }
 
+char *job_describe_warning(const JobView *view) {
+        _cleanup_free_ char *outage = describe_outage(view);
+
+        if (!view->deephaven || view->deephaven->n_needs_restart == 0)
+                return TAKE_PTR(outage);
+        return format("Deephaven needs a restart%s%s", outage ? "; " : "", outage ?: "");
+}
+
 /* ---- what leads the account ---- */
+
+static int add_needed_restarts(JobView *view) {
+        const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
+        _cleanup_free_ char *list = process_notes_to_string(note->needs_restart, note->n_needs_restart);
+
+        if (!list)
+                return 0;
+        return job_view_add_line(view, "Needs restart", "%s", list);
+}
 
 static int add_service(JobView *view, const char *label, const ProcessNote *process) {
         const char *command = process->command ?: DH_MONIT " summary";
@@ -172,8 +189,9 @@ static int add_doubt(JobView *view) {
 
 int account_add_warnings(JobView *view) {
         const EtcdTrouble *etcd = view->etcd_trouble ?: &(EtcdTrouble){};
-        int r = 0;
+        int r;
 
+        r = add_needed_restarts(view);
         FOREACH_ITEM (member, etcd, members)
                 RET_GATHER(r, add_service(view, conditions[0].label, member));
         for (size_t i = 0; i < LEADING; i++)
@@ -204,7 +222,7 @@ static int add_running(JobView *view) {
                                     ? ""
                                     : ", on the hosts that were checked";
 
-        if (warning)
+        if (warning || note->n_needs_restart > 0)
                 return 0;
         if (note->recovered > 0 && !note->configuration_server_down)
                 return job_view_add_line(

@@ -12,11 +12,10 @@
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "former-access.h"
-#include "inspect/running-clients.h"
 #include "notes.h"
 #include "outline.h"
+#include "processes/restarts.h"
 
-#define LATER_TASKS 4U /* former_access_end() needs room for its own */
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 
 typedef struct Site {
@@ -54,6 +53,18 @@ static bool changed_members(const Work *w) {
         if (kind->leaves_out)
                 return work_old_member(w);
         return !w->needless && (job_adds_members(kind) || kind->removes);
+}
+
+static Aftermath job_aftermath(Work *w) {
+        Aftermath aftermath = { .changed_members = changed_members(w) };
+
+        if (w->plan->describe_aftermath)
+                w->plan->describe_aftermath(w, &aftermath);
+        return aftermath;
+}
+
+bool job_has_changed_members(Work *w) {
+        return job_aftermath(w).changed_members;
 }
 
 /* ---- cluster.cnf ---- */
@@ -260,71 +271,6 @@ static void leave_differences(Work *w, Site *s) {
                           NULL);
 }
 
-static bool all_are_deephavens(const DeephavenNote *note) {
-        FOREACH_ITEM (process, note, outdated)
-                if (!process_name_is_deephavens(process->name))
-                        return false;
-        return true;
-}
-
-static void leave_restarts(const Work *w, Site *s) {
-        const DeephavenNote *note = NOTES(w, job_notes).deephaven;
-        _cleanup_free_ char *list = note ? process_notes_to_string(note->outdated, note->n_outdated) : NULL;
-        bool known = note && note->outdated_known;
-
-        if (list)
-                tasks_add(&s->left, "restart",
-                          format("Some processes started before their client files changed. Restart %s at your next "
-                                 "maintenance, so that they see the new list of members: %s%s",
-                                 all_are_deephavens(note) ? "them" : "those that use etcd", list,
-                                 known ? "" : ". This list may be incomplete"),
-                          NULL);
-        else if (!known)
-                tasks_add(&s->left, "restart",
-                          strdup("Deephaven processes that are running may have to be restarted to see the new list of "
-                                 "members"),
-                          NULL);
-}
-
-static void leave_restart_on(Site *s, const DeephavenFacts *host) {
-        _cleanup_strv_ char **names = NULL;
-
-        FOREACH_ITEM (process, host, processes)
-                if (!process->stopped && process_name_is_deephavens(process->name) &&
-                    strv_append(&names, process->name) < 0)
-                        return;
-
-        if (names && s->left.n < TASKS_MAX - LATER_TASKS)
-                tasks_add_on(&s->left, host->host, "restart",
-                             format("Restart the Deephaven services on %s", host->host), restart_command(host, names));
-}
-
-static void leave_restart_of_all(const Work *w, Site *s) {
-        static const char why[] = "Deephaven's processes must be restarted on every host: their logins, watches and "
-                                  "cached data are from before the restore";
-        const EngineNotes notes = NOTES(w, engine_notes);
-        bool all_is_safe = notes.n_deephaven_before > 0;
-        const char *admin = NULL;
-
-        FOREACH_ITEM (host, &notes, deephaven_before) {
-                admin = admin ?: host->admin;
-                all_is_safe = all_is_safe && restart_of_all_is_safe(host);
-        }
-        if (all_is_safe) {
-                tasks_add(&s->left, "restart", format("%s. On each, beginning with the infrastructure node, run", why),
-                          monit_command(admin, "restart all", /* name= */ NULL));
-                return;
-        }
-
-        tasks_add(&s->left, "restart",
-                  format("%s. Begin with the infrastructure node, and restart each by its name, since monit may also "
-                         "supervise etcd. To list them",
-                         why),
-                  monit_command(admin, "summary", /* name= */ NULL));
-        FOREACH_ITEM (host, &notes, deephaven_before)
-                leave_restart_on(s, host);
-}
-
 static void find_left(Work *w, Site *s, bool changed) {
         const CnfStatus *cnf = s->edited.nodes ? &s->edited : &s->installed;
         _cleanup_free_ char *outside = NULL;
@@ -344,11 +290,6 @@ static void find_left(Work *w, Site *s, bool changed) {
         }
         if (changed && job_adds_members(w->request->kind) && !txn_is_back(w->transaction))
                 leave_differences(w, s);
-
-        if (s->job.restored_backup)
-                leave_restart_of_all(w, s);
-        else if (changed)
-                leave_restarts(w, s);
 }
 
 bool job_has_run_installer(Work *w) {
@@ -362,17 +303,23 @@ bool job_has_run_installer(Work *w) {
 }
 
 void left_to_do_report(Work *w) {
-        _cleanup_(site_done) Site s = { .job.changed_members = changed_members(w) };
+        _cleanup_(site_done) Site s = { .job = job_aftermath(w) };
+        bool concerns_site =
+                s.job.changed_members || s.job.edited_cnf || s.job.installer_awaits_nodes || s.job.restored_backup;
 
-        if (w->plan->describe_aftermath)
-                w->plan->describe_aftermath(w, &s.job);
-        if (!s.job.changed_members && !s.job.edited_cnf && !s.job.installer_awaits_nodes && !s.job.restored_backup)
-                return;
+        if (concerns_site) {
+                if (member_addresses(w, &s.members) >= 0)
+                        read_site(w, &s);
+                find_left(w, &s, s.job.changed_members);
+        }
 
-        if (member_addresses(w, &s.members) >= 0)
-                read_site(w, &s);
-        find_left(w, &s, s.job.changed_members);
+        if (w->plan->list_tasks && !txn_is_back(w->transaction))
+                w->plan->list_tasks(w, &s.left);
+        else
+                restarts_add_tasks(w, &s.left);
+
         if (s.job.changed_members)
                 former_access_end(w, s.members, &s.left);
-        (void) (tasks_report(w, &s.left, NULL) < 0); /* the journal has them in any case */
+        if (concerns_site || s.left.n > 0)
+                (void) (tasks_report(w, &s.left, NULL) < 0); /* the journal has them in any case */
 }

@@ -18,6 +18,8 @@ typedef struct Aftermath {
 /* Returns whether this job has begun a run of the installer; not so in a later "dhetcd rollback". */
 bool job_has_run_installer(Work *w);
 
+bool job_has_changed_members(Work *w);
+
 /* At the end of a job: finds what is left to do about cluster.cnf, the installer and the clients. It cannot fail the
  * job. */
 void left_to_do_report(Work *w);

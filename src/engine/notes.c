@@ -23,6 +23,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
         FIELD(without_etcd, .key = "without-etcd"),
         FIELD(installs),
+        FIELD(cuts_off, .key = "cuts-off"),
+        FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
         FIELD(first_run_left_out, .key = "first-run-left-out"),
         FIELD(installer_began_usec, .key = "installer-began"));
 /* clang-format on */

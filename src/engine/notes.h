@@ -74,7 +74,9 @@ typedef struct EngineNotes {
         size_t n_deephaven_before;
         bool first_run_left_out;       /* the installer is to run only after the addition */
         uint64_t installer_began_usec; /* CLOCK_REALTIME: of the job's first run of it */
-        char *const *without_etcd;     /* as in PlanAnswer, like the next one */
-        const char *installs;
+        char *const *without_etcd;     /* as in PlanAnswer, like the next two */
+        const char *installs, *cuts_off;
+        const LeftTask *restart_tasks; /* processes/restarts.h */
+        size_t n_restart_tasks;
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

@@ -12,6 +12,7 @@
 #include "txn/txn-log.h"
 
 struct Aftermath;
+struct Tasks;
 struct HistoryEntry;
 struct Host;
 struct Work;
@@ -52,6 +53,8 @@ typedef struct Plan {
         Error *(*missing_after_takeover)(struct Work *w);
         bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
+        /* Adds the tasks of a job that has gone forward, and calls restarts_add_tasks() where those belong. */
+        void (*list_tasks)(struct Work *w, struct Tasks *left);
         /* Returns whether the job may start those of Deephaven's processes that it has stopped. If not, *ret_why may
          * say why. Without the function, it starts none. */
         bool (*may_start_processes)(struct Work *w, TxnState state, char **ret_why);

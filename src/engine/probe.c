@@ -16,7 +16,7 @@
 #include "protocol/probe.h"
 #include "resolve.h"
 #include "other-job.h"
-#include "inspect/running-clients.h"
+#include "inspect/restart-need.h"
 
 #define DOCTOR_USEC (110 * USEC_PER_SEC) /* dhetcdd ends a probe after 150 s, and then no finding is reported */
 
@@ -68,7 +68,13 @@ static bool may_have_clients_behind(View *v) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (!member_works(m))
                         return false;
-        return access(DH_MONIT, F_OK) == 0 && inspect_member_ages(v);
+        if (access(DH_MONIT, F_OK) < 0 || view_read_history(v) < 0)
+                return false;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (m->joined.by_job)
+                        return true;
+        return false;
 }
 
 /* Only the hosts can tell whether two members are really apart, and when Deephaven's processes began. */
@@ -170,6 +176,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .remarks = remarks,
                 .without_etcd = NOTES(w, engine_notes).without_etcd,
                 .installs = NOTES(w, engine_notes).installs,
+                .cuts_off = NOTES(w, engine_notes).cuts_off,
         });
         return *ret ? 0 : -ENOMEM;
 }

@@ -10,6 +10,8 @@
 #include "protocol/displaced.h"
 #include "steps/skeleton.h"
 
+#define REMAINS_MAX 14U
+
 #define MIB (1024U * 1024U)
 
 static bool may_have_data_aside(const Work *w, const Host *h) {
@@ -27,7 +29,7 @@ static int refresh_facts(Work *w, Host *h, void *userdata, Error **reterr) {
 }
 
 static void add_remainder(Tasks *remains, const char *id, char *text, char *command) {
-        if (remains->n < TASKS_MAX)
+        if (remains->n < REMAINS_MAX)
                 return tasks_add(remains, id, text, command);
 
         free(text);
@@ -71,7 +73,7 @@ static void add_kept_files(Work *w, Tasks *remains) {
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 STRV_FOREACH (path, h->kept_files) {
-                        if (left > 1 && remains->n + 1 == TASKS_MAX)
+                        if (left > 1 && remains->n + 1 == REMAINS_MAX)
                                 return add_remainder(remains, "file",
                                                      format("%zu more files were kept as copies or not rolled back. To "
                                                             "list them, run on each host",

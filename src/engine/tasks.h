@@ -6,7 +6,7 @@
 #include "protocol/job-notes.h"
 #include "work.h"
 
-#define TASKS_MAX 14U
+#define TASKS_MAX 64U
 
 typedef struct Tasks {
         Pool *pool;

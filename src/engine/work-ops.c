@@ -244,14 +244,13 @@ static int conclude(void *world, TxnState state, Error **reterr) {
                 w->plan->after_rollback(w);
         if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
                 etcd_note_trouble(w);
-        if (!NOTES(w, engine_notes).deephaven_before)
-                return 0;
 
         r = processes_conclude(w, state, reterr);
         if (r < 0)
                 return r;
 
-        installation_note(w, state);
+        if (NOTES(w, engine_notes).deephaven_before)
+                installation_note(w, state);
         return 0;
 }
 

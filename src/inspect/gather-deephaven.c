@@ -8,7 +8,9 @@
 #include "basic/threads.h"
 #include "installation.h"
 #include "installer-folder.h"
-#include "running-clients.h"
+#include "restart-need.h"
+
+#define FIRST_RELEASE_WITH_METHOD "1.4.0"
 
 typedef struct DeephavenQuery {
         HostClient *client; /* NULL: the host is not asked, or gets a client of its own with `ssh` */
@@ -31,6 +33,7 @@ int inspect_deephaven_of(HostClient *client, const char *address, DeephavenFacts
                 facts->error = pool_text(&facts->pool, error_first_cause(why, r));
         }
 
+        facts->clock_offset = facts->now_usec > 0 ? (int64_t) (facts->now_usec - now_real()) : 0;
         facts->host = pool_strdup(&facts->pool, address);
         return facts->host ? 0 : -ENOMEM;
 }
@@ -47,7 +50,8 @@ static void run_deephaven_query(void *item) {
 }
 
 /* "setup" exchanges keys both ways. No other node is tried: failing logins might get this host banned. */
-static void add_further_node(const CnfNode *node, const SshOptions *ssh, View *v, DeephavenQuery *ret) {
+static void add_further_node(const CnfNode *node, const HostFacts *own, const SshOptions *ssh, View *v,
+                             DeephavenQuery *ret) {
         *ret = (DeephavenQuery){ .facts = v->further_nodes + v->n_further_nodes };
 
         FOREACH_VIEW_HOST (h, v)
@@ -55,7 +59,7 @@ static void add_further_node(const CnfNode *node, const SshOptions *ssh, View *v
                         if (streq(h->address, *address) || strv_contains(h->facts.addresses, *address))
                                 return;
 
-        FOREACH_ITEM (login, &view_this_host(v)->facts, logins)
+        FOREACH_ITEM (login, own, logins)
                 if (!login->comment && strv_contains(node->addresses, login->address))
                         *ret = (DeephavenQuery){ .ssh = ssh, .address = login->address, .facts = ret->facts };
 
@@ -64,10 +68,10 @@ static void add_further_node(const CnfNode *node, const SshOptions *ssh, View *v
 }
 
 /* A site without dh_monit has no processes that dhetcd could ask about. */
-static int read_installed_nodes(const View *v, CnfNodes **ret) {
+static int read_installed_nodes(CnfNodes **ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
 
-        if (!view_this_host(v) || access(DH_MONIT, F_OK) < 0 || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
+        if (access(DH_MONIT, F_OK) < 0 || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return 0;
         return cluster_cnf_nodes(cnf, &cnf_system_resolver, ret);
 }
@@ -88,9 +92,10 @@ static int inspect_installation(const InspectedHosts *hosts, View *v) {
         return installation_describe(&run, hosts, members, &v->pool, &v->unfinished_installation);
 }
 
-int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *v) {
+/* Queries these hosts of the view, and the further nodes. Without the facts of this host, there are none of those. */
+static int query_nodes(const InspectedHosts *hosts, const HostFacts *own, const SshOptions *ssh, View *v) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        size_t n = hosts->n_items + (read_installed_nodes(v, &nodes) >= 0 && nodes ? nodes->n : 0);
+        size_t n = hosts->n_items + (own && read_installed_nodes(&nodes) >= 0 && nodes ? nodes->n : 0);
         _cleanup_free_ DeephavenQuery *queries = calloc(n + 1, sizeof(DeephavenQuery));
 
         v->further_nodes = pool_calloc(&v->pool, n, sizeof(DeephavenFacts));
@@ -98,13 +103,13 @@ int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *
                 return -ENOMEM;
 
         for (size_t i = hosts->n_items; i < n; i++)
-                add_further_node(nodes->items + i - hosts->n_items, ssh, v, queries + i);
+                add_further_node(nodes->items + i - hosts->n_items, own, ssh, v, queries + i);
 
         for (size_t i = 0; i < hosts->n_items; i++) {
                 ViewHost *host = view_host(v, hosts->items[i].address);
 
                 /* An earlier release lacks the method, and its version is a finding of its own. */
-                if (host && streq(host->facts.version, DHETCD_VERSION))
+                if (host && strverscmp(host->facts.version ?: "", FIRST_RELEASE_WITH_METHOD) >= 0)
                         queries[i] = (DeephavenQuery){ hosts->items[i].client, NULL, host->address, &host->deephaven };
         }
         run_in_parallel(run_deephaven_query, queries, n, sizeof(DeephavenQuery));
@@ -112,7 +117,24 @@ int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *
         for (size_t i = 0; i < n; i++)
                 if (queries[i].result < 0)
                         return queries[i].result;
+        return 0;
+}
 
-        (void) inspect_member_ages(v);
+int inspect_further_nodes(const HostFacts *own, const SshOptions *ssh, View *v) {
+        return query_nodes(&(InspectedHosts){}, own, ssh, v);
+}
+
+int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *v) {
+        const ViewHost *own = view_this_host(v);
+        int r;
+
+        r = query_nodes(hosts, own ? &own->facts : NULL, ssh, v);
+        if (r < 0)
+                return r;
+
+        r = view_read_history(v);
+        if (r < 0)
+                return r;
+
         return inspect_installation(hosts, v);
 }

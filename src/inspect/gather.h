@@ -81,6 +81,9 @@ uint64_t hash_timeout(uint64_t db_size);
  * setup" has prepared. Looks for an unfinished installation on this host. */
 int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *v) _must_check_;
 
+/* Adds only the nodes of cluster.cnf that are not hosts of the view. `own` is the examination of this host. */
+int inspect_further_nodes(const HostFacts *own, const SshOptions *ssh, View *v) _must_check_;
+
 /* Replaces `facts` with one host's answer, or with its silence. */
 int inspect_deephaven_of(HostClient *client, const char *address, DeephavenFacts *facts) _must_check_;
 

@@ -17,6 +17,7 @@ inspect_sources = files(
   'installed-etcd.c',
   'installer-folder.c',
   'rejection.c',
+  'restart-need.c',
   'running-clients.c',
   'start-failure.c',
   'unattended.c',

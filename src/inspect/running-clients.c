@@ -2,109 +2,90 @@
 
 #include "running-clients.h"
 
-#include <assert.h>
-
-#include "disk/history/history.h"
-
-#define CLOCK_MARGIN (60 * USEC_PER_SEC)
-
-static void follow_entry(const HistoryEntry *entry, ViewMember *m) {
-        bool adds = streq(entry->kind, "add") || streq(entry->kind, "grow") || streq(entry->kind, "replace");
-        bool is_member = entry_has_member(entry, m->address);
-
-        if (!is_member && m->joined.usec > 0)
-                m->joined = (MemberJoin){ .absent_usec = entry->usec };
-
-        if (is_member && m->joined.usec == 0) {
-                m->joined.usec = entry->usec;
-                m->joined.by_job = adds && strv_contains(entry->nodes, m->address);
-        }
+void restart_group_done(RestartGroup *group) {
+        strv_free(group->names);
+        free(group->list);
+        free(group->command);
 }
 
-bool inspect_member_ages(View *v) {
-        _cleanup_(history_done) History history = {};
-        bool any = false;
+static int add_to_group(RestartGroup *group, const DeephavenProcess *process, const RestartNeed *need) {
+        if (!process_name_is_deephavens(process->name))
+                return 0;
 
-        FOREACH_VIEW_MEMBER (m, v)
-                m->joined = (MemberJoin){};
-        if (history_load(HISTORY_PATH, &history, NULL) < 0)
-                return false;
+        group->unknown_members |= need->unknown_members;
+        group->stale_by = need->stale_by ?: group->stale_by;
+        return strv_append_once(&group->names, process->name);
+}
 
-        for (unsigned number = 1; number <= history.n; number++) {
-                _cleanup_(history_entry_done) HistoryEntry entry = {};
+static int complete_group(RestartGroup *group, const DeephavenFacts *node) {
+        if (!group->names)
+                return 0;
 
-                if (history_get(&history, number, &entry) < 0)
+        group->list = strv_join(group->names, ", ");
+        group->command = restart_command(node, group->names);
+        return group->list && group->command ? 1 : -ENOMEM;
+}
+
+int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason reason, RestartGroup *ret) {
+        FOREACH_ITEM (process, node, processes) {
+                RestartNeed need = process_needs_restart(v, node, process);
+
+                if (restart_worst_reason(need.certain) == reason && add_to_group(ret, process, &need) < 0)
+                        return -ENOMEM;
+        }
+        return complete_group(ret, node);
+}
+
+int restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) {
+        bool has_process = false;
+
+        FOREACH_ITEM (process, node, processes) {
+                RestartNeed need = process_needs_restart(v, node, process);
+
+                if (!(need.possible & RESTART_COMING_CA) || !process_name_is_deephavens(process->name))
                         continue;
+                if (add_to_group(ret, process, &need) < 0)
+                        return -ENOMEM;
 
-                FOREACH_VIEW_MEMBER (m, v)
-                        follow_entry(&entry, m);
-        }
-
-        FOREACH_VIEW_MEMBER (m, v)
-                any = any || m->joined.by_job;
-        return any;
-}
-
-/* The history's times are of another host's clock. Only `outdated` compares two times of the process's own host. */
-static Knowledge process_knows(const View *v, const DeephavenFacts *node, const DeephavenProcess *process,
-                               const ViewMember *m) {
-        uint64_t began = process->began_usec, margin = process->outdated ? 0 : CLOCK_MARGIN;
-
-        if (began == 0)
-                return MAY_KNOW;
-        if (m->joined.by_job && began >= m->joined.absent_usec && began + margin < m->joined.usec)
-                return KNOWS_NOT;
-        if (m->joined.by_job && !view_member_at(v, node->host)) /* only the installer updates its files */
-                return MAY_KNOW;
-        if (!process->outdated || (m->joined.usec > 0 && began > m->joined.usec + CLOCK_MARGIN))
-                return KNOWS;
-        return MAY_KNOW;
-}
-
-Knowledge process_knows_remaining(const View *v, const DeephavenFacts *node, const DeephavenProcess *process) {
-        const ViewMember *leaving = view_member_by_id(v, v->job.leaving);
-        Knowledge most = KNOWS_NOT;
-
-        assert(leaving);
-
-        FOREACH_VIEW_MEMBER (m, v) {
-                if (m->learner || m == leaving)
+                /* A service without a process ID never shows its restart. It is included only along with others. */
+                if (process->other_type)
                         continue;
-
-                /* Files that name the leaving member also name an older one. */
-                if (leaving->joined.by_job && m->joined.usec > 0 && m->joined.usec <= leaving->joined.usec)
-                        return KNOWS;
-                if (process_knows(v, node, process, m) > most)
-                        most = process_knows(v, node, process, m);
+                has_process = true;
+                ret->doubtful = ret->doubtful || !(need.certain & RESTART_COMING_CA);
         }
-        return most;
+        return has_process ? complete_group(ret, node) : 0;
 }
 
 int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) {
-        _cleanup_strv_ char **names = NULL, **lacked = NULL;
-        _cleanup_free_ char *processes = NULL, *members = NULL;
+        _cleanup_(restart_group_done) RestartGroup group = {};
+        _cleanup_strv_ char **lacked = NULL;
+        _cleanup_free_ char *members = NULL;
+        int r;
 
-        FOREACH_ITEM (process, node, processes)
-                FOREACH_VIEW_MEMBER (m, v) {
-                        if (m->learner || !process_is_client(process) || !process_name_is_deephavens(process->name) ||
-                            process_knows(v, node, process, m) != KNOWS_NOT)
-                                continue;
-                        if (strv_append_once(&names, process->name) < 0 || strv_append_once(&lacked, m->address) < 0)
-                                return -ENOMEM;
-                }
-        if (!names)
-                return 0;
+        FOREACH_ITEM (process, node, processes) {
+                RestartNeed need = process_needs_restart(v, node, process);
 
-        processes = strv_join(names, ", ");
+                if ((need.certain & RESTART_ADDITION) && add_to_group(&group, process, &need) < 0)
+                        return -ENOMEM;
+        }
+        r = complete_group(&group, node);
+        if (r <= 0)
+                return r;
+
+        for (size_t i = 0; i < v->cluster.n_members && i < 64; i++)
+                if (((group.unknown_members >> i) & 1) && strv_append(&lacked, v->cluster.members[i].address) < 0)
+                        return -ENOMEM;
+
         members = strv_join(lacked, ", ");
-        *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, names), pool_texts(pool, lacked) };
-        ret->text = pool_format(pool, "%s started before the addition of %s, and cannot fail over there",
-                                processes ?: "?", members ?: "?");
-        ret->command = pool_take(pool, restart_command(node, names));
+        *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, group.names), pool_texts(pool, lacked) };
+        ret->text = pool_format(pool, "%s started before the addition of %s, and cannot fail over there", group.list,
+                                members ?: "?");
+        ret->command = pool_strdup(pool, group.command);
         return ret->processes && ret->unknown_members && ret->text && ret->command ? 1 : -ENOMEM;
 }
 
-bool restart_of_all_is_safe(const DeephavenFacts *node) {
+/* "dh_monit restart all" would also restart etcd or sshd under monit, and start a service that a person has stopped. */
+static bool restart_of_all_is_safe(const DeephavenFacts *node) {
         FOREACH_ITEM (process, node, processes)
                 if (!process->no_daemon && (process->stopped || !process_name_is_deephavens(process->name)))
                         return false;

@@ -1,24 +1,29 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* A Java client reads its endpoints once, so a running process knows only the members of the time when it began. */
+/* Groups the processes of a node that need a restart, and makes the command that restarts them. */
 
-#include "view.h"
+#include "restart-need.h"
 
-/* What a process knows of one member. */
-typedef enum Knowledge { KNOWS_NOT, MAY_KNOW, KNOWS } Knowledge;
+/* Only processes that are known to be Deephaven's are included. */
+typedef struct RestartGroup {
+        char **names;
+        char *list; /* the names as one text */
+        char *command;
+        bool doubtful; /* Some of them only may need the restart. */
+        uint64_t unknown_members;
+        const ClusterChange *stale_by; /* as in RestartNeed, like the previous one */
+} RestartGroup;
 
-/* Sets when each member has joined, by this host's history. Returns whether a job has added any of them. */
-bool inspect_member_ages(View *v);
+void restart_group_done(RestartGroup *group);
 
-/* Returns the most that a process knows of any voter that stays in the cluster. */
-Knowledge process_knows_remaining(const View *v, const DeephavenFacts *node, const DeephavenProcess *process);
+/* These return 1, or 0 if the group is empty. The first selects the processes whose most serious certain reason is
+ * `reason`. The second selects those that are not known to have the CA to which a renewal is about to switch. */
+int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason reason, RestartGroup *ret) _must_check_;
+int restart_group_before_renewal(const View *v, const DeephavenFacts *node, RestartGroup *ret) _must_check_;
 
 /* Describes the processes of a node that are known to lack a voter. Returns 0 if there are none, else 1. */
 int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) _must_check_;
-
-/* "dh_monit restart all" would also restart etcd or sshd under monit, and start a service that a person has stopped. */
-bool restart_of_all_is_safe(const DeephavenFacts *node);
 
 /* Returns the command that restarts these processes of a node. Caller frees; NULL on OOM. */
 char *restart_command(const DeephavenFacts *node, char *const *names);

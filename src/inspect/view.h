@@ -38,7 +38,29 @@ typedef struct MemberJoin {
         uint64_t usec;        /* of the first entry that lists it again; 0: none does */
         uint64_t absent_usec; /* when it had left before; 0: it has not */
         bool by_job;          /* that entry's job has added it, so it was no member until then */
+        const char *host;     /* whose clock `usec` is from; may be NULL */
 } MemberJoin;
+
+/* Why a running Deephaven process needs a restart, from the least to the most serious. See restart-need.h. */
+typedef enum RestartReason {
+        RESTART_ADDITION = 1 << 0,  /* It does not know a voter that a job has added. */
+        RESTART_COMING_CA = 1 << 1, /* It lacks a CA to which a renewal is about to switch. */
+        RESTART_NO_MEMBER = 1 << 2, /* It knows none of the voters. */
+        RESTART_NEW_CA = 1 << 3,    /* It lacks the CA that the members use since a renewal. */
+        RESTART_ABANDON = 1 << 4,
+        RESTART_RESCUE = 1 << 5,
+        RESTART_RESTORE = 1 << 6,
+} RestartReason;
+
+/* A renewal, restore, rescue or abandonment in the history that running processes do not follow by themselves. */
+typedef struct ClusterChange {
+        RestartReason reason;
+        bool doubtful;            /* The history does not show whether the CA is new. */
+        const char *job, *host;   /* that made the change */
+        const char *completed_by; /* the second phase of a renewal, if that was another job */
+        uint64_t usec;            /* CLOCK_REALTIME of that host */
+        char *const *hosts;       /* the members whose client files the job has updated, or that it has abandoned */
+} ClusterChange;
 
 typedef struct ViewMember {
         uint64_t id; /* 0: an endpoint that does not answer, where there is no member list */
@@ -166,18 +188,21 @@ typedef struct View {
         } installer;
         DeephavenFacts *further_nodes; /* the other nodes of cluster.cnf; `outside` if dhetcd is not set up there */
         size_t n_further_nodes;
+        ClusterChange *changes; /* oldest first */
+        size_t n_changes;
         struct {
                 const char *id;                /* NULL: no job */
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside, force;
-                bool begins;              /* the view is that of the job's examination */
-                bool before_installer;    /* the vendor's installer is still to run */
-                bool after_installer;     /* it has run, and has to have brought what the new nodes lacked */
-                bool may_upgrade;         /* it is not known to bring the members' version of Deephaven */
-                bool unit_runs_installer; /* Directory= is set */
-                const char *replaces;     /* the stuck job that ends with it; NULL: none */
-                bool from_backup;         /* the members get the data of a backup, which has so many bytes: */
+                bool begins;                 /* the view is that of the job's examination */
+                bool before_installer;       /* the vendor's installer is still to run */
+                bool after_installer;        /* it has run, and has to have brought what the new nodes lacked */
+                bool may_upgrade;            /* it is not known to bring the members' version of Deephaven */
+                bool unit_runs_installer;    /* Directory= is set */
+                bool generates_certificates; /* it is a renewal that runs the generator */
+                const char *replaces;        /* the stuck job that ends with it; NULL: none */
+                bool from_backup;            /* the members get the data of a backup, which has so many bytes: */
                 uint64_t backup_bytes;
         } job;
 } View;

@@ -87,6 +87,8 @@ typedef struct DeephavenNote {
         size_t n_unchecked;
         ProcessNote *outdated; /* the processes that began before their host's client files changed */
         size_t n_outdated;
+        ProcessNote *needs_restart; /* because of this job; the condition of each is the ID of its reason */
+        size_t n_needs_restart;
         struct { /* the installer has switched /usr/illumon/latest between these folders; NULL: it has not */
                 const char *from, *to;
                 char *const *hosts;

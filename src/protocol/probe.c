@@ -98,7 +98,8 @@ DEFINE_UPGRADED_RECORD(PlanAnswer, plan_answer, upgrade_plan,
         FIELD(hazard_commands, .empty = EMPTY_OMIT),
         FIELD(remarks),
         FIELD(without_etcd, .empty = EMPTY_OMIT),
-        FIELD(installs));
+        FIELD(installs),
+        FIELD(cuts_off));
 /* clang-format on */
 
 Error *probe_failure_error(const json_t *answer) {

@@ -105,5 +105,6 @@ typedef struct PlanAnswer {
         char *const *remarks;         /* those of the hazards that ask nothing of the reader, and are not printed */
         char *const *without_etcd;    /* the nodes that lack etcd or its account, if nothing else refuses the job */
         const char *installs;         /* the version of Deephaven that the job's installer brings, or NULL */
+        const char *cuts_off;         /* the hazard that lists the processes which a renewal may cut off, or NULL */
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

@@ -65,6 +65,7 @@ else
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/report/report-data.c'], [protocol, txn]],
     'record' : [[], basic],
     'record-format' : [[], [txn, disk]],
+    'restart-need' : [['../../src/dhetcdd/account-deephaven.c', 'view-fixture.c'], engine],
     'restore-program' : [[], disk],
     'retention' : [[], disk],
     'roster' : [[], kinds],

@@ -1318,6 +1318,53 @@ static void test_running_clients(void **state) {
         assert_refusal(0, note, "db_dis started before the addition of 10.0.0.2");
 }
 
+/* clang-format off */
+#define PAUSED                                                                                                         \
+        { "change", "2" },                                                                                             \
+        { "hosts.0.facts.unfinished", "{'job':'0badcafe','what':'','resume':'dhetcd renew --continue','restart':''}" }
+#define RESTORED { "change", "64" }
+#define OLD_FILES                                                                                                      \
+        { "further_node", "{'host':'10.0.0.9','answered':true,'clients_changed_usec':1,"                               \
+                          "'processes':[{'name':'db_dis','status':'OK','running':true}]}" }
+/* clang-format on */
+
+static void test_restart_needed(void **state) {
+        static const struct {
+                const char *id, *severity, *command; /* Without a severity, there is no such finding. */
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "restart-needed", "warning", DH_MONIT " restart all", { RUNS(99, ""), RESTORED } },
+                { "restart-needed", NULL, NULL, { RUNS(101000000, ""), RESTORED } },
+                { "restart-needed", NULL, NULL, { RUNS(0, ""), RESTORED } },
+                { "clients-behind", NULL, NULL, { RUNS(99, ""), ADDED, RESTORED } },
+                { "restart-needed",
+                  "note",
+                  DH_MONIT " restart all # before you continue the renewal",
+                  { RUNS(99, ""), PAUSED } },
+                { "restart-needed", "note", "dhetcd show 0badcafe # shows how to update them", { OLD_FILES, PAUSED } },
+                { "job-unfinished",
+                  "note",
+                  "dhetcd plan renew --continue # lists the processes that need a restart first",
+                  { RUNS(99, ""), PAUSED } },
+                { "job-unfinished", "note", "dhetcd renew --continue", { RUNS(101000000, ""), PAUSED } },
+        };
+
+        assert_true(RESTART_COMING_CA == 2 && RESTART_RESTORE == 64);
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+                const json_t *finding;
+
+                apply(facts, rows[i].set);
+                findings = examine(facts);
+                finding = find(findings, rows[i].id);
+                if (!streq(json_get_string(finding, "severity"), rows[i].severity) && (finding || rows[i].severity))
+                        fail_msg("row %zu has the wrong severity", i);
+                if (finding)
+                        assert_string_equal(json_get_string(finding, "command"), rows[i].command);
+        }
+}
+
 static void test_first_night_after_an_addition(void **state) {
         static const struct {
                 unsigned hours_ago;
@@ -1716,6 +1763,7 @@ int main(void) {
                 cmocka_unit_test(test_installer_and_etcd),
                 cmocka_unit_test(test_living_member_is_not_replaced),
                 cmocka_unit_test(test_running_clients),
+                cmocka_unit_test(test_restart_needed),
                 cmocka_unit_test(test_first_night_after_an_addition),
                 cmocka_unit_test(test_an_addition_hides_no_earlier_fault),
                 cmocka_unit_test(test_few_displaced_files_take_no_room),

@@ -228,6 +228,16 @@ void fixture_view(json_t *description, View *ret) {
                                                       ret->further_nodes + ret->n_further_nodes++, NULL),
                                  0);
         }
+        if (json_object_get(description, "change")) {
+                ret->changes = pool_calloc(&ret->pool, 1, sizeof(ClusterChange));
+                assert_non_null(ret->changes);
+                ret->changes[ret->n_changes++] = (ClusterChange){
+                        .reason = (RestartReason) json_get_integer(description, "change", 0),
+                        .job = "0badcafe",
+                        .host = "10.0.0.1",
+                        .usec = 100 * USEC_PER_SEC,
+                };
+        }
         if (json_get_string(description, "awaited"))
                 assert_int_equal(strv_append(&ret->awaited_running, json_get_string(description, "awaited")), 0);
         if (json_get_string(description, "stranger"))

@@ -186,7 +186,8 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
 }
 
-int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
+/* If `ret_cuts_off` is not NULL, it receives a copy of PlanAnswer.cuts_off. */
+static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse use, char **ret_cuts_off) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         _cleanup_free_ char *running = NULL;
@@ -209,6 +210,9 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         if (k != EXIT_DONE)
                 return k;
 
+        if (ret_cuts_off)
+                *ret_cuts_off = copy_or_null(plan.cuts_off);
+
         r = sd_bus_get_property_string(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL, &running);
         if (use != PLAN_REFUSAL || plan.refused)
                 return show_plan(kind, &plan, json, r >= 0 ? running : "", use);
@@ -220,6 +224,30 @@ int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
         if (args.installer_dir && args.json == JSON_OFF && !args.quiet)
                 print_hazards(&plan);
         return EXIT_DONE;
+}
+
+int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
+        return request_plan(kind, nodes, window, use, /* ret_cuts_off= */ NULL);
+}
+
+int plan_and_confirm(const char *kind, char **nodes, const char *what) {
+        _cleanup_free_ char *cuts_off = NULL, *question = NULL;
+        int k;
+
+        if (args.yes || !isatty(STDIN_FILENO))
+                return confirm(what);
+
+        k = request_plan(kind, nodes, 0, PLAN_ASK, &cuts_off);
+        if (k != EXIT_DONE)
+                return k;
+        if (!cuts_off)
+                return confirm(what);
+
+        text_make_printable(cuts_off);
+        question = format("%s\n%s.", what, cuts_off);
+        if (!question)
+                return client_fail(-ENOMEM);
+        return confirm(question);
 }
 
 static int plan_usage(void) {

@@ -11,3 +11,6 @@ typedef enum PlanUse {
 
 /* Asks what a job of this kind would do, and prints it. `window` is as of client_append_request(). An exit code. */
 int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use);
+
+/* On a terminal, shows the plan and then `what`, and asks for confirmation. Returns an exit code. */
+int plan_and_confirm(const char *kind, char **nodes, const char *what);

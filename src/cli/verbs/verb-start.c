@@ -140,10 +140,8 @@ int verb_rescue(int argc, char **argv) {
 
 /* On a terminal the plan is shown first. */
 static int ask_and_start(const char *kind, const char *what, char **nodes) {
-        int k = args.yes || !isatty(STDIN_FILENO) ? EXIT_DONE : plan_job(kind, nodes, 0, PLAN_ASK);
+        int k = plan_and_confirm(kind, nodes, what);
 
-        if (k == EXIT_DONE)
-                k = confirm(what);
         return k == EXIT_DONE ? start_job_of_kind(kind, nodes) : k;
 }
 

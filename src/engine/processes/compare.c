@@ -215,7 +215,7 @@ static int list_unchecked(const Comparison *c, size_t host, Pool **pool, Deephav
 }
 
 /* The installer's login tells no times. A complete installation has updated the files of each process it starts. */
-static bool began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now) {
+bool process_began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now) {
         const DeephavenProcess *before = deephaven_find_process(c->before + host, now->name);
 
         if (!c->is_installed || !c->before[host].answered)
@@ -233,7 +233,7 @@ static void list_outdated(const Comparison *c, size_t host, DeephavenNote *note)
                 if (process->other_type || process->unreported)
                         continue;
                 if ((process->running || process->unchecked) && !process->dated &&
-                    !began_with_installer(c, host, process))
+                    !process_began_with_installer(c, host, process))
                         note->outdated_known = false;
                 if (process->outdated)
                         note->outdated[note->n_outdated++] = (ProcessNote){ .host = now->host, .name = process->name };

@@ -33,7 +33,10 @@ bool processes_have_changed(const Comparison *c);
 /* Corrects the second of two answers of a host: a process that has ended in between is not up. */
 void processes_compare_looks(const DeephavenFacts *first, DeephavenFacts *second);
 
-/* Fills in all of the note but `started`, `not_started` and `downtime`. It borrows from the facts. */
+/* Returns whether the job's installer has run to its end, and has started this process. */
+bool process_began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now);
+
+/* Fills in all of the note but `started`, `not_started`, `downtime` and `needs_restart`. It borrows from the facts. */
 int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) _must_check_;
 
 typedef enum PutBack { PUT_BACK_NOTHING, PUT_BACK_MONITOR, PUT_BACK_START } PutBack;

@@ -7,6 +7,7 @@
 #include "engine/left-to-do.h"
 #include "engine/notes.h"
 #include "inspect/installation.h"
+#include "restarts.h"
 #include "systemd/host-state.h"
 
 #define SECOND_LOOK (20 * USEC_PER_SEC)
@@ -21,11 +22,13 @@ typedef struct Conclusion {
         char *not_started;
         ProcessNote *told; /* the services that the job has set out to put back */
         size_t n_told;
+        RestartReport restarts;
 } Conclusion;
 
 static void conclusion_done(Conclusion *c) {
         process_hosts_done(&c->hosts);
         free(c->not_started);
+        restart_report_done(&c->restarts);
 }
 
 static bool monit_has_answered(const Conclusion *c) {
@@ -302,6 +305,8 @@ static int note_conclusion(Conclusion *c, bool is_final) {
         if (r < 0)
                 return r;
 
+        note.needs_restart = c->restarts.urgent;
+        note.n_needs_restart = c->restarts.n_urgent;
         list_started(c, &note);
         add_outcome(c, &note);
         keep_installer_effects(w, &note);
@@ -337,6 +342,15 @@ static int look_and_start(Conclusion *c, TxnState state) {
         return 0;
 }
 
+static void find_restarts(Conclusion *c) {
+        int r;
+
+        r = restarts_conclude(c->work, &c->answers, &c->restarts);
+        if (r < 0)
+                work_event(c->work, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL,
+                           "It could not be determined which processes need a restart: %s", strerror(-r));
+}
+
 int processes_conclude(Work *w, TxnState state, Error **reterr) {
         _cleanup_(conclusion_done) Conclusion c = {};
         int r;
@@ -351,6 +365,11 @@ int processes_conclude(Work *w, TxnState state, Error **reterr) {
                 return 0;
         if (r == -ESHUTDOWN)
                 return fail(reterr, r, "this host is shutting down; the job ends after the next boot");
+
+        if (state != TXN_STUCK)
+                find_restarts(&c);
+        if (!NOTES(w, engine_notes).deephaven_before)
+                return 0;
 
         r = note_conclusion(&c, /* is_final= */ true);
         if (r < 0)

@@ -177,9 +177,16 @@ void check_former_member(Examiner *e, const ViewHost *h) {
 
 void check_unfinished(Examiner *e, const ViewHost *h) {
         const Unfinished *u = h->facts.unfinished;
+        Finding *f;
 
-        if (h->this_host && u && !h->facts.left_by)
-                finding_command(finding_add(e, NULL, NULL, "job %s of %s has left %s unfinished", u->job,
-                                            u->host ?: "another host", u->what),
-                                NULL, "%s", u->resume);
+        if (!h->this_host || !u || h->facts.left_by)
+                return;
+
+        f = finding_add(e, NULL, NULL, "job %s of %s has left %s unfinished", u->job, u->host ?: "another host",
+                        u->what);
+        if (renewal_awaits_restarts(e->view))
+                finding_command(f, NULL, "dhetcd plan renew --continue",
+                                advise_text("lists the processes that need a restart first"));
+        else
+                finding_command(f, NULL, "%s", u->resume);
 }

@@ -1,20 +1,81 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether Deephaven's running processes know the members. */
+/* Whether Deephaven's running processes need a restart. */
 
 #include "basic/advice.h"
 #include "inspect/running-clients.h"
 #include "subjects.h"
 
+/* A restart helps only once the host has the new CA, and the summary of the renewal explains how to copy it. */
+static void report_group(Examiner *e, const DeephavenFacts *node, RestartReason reason, const RestartGroup *group) {
+        const ClusterChange *stale_by = group->stale_by;
+        const char *subject = restart_reason_id(reason);
+        Finding *f;
+
+        if (stale_by) {
+                f = finding_add(e, node->host, subject,
+                                "the client files lack the new CA. Update them, and then restart %s", group->list);
+                finding_command(f, stale_by->host, "dhetcd show %s", stale_by->job,
+                                advise_text("shows how to update them"));
+                return;
+        }
+
+        f = finding_add(e, node->host, subject, "%s %s before %s", group->list,
+                        group->doubtful ? "may have started" : "started", restart_reason_text(reason));
+        finding_command(f, node->host, "%s", group->command,
+                        reason == RESTART_COMING_CA ? advise_text("before you continue the renewal") : NULL);
+}
+
+/* A need that is only possible is left to the summary of the job, because a restart might never clear it here. */
+void check_restart_needed(Examiner *e) {
+        for (size_t i = 0; view_node(e->view, i); i++)
+                for (RestartReason reason = RESTART_RESTORE; reason & RESTART_URGENT; reason >>= 1) {
+                        _cleanup_(restart_group_done) RestartGroup group = {};
+                        int r = restart_group_find(e->view, view_node(e->view, i), reason, &group);
+
+                        if (r < 0)
+                                e->out_of_memory = true;
+                        if (r > 0)
+                                report_group(e, view_node(e->view, i), reason, &group);
+                }
+}
+
+void check_restart_before_renewal(Examiner *e) {
+        for (size_t i = 0; view_node(e->view, i); i++) {
+                _cleanup_(restart_group_done) RestartGroup group = {};
+                int r = restart_group_before_renewal(e->view, view_node(e->view, i), &group);
+
+                if (r < 0)
+                        e->out_of_memory = true;
+                if (r > 0)
+                        report_group(e, view_node(e->view, i), RESTART_COMING_CA, &group);
+        }
+}
+
+bool renewal_awaits_restarts(const View *v) {
+        for (size_t i = 0; view_node(v, i); i++) {
+                _cleanup_(restart_group_done) RestartGroup group = {};
+
+                if (restart_group_before_renewal(v, view_node(v, i), &group) != 0)
+                        return true;
+        }
+        return false;
+}
+
+/* The other processes that lack a member have a more urgent finding. */
 void check_clients_behind(Examiner *e) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         const DeephavenFacts *node;
-        ClientsBehind behind;
 
-        for (size_t i = 0; (node = view_node(e->view, i)); i++)
-                if (node_clients_behind(e->view, node, &pool, &behind) > 0)
+        for (size_t i = 0; (node = view_node(e->view, i)); i++) {
+                _cleanup_(restart_group_done) RestartGroup group = {};
+                ClientsBehind behind;
+
+                if (restart_group_find(e->view, node, RESTART_ADDITION, &group) > 0 &&
+                    node_clients_behind(e->view, node, &pool, &behind) > 0)
                         finding_command(finding_add(e, node->host, NULL, "%s", behind.text), node->host, "%s",
                                         behind.command, advise_text("at your next maintenance"));
+        }
 }
 
 /* Returns the node that takes the place of the only voter, or NULL. No earlier restart tells a process of it. */
@@ -43,23 +104,26 @@ static void advise_on_cut_off(Examiner *e, Finding *f, const DeephavenFacts *nod
                                 refuses ? advise_text("or add --force, and restart them afterwards") : NULL);
 }
 
-static void report_cut_off(Examiner *e, const DeephavenFacts *node, Knowledge knowledge) {
+static void report_cut_off(Examiner *e, const DeephavenFacts *node, bool certain) {
         _cleanup_free_ char *list = NULL;
         _cleanup_strv_ char **names = NULL;
         Finding *f;
 
-        FOREACH_ITEM (process, node, processes)
-                if (process_is_client(process) && process_name_is_deephavens(process->name) &&
-                    process_knows_remaining(e->view, node, process) == knowledge &&
+        FOREACH_ITEM (process, node, processes) {
+                RestartNeed need = process_needs_restart(e->view, node, process);
+                unsigned reasons = certain ? need.certain : need.possible & ~need.certain;
+
+                if ((reasons & RESTART_NO_MEMBER) && process_name_is_deephavens(process->name) &&
                     strv_append(&names, process->name) < 0)
                         e->out_of_memory = true;
+        }
         if (!names)
                 return;
 
         list = strv_join(names, ", ");
         f = finding_add(e, node->host, NULL, "these processes %s cut off from etcd until they are restarted: %s",
-                        knowledge == KNOWS_NOT ? "know none of the remaining members, and would be"
-                                               : "may know none of the remaining members, and would then be",
+                        certain ? "know none of the remaining members, and would be"
+                                : "may know none of the remaining members, and would then be",
                         list ?: "?");
         advise_on_cut_off(e, f, node, names);
 }
@@ -71,8 +135,8 @@ static void report_other_daemons(Examiner *e, const DeephavenFacts *node) {
         Finding *f;
 
         FOREACH_ITEM (process, node, processes)
-                if (process_is_client(process) && !process_name_is_deephavens(process->name) &&
-                    process_knows_remaining(e->view, node, process) != KNOWS && strv_append(&names, process->name) < 0)
+                if ((process_needs_restart(e->view, node, process).possible & RESTART_NO_MEMBER) &&
+                    !process_name_is_deephavens(process->name) && strv_append(&names, process->name) < 0)
                         e->out_of_memory = true;
         if (!names)
                 return;
@@ -94,7 +158,7 @@ void check_clients_cut_off(Examiner *e) {
                 return;
 
         for (size_t i = 0; view_node(e->view, i); i++)
-                report_cut_off(e, view_node(e->view, i), KNOWS_NOT);
+                report_cut_off(e, view_node(e->view, i), /* certain= */ true);
 }
 
 static bool has_unasked_node(const View *v) {
@@ -105,6 +169,7 @@ static bool has_unasked_node(const View *v) {
 }
 
 void check_clients_at_risk(Examiner *e) {
+        const DeephavenProcess unseen = { .running = true };
         const View *v = e->view;
         Finding *f;
 
@@ -112,10 +177,11 @@ void check_clients_at_risk(Examiner *e) {
                 return;
 
         for (size_t i = 0; view_node(v, i); i++) {
-                report_cut_off(e, view_node(v, i), MAY_KNOW);
+                report_cut_off(e, view_node(v, i), /* certain= */ false);
                 report_other_daemons(e, view_node(v, i));
         }
-        if (!has_unasked_node(v) || process_knows_remaining(v, &(DeephavenFacts){}, &(DeephavenProcess){}) == KNOWS)
+        if (!has_unasked_node(v) ||
+            !(process_needs_restart(v, &(DeephavenFacts){}, &unseen).possible & RESTART_NO_MEMBER))
                 return;
 
         f = finding_add(e, NULL, NULL,

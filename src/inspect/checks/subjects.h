@@ -94,6 +94,8 @@ HostCheck check_installation, check_installer_dir, check_installer_dir_unknown, 
 
 /* running-clients.c */
 ClusterCheck check_clients_behind, check_clients_cut_off, check_clients_at_risk;
+ClusterCheck check_restart_needed, check_restart_before_renewal;
+bool renewal_awaits_restarts(const View *v);
 
 /* history.c */
 void check_history_damaged(Examiner *e, const ViewHost *h);

@@ -12,14 +12,19 @@
 #include "engine/history/tell.h"
 #include "engine/left-to-do.h"
 #include "engine/notes.h"
+#include "engine/processes/ask.h"
+#include "engine/processes/restarts.h"
 #include "engine/recover/left-out.h"
 #include "inspect/checks/check.h"
 #include "remote/history-calls.h"
+
+#define STOP_TASKS_MAX 13U
 
 typedef struct AbandonNotes {
         const char *keeper; /* a host of the side that stays */
         char *const *going;
         char *const *listed;      /* the abandoned hosts that etcd still lists on the side that stays */
+        char *const *by_hand;     /* the abandoned hosts whose dhetcd is too old to stop their etcd */
         const char *seen;         /* the last entry of the abandoned side */
         const EntryHost *members; /* the identity of each abandoned member */
         size_t n_members;
@@ -32,6 +37,7 @@ DEFINE_RECORD(AbandonNotes, abandon_notes,
         FIELD(keeper),
         FIELD(going),
         FIELD(listed),
+        FIELD(by_hand, .key = "by-hand"),
         FIELD(seen),
         FIELD_LIST(members, entry_host),
         FIELD(forgets));
@@ -190,6 +196,22 @@ static int plan_to_forget(Work *w, Exchange *x, const Peer *named, Error **reter
         return NOTE(w, abandon_notes, keeper, keeper->address, reterr);
 }
 
+static int note_processes(Work *w, Exchange *x, Error **reterr) {
+        _cleanup_(process_hosts_done) ProcessHosts hosts = {};
+        _cleanup_strv_ char **addresses = NULL;
+        int r;
+
+        FOREACH_PEER (p, x)
+                if (peer_answers(p) && strv_append_once(&addresses, p->address) < 0)
+                        return -ENOMEM;
+
+        r = process_hosts_ask_first(w, addresses, strv_length(addresses), &hosts);
+        if (r < 0)
+                return r;
+
+        return processes_note_before(&hosts, reterr);
+}
+
 static int find_sides_apply(void *world, Error **reterr) {
         _cleanup_strv_ char **going = NULL, **listed = NULL;
         _cleanup_(exchange_freep) Exchange *x = NULL;
@@ -232,6 +254,10 @@ static int find_sides_apply(void *world, Error **reterr) {
                            "%s has no quorum now, so clients may find no cluster afterwards. Members that have exited "
                            "are started",
                            keeper->address);
+
+        r = note_processes(w, x, reterr);
+        if (r < 0)
+                return r;
 
         r = NOTE(w, abandon_notes, going, going, reterr);
         if (r < 0)
@@ -498,25 +524,22 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
         }
 }
 
-static int report_tasks(Work *w, char *const *by_hand, Error **reterr) {
+static void list_tasks(Work *w, Tasks *left) {
         const AbandonNotes notes = NOTES(w, abandon_notes);
-        _cleanup_(tasks_done) Tasks tasks = {};
 
-        STRV_FOREACH (address, by_hand)
-                if (tasks.n < TASKS_MAX - 1)
-                        tasks_add(&tasks, "stop-member",
+        STRV_FOREACH (address, notes.by_hand)
+                if (left->n < STOP_TASKS_MAX)
+                        tasks_add(left, "stop-member",
                                   format("The etcd of %s was not stopped, since its dhetcd is older than 1.2.0. Run on "
                                          "%s: " STOP_FOR_GOOD,
                                          *address, *address),
                                   NULL);
-        tasks_add(&tasks, "restart",
-                  strdup("Deephaven's processes that have used the abandoned side must be restarted"), NULL);
+        restarts_add_tasks(w, left);
         STRV_FOREACH (address, notes.listed)
-                if (tasks.n < TASKS_MAX)
-                        tasks_add_on(&tasks, notes.keeper, "remove-member",
+                if (left->n < TASKS_MAX)
+                        tasks_add_on(left, notes.keeper, "remove-member",
                                      format("etcd still lists %s as a member. Run on %s", *address, notes.keeper),
                                      format("dhetcd remove %s", *address));
-        return tasks_report(w, &tasks, reterr);
 }
 
 static const char *fate_of_silent(const AbandonNotes *notes) {
@@ -576,7 +599,7 @@ static int stop_apply(void *world, Error **reterr) {
         later = strv_join(silent, ", ");
         if (!now || !later)
                 return -ENOMEM;
-        r = report_tasks(w, by_hand, reterr);
+        r = NOTE(w, abandon_notes, by_hand, by_hand, reterr);
         if (r < 0)
                 return r;
 
@@ -609,4 +632,9 @@ static const Step step_stop = {
 
 static const Step *const steps[] = { &step_find_sides, &step_decide, &step_stop };
 
-const Plan plan_abandon = { PLAN_STEPS(steps), .decides_without_etcd = true, .gives_up_at_once = true };
+const Plan plan_abandon = {
+        PLAN_STEPS(steps),
+        .decides_without_etcd = true,
+        .gives_up_at_once = true,
+        .list_tasks = list_tasks,
+};

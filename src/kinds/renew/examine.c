@@ -202,7 +202,8 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
         if (!OPTIONS(w, renew_options).resumes && !expired)
                 return fail(reterr, -EALREADY, "job %s has done the first phase of a renewal",
                             history.last.unfinished->job,
-                            advise("Once all clients have the new files", "dhetcd renew --continue"),
+                            advise("Once all clients have the new files, and Deephaven was restarted",
+                                   "dhetcd renew --continue"),
                             advise("To start over instead", "dhetcd renew --start-over"));
         if (w->request->force || history.last.unfinished->force) {
                 r = NOTE(w, renew_notes, forced, true, reterr);
@@ -213,7 +214,7 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
         return NOTE(w, renew_notes, resumed, first_phase_is_kept_here(&history.last), reterr);
 }
 
-static int announce(Work *w, const Host *expired) {
+static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
         _cleanup_free_ char *outside = NULL;
         int r;
 
@@ -241,7 +242,7 @@ static int announce(Work *w, const Host *expired) {
                            "If the generator creates a new CA, Deephaven processes that are running may be unable to "
                            "connect again until they are restarted",
                            advise("To restart them before the members change", "dhetcd renew --first-phase"));
-        return 0;
+        return renewal_preview_processes(w, v, outside, reterr);
 }
 
 static int check_hosts(Work *w, Examined *x, Error **reterr) {
@@ -289,7 +290,7 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
 
         if (NOTES(w, renew_notes).no_quorum)
                 return 0;
-        return announce(w, find_expired(w));
+        return announce(w, &x->view, find_expired(w), reterr);
 }
 
 const Examination renew_examination = {

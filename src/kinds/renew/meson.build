@@ -13,5 +13,6 @@ kind_sources += files(
   'renew-swap.c',
   'renew-trust.c',
   'renew-try.c',
+  'running-processes.c',
   'state.c',
 )

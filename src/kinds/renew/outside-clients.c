@@ -3,11 +3,9 @@
 /* The clients that a renewal does not reach: those on other hosts, and processes that have read their files already. */
 
 #include "engine/cnf-status.h"
-#include "engine/left-to-do.h"
 #include "engine/notes.h"
+#include "engine/processes/restarts.h"
 #include "renew.h"
-
-#define UNPACK "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
 
 int outside_hosts(const Work *w, char **ret) {
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
@@ -47,12 +45,14 @@ static bool members_verify_clients(const Work *w) {
         return false;
 }
 
-static void list_tasks(const Work *w, const char *outside, Tasks *left) {
+void renewal_list_tasks(Work *w, Tasks *left) {
+        _cleanup_free_ char *outside = NULL;
         bool pauses = NOTES(w, renew_notes).pauses;
         bool new_ca = NOTES(w, renew_notes).new_ca || w->taken_over_from; /* a takeover lacks the notes */
         bool learns = new_ca && (pauses || !OPTIONS(w, renew_options).resumes || NOTES(w, renew_notes).relearns);
         bool certificates = members_verify_clients(w);
 
+        (void) (outside_hosts(w, &outside) < 0);
         if (outside && (learns || (certificates && !OPTIONS(w, renew_options).resumes)))
                 tasks_add(left, "clients",
                           format("The clients on %s %s. Copy this host's " DH_PACKAGE
@@ -60,27 +60,15 @@ static void list_tasks(const Work *w, const char *outside, Tasks *left) {
                                  outside,
                                  learns && !pauses ? "cannot connect until they have the new files"
                                                    : "need the new files"),
-                          strdup(UNPACK));
-        if (learns || certificates)
-                tasks_add(
-                        left, "restart",
-                        strdup("Restart the Deephaven processes on all hosts, because a running process may know only "
-                               "the old certificates and be unable to reconnect"),
-                        NULL);
+                          strdup(UNPACK_CLIENT_FILES));
+
+        restarts_add_tasks(w, left);
+        if (certificates && !pauses)
+                tasks_add(left, "restart",
+                          strdup("Restart the Deephaven processes on all hosts before their old client certificates "
+                                 "expire, so that they load the new ones"),
+                          NULL);
         if (pauses)
                 tasks_add(left, "renew", strdup("Then give the members their new certificates, on this host"),
                           strdup("dhetcd renew --continue"));
-}
-
-int outside_clients_advise(Work *w, Error **reterr) {
-        _cleanup_(tasks_done) Tasks left = {};
-        _cleanup_free_ char *outside = NULL;
-        int r;
-
-        r = outside_hosts(w, &outside);
-        if (r < 0)
-                return r;
-
-        list_tasks(w, outside, &left);
-        return tasks_report(w, &left, reterr);
 }

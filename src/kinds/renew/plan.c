@@ -28,5 +28,6 @@ const Plan plan_renew = {
         .examination = &renew_examination,
         .verification = &(const Verification){ .moment = MOMENT_MAINTAINED },
         .describe_entry = first_phase_describe,
+        .list_tasks = renewal_list_tasks,
         .finish_host = renewal_finish_host,
 };

@@ -140,10 +140,13 @@ int renewal_finish_host(Work *w, Host *h, Error **reterr) {
 /* ---- the files ---- */
 
 static int end_first_phase(Work *w, const char *why, Error **reterr) {
+        const char *when =
+                NOTES(w, renew_notes).new_ca ? "Restart the Deephaven processes first, and then run" : "Then run";
+
         return note_summary(w, reterr,
                             "only the first phase of the renewal is done: the members still have their old "
                             "certificates, and trust the new ones too; %s",
-                            why, advise("Then run", "dhetcd renew --continue"));
+                            why, advise(when, "dhetcd renew --continue"));
 }
 
 static int drop_added_trust(Work *w, Host *h, Error **reterr) {
@@ -200,13 +203,8 @@ static int end_second_phase(Work *w, Error **reterr) {
 static int finish_apply(void *world, Error **reterr) {
         Work *w = world;
         const char *pause = NOTES(w, renew_notes).pauses;
-        int r;
 
-        r = pause ? end_first_phase(w, pause, reterr) : end_second_phase(w, reterr);
-        if (r < 0)
-                return r;
-
-        return outside_clients_advise(w, reterr);
+        return pause ? end_first_phase(w, pause, reterr) : end_second_phase(w, reterr);
 }
 
 const Step step_renew_finish = {

@@ -9,6 +9,7 @@
 #include "disk/history/history.h"
 #include "engine/notes.h"
 #include "engine/steps/skeleton.h"
+#include "engine/tasks.h"
 #include "engine/work.h"
 
 typedef struct RenewOptions {
@@ -62,8 +63,12 @@ int renewal_check_allowed_names(const Work *w, Error **reterr) _must_check_;
  * read, it is a phrase for any other host. Caller frees. */
 int outside_hosts(const Work *w, char **ret) _must_check_;
 
-/* Records and logs what the operator has to do for the clients. */
-int outside_clients_advise(Work *w, Error **reterr) _must_check_;
+void renewal_list_tasks(Work *w, Tasks *left); /* Plan.list_tasks */
+
+/* ---- running-processes.c ---- */
+
+/* In a plan, reports the processes that the renewal would cut off. A job reports them at its end instead. */
+int renewal_preview_processes(Work *w, View *v, bool has_outside_hosts, Error **reterr) _must_check_;
 
 /* ---- first-phase.c: the package between the two jobs of a renewal; only root can read it ---- */
 

@@ -105,7 +105,7 @@ class Restore(RestoreCase):
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "reset-failed"])
         self.addCleanup(self.lab.exec, "dh1", ["systemctl", "stop", "watcher"], check=False)
         with self.lab.writer() as writer:
-            output = self.restore(backup)
+            self.restore(backup)
             written = writer.stats()["writes"]
             self.wait("the writer goes on", lambda: writer.stats()["writes"] > written + 5, 60)
         print(f"\nrestored: {writer.stats()}")
@@ -119,7 +119,8 @@ class Restore(RestoreCase):
         self.assertIn("has been compacted", self.lab.etcdctl("dh1", "watch", f"--rev={old['revision']}", "/since",
                                                              check=False).stderr)
         self.assertEqual(self.lab.read("dh2", f"{CLIENTS}/schema/cluster_id"), f"{new['cluster_id']:x}\n")
-        self.assertIn("Left to do: Deephaven's processes must be restarted", output)
+        left = json.loads(self.dhetcd("show", "--json=short", job).stdout)["left"]
+        self.assertIn("restart", [task["id"] for task in left])
         self.assertEqual([len(self.kept(h.name, job)) for h in self.lab.hosts], [1, 1, 1])
         self.assert_levels(job, "dh1")
 

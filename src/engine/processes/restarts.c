@@ -1,0 +1,389 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "restarts.h"
+
+#include "basic/names.h"
+#include "engine/left-to-do.h"
+#include "engine/notes.h"
+#include "inspect/gather.h"
+#include "inspect/running-clients.h"
+
+#define MEMBER_REASONS (RESTART_ADDITION | RESTART_NO_MEMBER)
+#define HOST_TASKS_MAX (TASKS_MAX - 20U) /* leaves room for the tasks on other subjects */
+
+/* What the job has to do with the need for restarts. */
+typedef struct Responsibility {
+        unsigned reasons;    /* those that the job may have caused */
+        bool only_continued; /* it is a second phase, before which the operator was told to restart */
+} Responsibility;
+
+static Responsibility find_responsibility(const View *v, bool changed_members) {
+        unsigned made = changed_members ? MEMBER_REASONS : 0, completed = 0;
+
+        FOREACH_ITEM (change, v, changes) {
+                if (streq(change->job, v->job.id))
+                        made |= change->reason;
+                if (streq(change->completed_by, v->job.id))
+                        completed |= change->reason;
+        }
+        return (Responsibility){ .reasons = made | completed, .only_continued = made == 0 && completed != 0 };
+}
+
+void restart_report_done(RestartReport *report) {
+        tasks_done(&report->tasks);
+}
+
+/* ---- the processes that certainly need a restart ---- */
+
+static int add_host_task(const View *v, const DeephavenFacts *node, RestartReason reason, bool with_files,
+                         Tasks *tasks) {
+        _cleanup_(restart_group_done) RestartGroup group = {};
+        int r;
+
+        r = restart_group_find(v, node, reason, &group);
+        if (r <= 0 || tasks->n >= HOST_TASKS_MAX)
+                return r;
+
+        if (group.stale_by && with_files)
+                tasks_add_on(tasks, node->host, "clients",
+                             format("The client files on %s lack the new CA. Copy " DH_PACKAGE
+                                    " from a member to the same path on that host, and run there",
+                                    node->host),
+                             strdup(UNPACK_CLIENT_FILES));
+        tasks_add_on(tasks, node->host, "restart",
+                     format("Restart the Deephaven processes on %s: %s started before %s. Run on that host", node->host,
+                            group.list, restart_reason_text(reason)),
+                     TAKE_PTR(group.command));
+        return 0;
+}
+
+/* The other processes need the configuration server, so its host comes first. */
+static int add_host_tasks(const View *v, RestartReason reason, bool with_files, Tasks *tasks) {
+        for (int first = 1; first >= 0; first--)
+                for (size_t i = 0; view_node(v, i); i++) {
+                        const DeephavenFacts *node = view_node(v, i);
+                        bool has_server = deephaven_find_process(node, "configuration_server");
+                        int r;
+
+                        if (has_server != first)
+                                continue;
+
+                        r = add_host_task(v, node, reason, with_files, tasks);
+                        if (r < 0)
+                                return r;
+                }
+        return 0;
+}
+
+/* ---- sorting the processes ---- */
+
+typedef struct ProcessList {
+        ProcessNote *items;
+        size_t n;
+} ProcessList;
+
+typedef struct Sorted {
+        ProcessList urgent;
+        ProcessList behind;   /* They only lack a member. */
+        ProcessList doubtful; /* They may need a restart, or are not known to use etcd. */
+        bool foreign_behind;  /* One of `behind` is not known to be Deephaven's. */
+} Sorted;
+
+static void sort_process(const View *v, const DeephavenFacts *node, const DeephavenProcess *process, unsigned own,
+                         Sorted *s) {
+        RestartNeed need = process_needs_restart(v, node, process);
+        RestartReason urgent = restart_worst_reason(need.certain & own & RESTART_URGENT);
+        ProcessNote note = { .host = node->host, .name = process->name };
+        bool is_deephavens = process_name_is_deephavens(process->name);
+
+        if (is_deephavens && urgent) {
+                note.condition = restart_reason_id(urgent);
+                s->urgent.items[s->urgent.n++] = note;
+        }
+        if (is_deephavens && (need.certain & ~(unsigned) RESTART_ADDITION)) /* The task of its host covers it. */
+                return;
+
+        if ((need.certain & own) == RESTART_ADDITION && !(need.possible & own & ~(unsigned) MEMBER_REASONS)) {
+                s->behind.items[s->behind.n++] = note;
+                s->foreign_behind = s->foreign_behind || !is_deephavens;
+        } else if (need.possible & own)
+                s->doubtful.items[s->doubtful.n++] = note;
+}
+
+static int sort_processes(const View *v, unsigned own, Pool **pool, Sorted *ret) {
+        size_t n = 0;
+
+        for (size_t i = 0; view_node(v, i); i++)
+                n += view_node(v, i)->n_processes;
+
+        *ret = (Sorted){
+                .urgent.items = pool_calloc(pool, n, sizeof(ProcessNote)),
+                .behind.items = pool_calloc(pool, n, sizeof(ProcessNote)),
+                .doubtful.items = pool_calloc(pool, n, sizeof(ProcessNote)),
+        };
+        if (!ret->urgent.items || !ret->behind.items || !ret->doubtful.items)
+                return -ENOMEM;
+
+        for (size_t i = 0; view_node(v, i); i++)
+                FOREACH_ITEM (process, view_node(v, i), processes)
+                        sort_process(v, view_node(v, i), process, own, ret);
+
+        /* The report outlives the view. */
+        for (ProcessNote *note = ret->urgent.items; note < ret->urgent.items + ret->urgent.n; note++) {
+                note->host = pool_strdup(pool, note->host);
+                note->name = pool_strdup(pool, note->name);
+                if (!note->host || !note->name)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+/* ---- what is not known ---- */
+
+static const char *purpose_of_restart(unsigned reasons) {
+        switch (restart_worst_reason(reasons & ~(unsigned) MEMBER_REASONS)) {
+        case RESTART_RESTORE:
+                return "to use the restored data";
+        case RESTART_RESCUE:
+                return "to use the rescued cluster";
+        case RESTART_ABANDON:
+                return "to use the side that stays";
+        case RESTART_NEW_CA:
+        case RESTART_COMING_CA:
+                return "to load the new CA";
+        default:
+                return "to see the new list of members";
+        }
+}
+
+static void add_doubtful_task(const ProcessList *doubtful, Responsibility own, Tasks *tasks) {
+        _cleanup_free_ char *list = process_notes_to_string(doubtful->items, doubtful->n);
+
+        if (list)
+                tasks_add(tasks, own.only_continued ? "restart-check" : "restart",
+                          format("If these processes use etcd, they may have to be restarted %s: %s",
+                                 purpose_of_restart(own.reasons), list),
+                          NULL);
+}
+
+static char *describe_unchecked(const char *hosts, Responsibility own) {
+        const char *purpose = purpose_of_restart(own.reasons);
+
+        if (own.only_continued)
+                return format("The processes on %s could not be checked. Restart any Deephaven process there that was "
+                              "not restarted after the first phase",
+                              hosts);
+        if (own.reasons == MEMBER_REASONS)
+                return format("The processes on %s could not be checked, and may have to be restarted %s", hosts,
+                              purpose);
+        return format("Restart the Deephaven processes on %s, which could not be checked, %s", hosts, purpose);
+}
+
+static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
+        _cleanup_free_ char *list = NULL, *text = NULL;
+        _cleanup_strv_ char **hosts = NULL;
+        const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
+
+        for (size_t i = 0; view_node(v, i); i++) {
+                const DeephavenFacts *node = view_node(v, i);
+
+                admin = admin ?: node->admin;
+                if (!node->answered && strv_append_once(&hosts, node->host) < 0)
+                        return -ENOMEM;
+        }
+        if (!hosts && view_node(v, 0))
+                return 0;
+
+        list = hosts ? strv_join(hosts, ", ") : strdup("all hosts");
+        text = list ? describe_unchecked(list, own) : NULL;
+        if (!text)
+                return -ENOMEM;
+
+        if (admin)
+                tasks_add(tasks, id, format("%s. To list them, run there", text),
+                          monit_command(admin, "status", /* name= */ NULL));
+        else
+                tasks_add(tasks, id, TAKE_PTR(text), NULL);
+        return 0;
+}
+
+/* ---- the report ---- */
+
+int restart_report_build(const View *v, bool changed_members, RestartReport *ret) {
+        const Responsibility own = find_responsibility(v, changed_members);
+        /* A renewal that creates a CA has its own task for the client files of other hosts. */
+        bool with_files = own.only_continued || !(own.reasons & (RESTART_COMING_CA | RESTART_NEW_CA));
+        _cleanup_free_ char *behind = NULL;
+        Sorted sorted;
+        int r;
+
+        *ret = (RestartReport){};
+
+        /* These include the restarts that are still due after earlier jobs. */
+        for (RestartReason reason = RESTART_RESTORE; reason > RESTART_ADDITION; reason >>= 1) {
+                r = add_host_tasks(v, reason, with_files, &ret->tasks);
+                if (r < 0)
+                        return r;
+        }
+        if (own.reasons == 0)
+                return 0;
+
+        r = sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
+        if (r < 0)
+                return r;
+
+        ret->urgent = sorted.urgent.n > 0 ? sorted.urgent.items : NULL;
+        ret->n_urgent = sorted.urgent.n;
+
+        behind = process_notes_to_string(sorted.behind.items, sorted.behind.n);
+        if (behind)
+                tasks_add(&ret->tasks, "restart",
+                          format("Some processes started before a member was added. Restart %s at your next "
+                                 "maintenance, so that they see the new list of members: %s",
+                                 sorted.foreign_behind ? "those that use etcd" : "them", behind),
+                          NULL);
+        add_doubtful_task(&sorted.doubtful, own, &ret->tasks);
+        return add_unchecked_task(v, own, &ret->tasks);
+}
+
+/* ---- the view at the end of a job ---- */
+
+/* The host counts as unchecked until it is given an answer. */
+static ViewHost *add_host(const Work *w, View *v, const char *address) {
+        const Host *known = work_find_host(w, address);
+        ViewHost *h = view_host(v, address);
+
+        if (h)
+                return h;
+
+        h = v->hosts + v->n_hosts++;
+        (void) snprintf(h->address, sizeof(h->address), "%s", address);
+        h->deephaven = (DeephavenFacts){ .host = h->address, .silent = true };
+        h->facts.addresses = known ? known->facts.addresses : NULL;
+        return h;
+}
+
+static int add_answer(const Work *w, const Comparison *answers, size_t index, View *v) {
+        const DeephavenFacts *now = answers->now + index;
+        DeephavenFacts *facts = &add_host(w, v, answers->before[index].host)->deephaven;
+
+        *facts = *now;
+        facts->pool = NULL;
+        facts->processes = pool_calloc(&v->pool, now->n_processes, sizeof(DeephavenProcess));
+        if (!facts->processes)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < now->n_processes; i++) {
+                facts->processes[i] = now->processes[i];
+                facts->processes[i].reinstalled = process_began_with_installer(answers, index, now->processes + i);
+        }
+        return 0;
+}
+
+/* A host that has missed a job is not queried, because the summary must not wait for a machine that is off. */
+static int add_hosts_of_history(const Work *w, const HistoryEntry *last, View *v) {
+        _cleanup_(history_state_done) HistoryState state = {};
+
+        (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
+
+        FOREACH_ITEM (host, last, hosts) {
+                _cleanup_free_ char *url = address_url(host->address, DH_ETCD_CLIENT_PORT);
+                ViewMember *m;
+                int r;
+
+                if (host->member || host_is_awaited(&state, host))
+                        add_host(w, v, host->address);
+                if (!host->member)
+                        continue;
+                if (!url)
+                        return -ENOMEM;
+
+                r = view_assume_member(v, host->name, host->peer_url ?: url, url, &m);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+static int open_view(const Work *w, const Comparison *answers, View *v) {
+        _cleanup_(history_done) History history = {};
+        int r;
+
+        if (history_load(HISTORY_PATH, &history, NULL) == -ENOMEM)
+                return -ENOMEM;
+
+        v->job.id = w->job;
+        v->hosts = calloc(answers->n + w->roster.n_hosts + history.last.n_hosts + 1, sizeof(ViewHost));
+        if (!v->hosts)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < answers->n; i++) {
+                r = add_answer(w, answers, i, v);
+                if (r < 0)
+                        return r;
+        }
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                add_host(w, v, h->address);
+
+        r = add_hosts_of_history(w, &history.last, v);
+        if (r < 0)
+                return r;
+
+        return view_follow_history(v, &history);
+}
+
+static int add_further_nodes(const Work *w, const Comparison *answers, View *v) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        _cleanup_(host_facts_done) HostFacts own = {};
+        const SshOptions ssh = work_ssh_options(w);
+        int r;
+
+        /* A job with the installer has queried all nodes through its login. */
+        for (size_t i = 0; i < answers->n; i++)
+                if (answers->before[i].outside)
+                        return 0;
+        if (access(DH_MONIT, F_OK) < 0)
+                return 0;
+
+        r = host_client_new("this host", /* local= */ true, &ssh, /* cancel_fd= */ -1, &client);
+        if (r < 0)
+                return r;
+
+        /* Without these facts no node is known to accept a login, and all are reported as unchecked. */
+        (void) (host_examine(client, CALL_TIMEOUT, &own, NULL) < 0);
+        return inspect_further_nodes(&own, &ssh, v);
+}
+
+int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) {
+        _cleanup_(view_done) View v = {};
+        bool changed_members = job_has_changed_members(w);
+        int r;
+
+        if (txn_is_back(w->transaction) && !changed_members)
+                return 0;
+
+        r = open_view(w, answers, &v);
+        if (r < 0)
+                return r;
+
+        if (find_responsibility(&v, changed_members).reasons != 0) {
+                r = add_further_nodes(w, answers, &v);
+                if (r < 0)
+                        return r;
+        }
+
+        r = restart_report_build(&v, changed_members, ret);
+        if (r < 0)
+                return r;
+
+        if (ret->tasks.n + NOTES(w, engine_notes).n_restart_tasks == 0)
+                return 0;
+        return NOTE_LIST(w, engine_notes, restart_tasks, ret->tasks.items, ret->tasks.n, NULL);
+}
+
+void restarts_add_tasks(const Work *w, Tasks *left) {
+        const EngineNotes notes = NOTES(w, engine_notes);
+
+        FOREACH_ITEM (task, &notes, restart_tasks)
+                tasks_add_on(left, task->host, task->id, copy_or_null(task->text), copy_or_null(task->command));
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What the summary of a job reports about the processes that need a restart. */
+
+#include "compare.h"
+#include "engine/tasks.h"
+#include "inspect/view.h"
+
+#define UNPACK_CLIENT_FILES "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
+
+typedef struct RestartReport {
+        Tasks tasks;
+        ProcessNote *urgent; /* the processes that this job has left unable to rely on etcd; in the pool of the tasks */
+        size_t n_urgent;
+} RestartReport;
+
+void restart_report_done(RestartReport *report);
+
+/* A pure function of the view at the end of the job View.job.id. */
+int restart_report_build(const View *v, bool changed_members, RestartReport *ret) _must_check_;
+
+/* Builds the report from the last answers of the job's hosts, and notes its tasks. If the job may have made a restart
+ * necessary, the other nodes of cluster.cnf are queried too. */
+int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) _must_check_;
+
+/* Appends the noted tasks. */
+void restarts_add_tasks(const Work *w, Tasks *left);
