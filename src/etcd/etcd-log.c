@@ -5,6 +5,7 @@
 #include "basic/string-util.h"
 
 #define OUT_OF_MEMORY "dh-etcd.service: Failed with result 'oom-kill'" /* of systemd */
+#define REJECTED "rejected connection"
 #define TEXT_SIZE_MAX 300U
 #define TIME_SIZE strlen("2000-01-01 00:00:00.000000")
 
@@ -84,29 +85,28 @@ char *etcd_log_failure(char *const *lines) {
         return found ? words_of(found) : NULL;
 }
 
-/* etcd also logs a "rejected connection" if the connection breaks, or if the client refuses its certificate. */
-static bool is_clients_doing(const char *line) {
-        static const char *const signs[] = {
-                "EOF\"",
-                "bad record MAC",
-                "remote error",
-                "connection reset",
-                "broken pipe",
-                "i/o timeout",
-                "use of closed network connection",
+/* An etcd that exits closes its own connections, and a readiness probe disconnects without a TLS handshake. */
+static bool is_noise(const char *line) {
+        return strstr(line, "use of closed network connection") || (strstr(line, REJECTED) && strstr(line, "EOF\""));
+}
+
+/* etcd also logs a "rejected connection" if the connection breaks, or if the client refuses etcd's certificate. */
+static bool is_rejection(const char *line) {
+        static const char *const caused_by_client[] = {
+                "bad record MAC", "remote error", "connection reset", "broken pipe", "i/o timeout",
         };
 
-        for (size_t i = 0; i < ELEMENTSOF(signs); i++)
-                if (strstr(line, signs[i]))
-                        return true;
-        return false;
+        for (size_t i = 0; i < ELEMENTSOF(caused_by_client); i++)
+                if (strstr(line, caused_by_client[i]))
+                        return false;
+        return strstr(line, REJECTED) && !is_noise(line);
 }
 
 char *etcd_log_rejection(char *const *lines) {
         const char *found = NULL;
 
         STRV_FOREACH (line, lines)
-                if (strstr(*line, "rejected connection") && !is_clients_doing(*line))
+                if (is_rejection(*line))
                         found = *line;
 
         return found ? words_of(found) : NULL;
@@ -118,7 +118,7 @@ static bool find_source(const char *line, char ret[static ADDRESS_MAX]) {
         uint16_t port;
 
         if (!source)
-                source = string_after(line, "rejected connection from \"");
+                source = string_after(line, REJECTED " from \"");
         if (!source)
                 return false;
 
@@ -127,7 +127,7 @@ static bool find_source(const char *line, char ret[static ADDRESS_MAX]) {
 }
 
 char *etcd_log_rejection_in(const char *line, char ret_source[static ADDRESS_MAX]) {
-        if (!strstr(line, "rejected connection") || is_clients_doing(line) || !find_source(line, ret_source))
+        if (!is_rejection(line) || !find_source(line, ret_source))
                 return NULL;
         return words_of(line);
 }
@@ -144,6 +144,41 @@ char *etcd_log_tool_failure(char *const *lines) {
                         found = *line;
 
         return found ? words_of(found) : NULL;
+}
+
+char *etcd_log_error_in(const char *line) {
+        /* These mark the errors of etcd 3.4, of the Go runtime and of systemd. */
+        static const char *const marks[] = { "C | ",    "E | ",           "W | etcdserver: could not",
+                                             "panic: ", "Failed at step", "killed by the OOM killer" };
+
+        if (is_noise(line))
+                return NULL;
+        if (strstr(line, "\"msg\":\"") && strstr(line, "\"error\":\"") && !strstr(line, "\"level\":\"info\""))
+                return words_of(line);
+
+        for (size_t i = 0; i < ELEMENTSOF(marks); i++)
+                if (strstr(line, marks[i]))
+                        return text_limit(strstr(line, marks[i]), TEXT_SIZE_MAX, /* printable= */ true);
+        return NULL;
+}
+
+/* The second phrase of each pair is that of etcd 3.4. */
+bool etcd_log_has_applied_snapshot(char *const *lines) {
+        bool applied = false;
+
+        STRV_FOREACH (line, lines) {
+                if (strstr(*line, "\"applying snapshot\"") || strstr(*line, "applying snapshot at index"))
+                        applied = false;
+                if (strstr(*line, "\"applied snapshot\"") || strstr(*line, "finished applying incoming snapshot"))
+                        applied = true;
+        }
+        return applied;
+}
+
+uint64_t etcd_log_local_cluster_id(const char *line) {
+        _cleanup_free_ char *id = string_after(line, "\"local-member-cluster-id\":\"");
+
+        return id ? strtoull(id, NULL, 16) : 0;
 }
 
 bool etcd_failure_is_damage(const char *failure) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Finds in etcd's log why it does not run. The lines are JSON or, from etcd 3.4, text; they may be cut short, and
- * systemd's own lines may stand between them. The caller frees the results, which are short and printable. */
+/* The reader of etcd's log. The lines are JSON or, from etcd 3.4, text; they may be cut short, and systemd's own lines
+ * may stand between them. The caller frees the returned strings, which are short and printable. */
 
 #include <stdbool.h>
 
@@ -20,5 +20,14 @@ char *etcd_log_rejection_in(const char *line, char ret_source[static ADDRESS_MAX
 /* Returns why a single run of etcd or etcdutl has failed: its complaint, or else its last line. NULL without lines. */
 char *etcd_log_tool_failure(char *const *lines);
 
-/* Returns whether such a failure means that the database or the WAL is damaged. */
+/* Returns the error that one line reports, whether or not it is fatal. Returns NULL for other lines and for noise. */
+char *etcd_log_error_in(const char *line);
+
+/* Returns whether etcd has finished applying the last snapshot that it received. */
+bool etcd_log_has_applied_snapshot(char *const *lines);
+
+/* Returns the member's own cluster ID from a line about a cluster ID mismatch, or 0 if the line has none. */
+uint64_t etcd_log_local_cluster_id(const char *line);
+
+/* Returns whether a failure means that the database or the WAL is damaged. */
 bool etcd_failure_is_damage(const char *failure);

@@ -84,7 +84,7 @@ host_sources = files(
 dialog_sources = files('scripts/dialog.c')
 executable('dhetcd-host', host_sources, dialog_sources,
   c_args : path_args,
-  dependencies : [remote, disk, txn, traits],
+  dependencies : [remote, disk, txn, traits, etcd],
   install : true,
   install_dir : libexec)
 install_data('methods/read-users', install_dir : libexec, install_mode : 'rwxr-xr-x')

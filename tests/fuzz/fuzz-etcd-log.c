@@ -26,7 +26,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         check_words(etcd_log_failure(lines));
         check_words(etcd_log_rejection(lines));
         check_words(etcd_log_tool_failure(lines));
-        STRV_FOREACH (line, lines)
+        (void) etcd_log_has_applied_snapshot(lines);
+        STRV_FOREACH (line, lines) {
                 check_words(etcd_log_rejection_in(*line, (char[ADDRESS_MAX]){ 0 }));
+                check_words(etcd_log_error_in(*line));
+                (void) etcd_log_local_cluster_id(*line);
+        }
         return 0;
 }

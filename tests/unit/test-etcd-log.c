@@ -92,12 +92,74 @@ static void test_tool_failure(void **state) {
         }
 }
 
+static void test_error_in(void **state) {
+        static const struct {
+                const char *line, *error;
+        } table[] = {
+                { INVALID, "failed to open database: invalid database" },
+                { "{\"level\":\"fatal\",\"msg\":\"discovery failed\",\"error\":\"bind: address already in use\"}",
+                  "bind: address already in use" },
+                { "{\"level\":\"warn\",\"msg\":\"no response\",\"error\":\"Get \\\"https://a\\\": broken pi",
+                  "no response: Get \"https://a\": broken pi" },
+                { "{\"level\":\"warn\",\"msg\":\"no response\",\"error\":\"EOF\"}", "no response: EOF" },
+                /* The members refuse the certificate of the new node. */
+                { "{\"level\":\"warn\",\"msg\":\"rejected connection\",\"error\":\"remote error: bad certificate\"}",
+                  "rejected connection: remote error: bad certificate" },
+                { "2026-01-01 00:00:00.000000 C | etcdmain: no such file", "C | etcdmain: no such file" },
+                { "panic: a\033b", "panic: a b" },
+                { "dh-etcd.service: Failed at step USER spawning etcd", "Failed at step USER spawning etcd" },
+                { "{\"level\":\"warn\",\"msg\":\"rejected connection\",\"error\":\"EOF\"}" },
+                { "{\"level\":\"error\",\"msg\":\"stopped\",\"error\":\"accept: use of closed network connection\"}" },
+                { "{\"level\":\"info\",\"msg\":\"retrying\",\"error\":\"timeout\"}" },
+                { "{\"level\":\"warn\",\"msg\":\"slow request\"}" },
+                { "2026-01-01 00:00:00.000000 I | etcdmain: etcd Version: 3.4.23" },
+                { EXITED },
+                { "" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_free_ char *error = etcd_log_error_in(table[i].line);
+
+                assert_string_equal(error ?: "-", table[i].error ?: "-");
+        }
+}
+
+static void test_applied_snapshot(void **state) {
+        static const struct {
+                bool applied;
+                const char *lines[4];
+        } table[] = {
+                { false, {} },
+                { false, { "{\"msg\":\"applying snapshot\"}" } },
+                { true,
+                  { "{\"msg\":\"applying snapshot\"}", "{\"msg\":\"applied snapshot\"}", "{\"msg\":\"other\"}" } },
+                { false, { "{\"msg\":\"applied snapshot\"}", "{\"msg\":\"applying snapshot\"}" } },
+                { true,
+                  { "I | applying snapshot at index 0...", "I | finished applying incoming snapshot at index 9" } },
+                { false,
+                  { "I | finished applying incoming snapshot at index 9", "I | applying snapshot at index 9..." } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                assert_int_equal(etcd_log_has_applied_snapshot((char *const *) table[i].lines), table[i].applied);
+}
+
+static void test_local_cluster_id(void **state) {
+        assert_int_equal(etcd_log_local_cluster_id("{\"remote-peer-cluster-id\":\"b2\",\"local-member-cluster-id\":"
+                                                   "\"cdf818194e3a8c32\"}"),
+                         UINT64_C(0xcdf818194e3a8c32));
+        assert_int_equal(etcd_log_local_cluster_id("{\"remote-peer-cluster-id\":\"b2\"}"), 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_failure),
                 cmocka_unit_test(test_rejection),
                 cmocka_unit_test(test_source_of_rejection),
                 cmocka_unit_test(test_tool_failure),
+                cmocka_unit_test(test_error_in),
+                cmocka_unit_test(test_applied_snapshot),
+                cmocka_unit_test(test_local_cluster_id),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

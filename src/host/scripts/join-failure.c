@@ -5,45 +5,15 @@
 #include <time.h>
 
 #include "basic/advice.h"
-#include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "etcd/etcd-log.h"
 #include "systemd/journal.h"
 
 #define LATE_LINES_NSEC 300000000 /* for journald to store the last lines */
 #define JOURNAL_LINES 200U
 #define COMPLAINTS_MAX 3U
 #define COMPLAINT_SIZE_MAX 180U
-
-/* Returns a string of one of zap's lines. A long line is cut off, so it cannot be parsed as a whole. */
-static json_t *logged_string(const char *line, const char *key) {
-        const char *at = strstr(line, key);
-
-        return at ? json_loads(at + strlen(key), JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK, NULL) : NULL;
-}
-
-/* Returns the error of a line without its time, or NULL. The marks are those of etcd 3.4, of Go, and of systemd. */
-static char *complaint_of(const char *line) {
-        static const char *const marks[] = { "C | ",    "E | ",           "W | etcdserver: could not",
-                                             "panic: ", "Failed at step", "killed by the OOM killer" };
-        _cleanup_json_ json_t *message = logged_string(line, "\"msg\":"), *error = logged_string(line, "\"error\":");
-
-        /* An etcd that exits closes its connections. Those errors would displace the cause. */
-        if (strstr(line, "use of closed network connection"))
-                return NULL;
-
-        /* A readiness probe causes this line. */
-        if (strstr(line, "rejected connection") && streq(json_string_value(error), "EOF"))
-                return NULL;
-
-        if (json_is_string(message) && json_is_string(error) && !strstr(line, "\"level\":\"info\""))
-                return format("%s: %s", json_string_value(message), json_string_value(error));
-
-        for (size_t i = 0; i < ELEMENTSOF(marks); i++)
-                if (strstr(line, marks[i]))
-                        return strdup(strstr(line, marks[i]));
-        return NULL;
-}
 
 static Advice *way_out(const char *complaints) {
         /* With TLS 1.3, the member may have closed the connection before its alert is read. */
@@ -71,7 +41,7 @@ Error *join_failure_text(uint64_t since) {
                 return NULL;
 
         for (size_t i = strv_length(lines); i > 0 && strv_length(complaints) < COMPLAINTS_MAX; i--) {
-                _cleanup_free_ char *whole = complaint_of(lines[i - 1]), *text = NULL;
+                _cleanup_free_ char *whole = etcd_log_error_in(lines[i - 1]), *text = NULL;
 
                 if (!whole)
                         continue;

@@ -9,6 +9,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "disk/data-owner.h"
+#include "etcd/etcd-log.h"
 #include "systemd/journal.h"
 #include "systemd/unit-dependents.h"
 #include "systemd/unit-state.h"
@@ -37,21 +38,12 @@ static int classify_file(int fd, const char *path, const struct stat *st, void *
         return 0;
 }
 
-/* Only etcd's log shows the end of the application. The second phrase of each pair is that of etcd 3.4. */
+/* Only etcd's log shows that a snapshot has been applied. */
 static bool has_applied_snapshot(const UnitState *unit) {
         _cleanup_strv_ char **lines = NULL;
-        bool applied = false;
 
-        if (journal_read_unit(DH_ETCD_UNIT, unit->started_usec, JOURNAL_LINES, &lines) < 0)
-                return false;
-
-        STRV_FOREACH (line, lines) {
-                if (strstr(*line, "\"applying snapshot\"") || strstr(*line, "applying snapshot at index"))
-                        applied = false;
-                if (strstr(*line, "\"applied snapshot\"") || strstr(*line, "finished applying incoming snapshot"))
-                        applied = true;
-        }
-        return applied;
+        return journal_read_unit(DH_ETCD_UNIT, unit->started_usec, JOURNAL_LINES, &lines) >= 0 &&
+               etcd_log_has_applied_snapshot(lines);
 }
 
 /* systemd merges the restart into the running start job, so the script's "systemctl start" goes on waiting.

@@ -7,6 +7,7 @@
 #include "basic/advice.h"
 #include "basic/listen-urls.h"
 #include "deephaven/yaml/config-settings.h"
+#include "etcd/etcd-log.h"
 #include "subjects.h"
 #include "systemd/stopped-member.h"
 
@@ -44,10 +45,7 @@ void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts
 
 /* Both sides log a mismatch of their cluster IDs. The side that has the cluster's ID has the right data. */
 static bool is_about_stranger(const View *v, const char *line) {
-        static const char key[] = "\"local-member-cluster-id\":\"";
-        const char *at = strstr(line, key);
-
-        return at && v->cluster.list && strtoull(at + strlen(key), NULL, 16) == v->cluster.list->cluster_id;
+        return v->cluster.list && etcd_log_local_cluster_id(line) == v->cluster.list->cluster_id;
 }
 
 /* Returns whether the host's etcd runs as a member of the cluster, with or without a leader. */
