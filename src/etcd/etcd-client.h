@@ -22,6 +22,9 @@
 #include <stdint.h>
 
 #include "basic/error.h"
+#include "basic/pool.h"
+
+#define ETCD_MEMBERS_MAX 64U
 
 typedef struct EtcdClient EtcdClient;
 
@@ -82,6 +85,23 @@ typedef struct EtcdStatus {
 } EtcdStatus;
 void etcd_status_done(EtcdStatus *s);
 
+/* These are etcd's own numbers. A later version may report others. */
+typedef enum EtcdAlarmType { ETCD_ALARM_NOSPACE = 1, ETCD_ALARM_CORRUPT = 2 } EtcdAlarmType;
+
+typedef struct EtcdAlarm {
+        EtcdAlarmType type;
+        uint64_t member_id;
+} EtcdAlarm;
+
+typedef struct EtcdAlarms {
+        EtcdAlarm items[ETCD_MEMBERS_MAX];
+        size_t n_items;
+} EtcdAlarms;
+
+bool etcd_alarms_contain(const EtcdAlarms *alarms, EtcdAlarmType type);
+/* Returns a list such as "NOSPACE at 8e9e05c52164694d; CORRUPT at 0". Returns NULL if there is no alarm, and on OOM. */
+const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool);
+
 typedef struct EtcdHash {
         uint32_t hash;
         int64_t compact_revision, hash_revision, revision;
@@ -113,8 +133,8 @@ int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t clus
                               uint64_t timeout, Error **reterr) _must_check_;
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
                  Error **reterr) _must_check_;
-/* Active alarms as text ("NOSPACE at 8e9e05c52164694d"), joined by "; "; NULL where none. > 0 where there are any. */
-int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, Error **reterr) _must_check_;
+/* Lists the active alarms. The request goes through raft, so a caller that only needs the quorum passes NULL. */
+int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarms *ret, Error **reterr) _must_check_;
 /* Clears the alarm NOSPACE of one member. */
 int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout,
                         Error **reterr) _must_check_;

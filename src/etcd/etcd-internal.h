@@ -8,8 +8,6 @@
 #include "etcd/etcd.pb-c.h"
 #include "grpc.h"
 
-#define ETCD_MEMBERS_MAX 64U
-
 /* What is known of an endpoint that is several URLs: the one that answered last is the first. */
 typedef struct EtcdRoute {
         char *endpoint, **urls;

@@ -8,6 +8,7 @@
 
 #include "basic/digest.h"
 #include "basic/error.h"
+#include "basic/record.h"
 #include "basic/string-util.h"
 #include "grpc-transport.h"
 
@@ -159,42 +160,51 @@ int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
         return 0;
 }
 
-static int append_alarm(char ***list, const Pb__AlarmMember *alarm) {
-        _cleanup_free_ char *text = NULL;
-        const char *name = alarm->alarm == PB__ALARM_TYPE__ALARM_NOSPACE   ? "NOSPACE"
-                           : alarm->alarm == PB__ALARM_TYPE__ALARM_CORRUPT ? "CORRUPT"
-                                                                           : NULL;
-
-        text = name ? format("%s at %" PRIx64, name, alarm->member_id)
-                    : format("alarm %d at %" PRIx64, (int) alarm->alarm, alarm->member_id);
-        return text ? strv_append(list, text) : -ENOMEM;
+bool etcd_alarms_contain(const EtcdAlarms *alarms, EtcdAlarmType type) {
+        FOREACH_ITEM (alarm, alarms, items)
+                if (alarm->type == type)
+                        return true;
+        return false;
 }
 
-int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, char **ret, Error **reterr) {
+static const char *alarm_name(EtcdAlarmType type, Pool **pool) {
+        if (type == ETCD_ALARM_NOSPACE)
+                return "NOSPACE";
+        return type == ETCD_ALARM_CORRUPT ? "CORRUPT" : pool_format(pool, "alarm %d", (int) type);
+}
+
+const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool) {
+        const char *text = NULL;
+
+        FOREACH_ITEM (alarm, alarms, items) {
+                text = pool_format(pool, "%s%s%s at %" PRIx64, text ?: "", text ? "; " : "",
+                                   alarm_name(alarm->type, pool) ?: "alarm", alarm->member_id);
+                if (!text)
+                        return NULL;
+        }
+        return text;
+}
+
+int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarms *ret, Error **reterr) {
         Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
         _cleanup_message_ Pb__AlarmResponse *answer = NULL;
-        _cleanup_strv_ char **list = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_MAINTENANCE "Alarm",
                 .message = &request.base,
                 .deadline = deadline_after(timeout),
         };
-        char *joined = NULL;
         int r;
 
         r = etcd_unary(c, q, &pb__alarm_response__descriptor, &answer, reterr);
-        if (r < 0)
+        if (r < 0 || !ret)
                 return r;
-        for (size_t i = 0; i < answer->n_alarms && i < ETCD_MEMBERS_MAX; i++) {
-                r = append_alarm(&list, answer->alarms[i]);
-                if (r < 0)
-                        return r;
-        }
-        if (list && !(joined = strv_join(list, "; ")))
-                return -ENOMEM;
-        *ret = joined;
-        return joined ? 1 : 0;
+
+        *ret = (EtcdAlarms){};
+        for (size_t i = 0; i < answer->n_alarms && i < ELEMENTSOF(ret->items); i++)
+                ret->items[ret->n_items++] =
+                        (EtcdAlarm){ (EtcdAlarmType) answer->alarms[i]->alarm, answer->alarms[i]->member_id };
+        return 0;
 }
 
 int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout, Error **reterr) {

@@ -6,11 +6,11 @@
 
 #include "basic/names.h"
 #include "basic/advice.h"
-#include "basic/string-util.h"
+#include "basic/record.h"
 
-static Error *explain_alarm(const char *type, const char *on, int64_t revision) {
+static Error *explain_alarm(const EtcdAlarm *alarm, const char *on, int64_t revision) {
         /* etcd 3.5 names member 0 where it cannot tell whose data is wrong. */
-        if (streq(type, "CORRUPT") && (!on || streq(on, "0")))
+        if (alarm->type == ETCD_ALARM_CORRUPT && alarm->member_id == 0)
                 return error_new(
                         "alarm CORRUPT: the members' data differs, etcd cannot tell whose is wrong, and refuses reads "
                         "and writes",
@@ -18,7 +18,7 @@ static Error *explain_alarm(const char *type, const char *on, int64_t revision) 
                         advise("Remove the member that differs, then clear the alarm", DH_ETCDCTL " alarm disarm"));
 
         on = on ?: "a member";
-        if (streq(type, "NOSPACE"))
+        if (alarm->type == ETCD_ALARM_NOSPACE)
                 return error_new("alarm NOSPACE on %s: its database has reached quota-backend-bytes, and etcd refuses "
                                  "all writes",
                                  on,
@@ -28,7 +28,7 @@ static Error *explain_alarm(const char *type, const char *on, int64_t revision) 
                                         DH_ETCDCTL " compact %" PRId64 "; " DH_ETCDCTL " defrag --cluster; " DH_ETCDCTL
                                                    " alarm disarm",
                                         revision));
-        if (streq(type, "CORRUPT"))
+        if (alarm->type == ETCD_ALARM_CORRUPT)
                 return error_new("alarm CORRUPT on %s: its data differs from that of the other members, and etcd "
                                  "refuses reads and writes",
                                  on,
@@ -37,27 +37,18 @@ static Error *explain_alarm(const char *type, const char *on, int64_t revision) 
                                         " alarm disarm && dhetcd add --move-data-aside %s",
                                         on, on),
                                  advise("If it is the only member, or is gone, run", "dhetcd doctor"));
-        return error_new("alarm %s on %s", type, on,
+        return error_new("alarm %d on %s", (int) alarm->type, on,
                          advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));
 }
 
-Error *alarms_explain(const char *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
-        _cleanup_free_ char *copy = strdup(alarms);
-        _cleanup_free_ Error *all = NULL;
-        char *saved = NULL;
+Error *alarms_explain(const EtcdAlarms *alarms, int64_t revision, AlarmAddress address, const void *userdata) {
+        Error *all = NULL;
 
-        if (!copy)
-                return NULL;
-        for (char *alarm = strtok_r(copy, ";", &saved); alarm; alarm = strtok_r(NULL, ";", &saved)) {
-                _cleanup_free_ Error *text = NULL;
-                char *at = strstr(alarm, " at ");
-                const char *on;
+        FOREACH_ITEM (alarm, alarms, items) {
+                _cleanup_free_ Error *text = explain_alarm(
+                        alarm, address(alarm->member_id, userdata) ?: ID_TEXT(alarm->member_id), revision);
 
-                if (at)
-                        *at = '\0';
-                on = at ? address(strtoull(at + 4, NULL, 16), userdata) ?: at + 4 : NULL;
-                text = explain_alarm(alarm + (*alarm == ' '), on, revision);
                 (void) fail(&all, -EUCLEAN, "%s%s%s", all, all ? ". " : "", text);
         }
-        return TAKE_PTR(all);
+        return all;
 }

@@ -48,11 +48,8 @@ int inspect_liveness(const Inspector *in, ViewMember *m, bool try_peer_port) {
         m->silent = false;
 
         /* A learner never forgets its leader. Only a voter with a quorum answers a request that goes through raft. */
-        if (m->vote_unknown && m->sign == SIGN_LEADER && try_peer_port) {
-                _cleanup_free_ char *alarms = NULL;
-
-                m->vote_unknown = etcd_alarms(in->etcd, m->endpoint, LIVENESS_TIMEOUT, &alarms, NULL) < 0;
-        }
+        if (m->vote_unknown && m->sign == SIGN_LEADER && try_peer_port)
+                m->vote_unknown = etcd_alarms(in->etcd, m->endpoint, LIVENESS_TIMEOUT, /* ret= */ NULL, NULL) < 0;
         return 1;
 }
 

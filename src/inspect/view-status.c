@@ -96,7 +96,7 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
                 .fault_tolerance = (unsigned) view_fault_tolerance(v),
                 .lost = view_quorum_is_lost(v),
                 .login_refused = view_login_is_refused(v),
-                .alarms = pool_text(&pool, c->alarms),
+                .alarms = etcd_alarms_to_string(&c->alarms, &pool),
                 .alarms_explained = pool_text(&pool, alarms ? alarms->text : NULL),
                 .list = sources[c->source],
                 .list_error = pool_text(&pool, c->error ? c->error->text : NULL),

@@ -21,7 +21,6 @@ void view_cluster_done(ViewCluster *c) {
         strv_free(c->endpoints);
         strv_free(c->assumed);
         free(c->error);
-        free(c->alarms);
         free(c->alarms_error);
         free(c->data_error);
         *c = (ViewCluster){};
@@ -390,9 +389,6 @@ static const char *address_of_member(uint64_t id, const void *userdata) {
 }
 
 Error *view_explain_alarms(const View *v, bool by_address) {
-        if (!v->cluster.alarms)
-                return NULL;
-
-        return alarms_explain(v->cluster.alarms, v->cluster.revision, by_address ? address_of_member : name_of_member,
+        return alarms_explain(&v->cluster.alarms, v->cluster.revision, by_address ? address_of_member : name_of_member,
                               v);
 }

@@ -109,7 +109,7 @@ typedef struct ViewCluster {
         size_t n_strangers;
         bool auth_off; /* etcd asks nobody for a password */
         uint64_t leader;
-        char *alarms;        /* as etcd_alarms() has them; NULL: none */
+        EtcdAlarms alarms;
         Error *alarms_error; /* why the alarms and the authentication are unknown, although a voter works */
         int64_t revision;
 

@@ -16,7 +16,7 @@
 
 static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
-        _cleanup_free_ char *alarms = NULL;
+        EtcdAlarms alarms;
         EtcdHash hash;
         int r;
 
@@ -29,7 +29,7 @@ static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *an
                 return r;
 
         answer->revision = status.revision;
-        answer->alarms = pool_text(&answer->pool, alarms);
+        answer->alarms = etcd_alarms_to_string(&alarms, &answer->pool);
         if (input->request.staged_by) /* the proof of the backup has read every key */
                 return 0;
         return etcd_hash_kv(c, input->client_url, 0, input->timeout, &hash, reterr);

@@ -282,7 +282,7 @@ static int log_in(Proof *p, const ClientLogin *login, EtcdClient **ret, Error **
 /* The hash makes etcd read every key and value. */
 static int read_data(EtcdClient *c, ProofResult *result, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus status = {};
-        _cleanup_free_ char *alarms = NULL;
+        EtcdAlarms alarms;
         EtcdHash hash;
         int r;
 
@@ -301,8 +301,8 @@ static int read_data(EtcdClient *c, ProofResult *result, Error **reterr) {
                 return r;
 
         result->revision = status.revision;
-        result->alarms = pool_strdup(&result->pool, alarms);
-        if (alarms && !result->alarms)
+        result->alarms = etcd_alarms_to_string(&alarms, &result->pool);
+        if (alarms.n_items > 0 && !result->alarms)
                 return -ENOMEM;
         return 0;
 }

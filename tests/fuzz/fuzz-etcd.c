@@ -145,10 +145,12 @@ static int ask_status(EtcdClient *c, Error **reterr) {
 }
 
 static int ask_alarms(EtcdClient *c, Error **reterr) {
-        _cleanup_free_ char *alarms = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        EtcdAlarms alarms = {};
         int r = etcd_alarms(c, ENDPOINT, TIMEOUT, &alarms, reterr);
+        const char *text = etcd_alarms_to_string(&alarms, &pool);
 
-        MUST((r > 0) == (alarms != NULL) && (!alarms || fuzz_is_printable(alarms)));
+        MUST((alarms.n_items > 0) == (text != NULL) && (!text || fuzz_is_printable(text)));
         return r;
 }
 

@@ -169,14 +169,15 @@ static void test_auth_on(EtcdClient *nobody, EtcdClient *root) {
 
 static void test_calls(EtcdClient *root) {
         EtcdHash one = {}, two = {};
-        char *alarms = NULL;
+        EtcdAlarms alarms = { .n_items = 1 };
         uint16_t port;
 
         printf("calls, on one connection\n");
         port = connection_to(first.port);
         CHECK(port != 0);
         CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, &alarms, &why), 0);
-        CHECK(!alarms);
+        CHECK(alarms.n_items == 0);
+        CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, NULL, &why), 0);
         CHECK_CALL(etcd_hash_kv(root, first.endpoint, 0, PATIENCE, &one, &why), 0);
         CHECK(one.hash != 0 && one.revision > 0);
         CHECK_CALL(etcd_put_and_read(root, first.endpoint, "empty", "", PATIENCE, &why), 0);
@@ -562,9 +563,10 @@ static void test_known_key(EtcdClient *root) {
 }
 
 static void test_full_database(EtcdClient *root) {
-        _cleanup_free_ char *alarms = NULL, *value = malloc(MEBIBYTE),
-                            *want = format("NOSPACE at %" PRIx64, id_of(root, &first));
+        _cleanup_free_ char *value = malloc(MEBIBYTE), *want = format("NOSPACE at %" PRIx64, id_of(root, &first));
         _cleanup_(etcd_status_done) EtcdStatus s = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        EtcdAlarms alarms = {};
         int r = 0;
 
         printf("a full database\n");
@@ -574,11 +576,18 @@ static void test_full_database(EtcdClient *root) {
                 r = etcd_put_and_read(root, first.endpoint, "filler", value, PATIENCE, NULL);
         CHECK(r == -EREMOTEIO);
         CHECK_CALL(etcd_put_and_read(root, first.endpoint, "filler", value, PATIENCE, &why), -EREMOTEIO);
-        CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, &alarms, &why), 1);
-        CHECK(streq(alarms, want));
+        CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, &alarms, &why), 0);
+        CHECK(alarms.n_items == 1 && alarms.items[0].member_id == id_of(root, &first));
+        CHECK(etcd_alarms_contain(&alarms, ETCD_ALARM_NOSPACE) && !etcd_alarms_contain(&alarms, ETCD_ALARM_CORRUPT));
+        CHECK(streq(etcd_alarms_to_string(&alarms, &pool), want));
+
+        alarms.items[alarms.n_items++] = (EtcdAlarm){ ETCD_ALARM_CORRUPT, 0 };
+        alarms.items[alarms.n_items++] = (EtcdAlarm){ (EtcdAlarmType) 3, 0xa1 };
+        CHECK(streq(etcd_alarms_to_string(&alarms, &pool),
+                    pool_format(&pool, "%s; CORRUPT at 0; alarm 3 at a1", want)));
         CHECK_CALL(etcd_status(root, first.endpoint, PATIENCE, &s, &why), 0);
         CHECK(s.errors && strstr(s.errors, "NOSPACE"));
-        printf("  %s; status says: %s\n", alarms, s.errors);
+        printf("  %s; status says: %s\n", want, s.errors);
 }
 
 int main(void) {

@@ -169,6 +169,20 @@ static void read_host(const json_t *entry, ViewHost *h) {
                 assert_int_equal(strv_append(&h->journal, json_get_string(entry, "logs")), 0);
 }
 
+/* Takes an object that maps member IDs to "NOSPACE" or "CORRUPT". */
+static EtcdAlarms read_alarms(json_t *description) {
+        EtcdAlarms alarms = {};
+        const char *member;
+        json_t *type;
+
+        json_object_foreach (description, member, type)
+                alarms.items[alarms.n_items++] = (EtcdAlarm){
+                        .type = streq(json_string_value(type), "NOSPACE") ? ETCD_ALARM_NOSPACE : ETCD_ALARM_CORRUPT,
+                        .member_id = etcd_id_from_text(member),
+                };
+        return alarms;
+}
+
 void fixture_view(json_t *description, View *ret) {
         static const char *const sources[] = { "none", "one member", "quorum", NULL };
         const json_t *members = json_object_get(description, "members"), *hosts = json_object_get(description, "hosts");
@@ -187,7 +201,7 @@ void fixture_view(json_t *description, View *ret) {
                         .strangers = calloc(1, sizeof(ViewStranger)),
                         .leader = 0xa1,
                         .auth_off = json_is_true(json_object_get(description, "auth_off")),
-                        .alarms = copy_or_null(json_get_string(description, "alarms")),
+                        .alarms = read_alarms(json_object_get(description, "alarms")),
                         .alarms_error = read_error(description, "alarms_error"),
                         .data_error = read_error(description, "data_error"),
                 },

@@ -17,18 +17,19 @@ static const char *address_in_plan(uint64_t member_id, const void *userdata) {
 
 int alarms_find(Work *w, Error **ret, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
-        _cleanup_free_ char *alarms = NULL;
+        EtcdAlarms alarms;
         Host *leader;
         int r;
 
         r = cluster_leader(w, &leader, reterr);
-        if (r >= 0)
-                r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, &alarms, reterr);
-        if (r <= 0)
+        if (r < 0)
+                return r;
+        r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        if (r < 0 || alarms.n_items == 0)
                 return r;
         r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &s, reterr);
         if (r < 0)
                 return r;
-        *ret = alarms_explain(alarms, s.revision, address_in_plan, w);
+        *ret = alarms_explain(&alarms, s.revision, address_in_plan, w);
         return *ret ? 1 : -ENOMEM;
 }

@@ -92,10 +92,9 @@ int cluster_leader(Work *w, Host **ret, Error **reterr) {
 
 static int members_of(Work *w, const Host *voter, EtcdMembers **ret, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        _cleanup_free_ char *alarms = NULL;
         int r;
 
-        r = etcd_alarms(w->etcd, voter->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        r = etcd_alarms(w->etcd, voter->client_url, ETCD_TIMEOUT, /* ret= */ NULL, reterr);
         if (r < 0)
                 return r;
 
@@ -290,13 +289,12 @@ int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_ind
 
 int cluster_mark(Work *w, uint64_t *ret_index, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
-        _cleanup_free_ char *alarms = NULL;
         Host *leader;
         int r;
 
         r = cluster_leader(w, &leader, reterr);
         if (r >= 0)
-                r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, &alarms, reterr);
+                r = etcd_alarms(w->etcd, leader->client_url, ETCD_TIMEOUT, /* ret= */ NULL, reterr);
         if (r >= 0)
                 r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &s, reterr);
         if (r >= 0)

@@ -182,11 +182,11 @@ void check_alarm(Examiner *e) {
         _cleanup_free_ Error *text = view_explain_alarms(e->view, /* by_address= */ e->moment != MOMENT_DOCTOR);
         Finding *f;
 
-        if (!e->view->cluster.alarms)
+        if (e->view->cluster.alarms.n_items == 0)
                 return;
 
-        f = finding_add(e, NULL, NULL, "%s", text ?: PLAIN(e->view->cluster.alarms));
-        if (!strstr(e->view->cluster.alarms, "CORRUPT"))
+        f = finding_add(e, NULL, NULL, "%s", CAUSE(text, -ENOMEM));
+        if (!etcd_alarms_contain(&e->view->cluster.alarms, ETCD_ALARM_CORRUPT))
                 finding_command(f, NULL, "dhetcd defrag --compact",
                                 advise_text("discards the keys' history, and clears the alarm"));
         else if (all_data_agrees(e->view))
@@ -195,7 +195,7 @@ void check_alarm(Examiner *e) {
         else
                 finding_command(f, NULL, "%s alarm list", DH_ETCDCTL,
                                 advise_text("once the cause is fixed: alarm disarm"));
-        finding_message(f, "%s", text ?: PLAIN(e->view->cluster.alarms));
+        finding_message(f, "%s", CAUSE(text, -ENOMEM));
 }
 
 void check_removal_quorum(Examiner *e) {
@@ -504,7 +504,7 @@ void check_voter_behind(Examiner *e, const ViewMember *m, const HostFacts *facts
                 f = finding_add(e, m->address, NULL, "it has no leader");
         else if (member_works(m) && m->lag > VOTER_LAG_MAX)
                 f = finding_add(e, m->address, NULL, "it is %" PRIu64 " entries behind the leader", m->lag);
-        else if (m->health == MEMBER_ALARM && !e->view->cluster.alarms)
+        else if (m->health == MEMBER_ALARM && e->view->cluster.alarms.n_items == 0)
                 f = finding_add(e, m->address, NULL, "it reports: %s", m->status.errors);
         else
                 return;

@@ -10,23 +10,9 @@
 #include "engine/gather.h"
 #include "engine/notes.h"
 
-#define NOSPACE_AT "NOSPACE at "
-
-/* Returns the member of the next NOSPACE in etcd_alarms()' text, and moves the cursor behind it; 0 at the end. */
-static uint64_t next_alarm(const char **cursor) {
-        const char *at = *cursor ? strstr(*cursor, NOSPACE_AT) : NULL;
-
-        if (!at)
-                return 0;
-        *cursor = at + strlen(NOSPACE_AT);
-        return strtoull(*cursor, NULL, 16);
-}
-
 static bool has_alarm(const View *v, uint64_t member_id) {
-        const char *cursor = v->cluster.alarms;
-
-        for (uint64_t id; (id = next_alarm(&cursor)) != 0;)
-                if (id == member_id)
+        FOREACH_ITEM (alarm, &v->cluster.alarms, items)
+                if (alarm->type == ETCD_ALARM_NOSPACE && alarm->member_id == member_id)
                         return true;
         return false;
 }
@@ -63,7 +49,6 @@ static int find_cause(const Work *w, const View *v, Error **ret) {
 }
 
 static int clear_alarms(Work *w, const View *v, Error **reterr) {
-        const char *cursor = v->cluster.alarms;
         Host *leader;
         int r;
 
@@ -71,8 +56,11 @@ static int clear_alarms(Work *w, const View *v, Error **reterr) {
         if (r < 0)
                 return r;
 
-        for (uint64_t id; (id = next_alarm(&cursor)) != 0;) {
-                r = etcd_disarm_nospace(w->etcd, leader->client_url, id, ETCD_TIMEOUT, reterr);
+        FOREACH_ITEM (alarm, &v->cluster.alarms, items) {
+                if (alarm->type != ETCD_ALARM_NOSPACE)
+                        continue;
+
+                r = etcd_disarm_nospace(w->etcd, leader->client_url, alarm->member_id, ETCD_TIMEOUT, reterr);
                 if (r < 0)
                         return r;
         }
@@ -89,9 +77,9 @@ static int disarm_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
         FOREACH_VIEW_MEMBER (m, &v)
-                if (m->health == MEMBER_ALARM && !v.cluster.alarms)
+                if (m->health == MEMBER_ALARM && v.cluster.alarms.n_items == 0)
                         return fail(reterr, -EAGAIN, "%s reports an alarm that etcd does not list", member_label(m));
-        if (!v.cluster.alarms || !strstr(v.cluster.alarms, NOSPACE_AT))
+        if (!etcd_alarms_contain(&v.cluster.alarms, ETCD_ALARM_NOSPACE))
                 return cluster_forget_probe(w, reterr); /* of a worker that died in this step */
 
         r = view_query_metrics(w, &v);

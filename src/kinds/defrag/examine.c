@@ -20,10 +20,10 @@
 static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
 
-        if (v->cluster.alarms && strstr(v->cluster.alarms, "CORRUPT")) {
+        if (etcd_alarms_contain(&v->cluster.alarms, ETCD_ALARM_CORRUPT)) {
                 _cleanup_free_ Error *text = view_explain_alarms(v, /* by_address= */ true);
 
-                return fail_with(reterr, -EUCLEAN, text ?: PLAIN(v->cluster.alarms));
+                return fail_with(reterr, -EUCLEAN, CAUSE(text, -ENOMEM));
         }
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -138,7 +138,7 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
         chosen = choose_members(w, &x->view, reterr);
         if (chosen < 0)
                 return chosen;
-        if (chosen == 0 && !x->view.cluster.alarms) {
+        if (chosen == 0 && x->view.cluster.alarms.n_items == 0) {
                 w->needless = LITTLE_GAIN;
                 return note_summary(w, reterr, "nothing was changed, because " LITTLE_GAIN,
                                     advise("To discard the keys' history first", "dhetcd defrag --compact"));

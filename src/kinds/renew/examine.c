@@ -250,7 +250,7 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
         bool expired = find_expired(w);
         int r;
 
-        if (alarms && strstr(x->view.cluster.alarms, "CORRUPT"))
+        if (alarms && etcd_alarms_contain(&x->view.cluster.alarms, ETCD_ALARM_CORRUPT))
                 return fail(reterr, -EUCLEAN, "%s", alarms);
 
         if (expired) {

@@ -7,14 +7,13 @@
 static int is_alone(Work *w, Error **reterr) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         Host *own = work_this_host(w);
-        _cleanup_free_ char *alarms = NULL;
         int r;
 
         r = etcd_member_list(w->etcd, own->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
         if (r < 0)
                 return r == -ECANCELED ? r : 0;
         /* The question about alarms goes through raft in every version; the list does not in 3.4. */
-        r = etcd_alarms(w->etcd, own->client_url, ETCD_TIMEOUT, &alarms, reterr);
+        r = etcd_alarms(w->etcd, own->client_url, ETCD_TIMEOUT, /* ret= */ NULL, reterr);
         if (r < 0)
                 return r == -ECANCELED ? r : 0;
 
