@@ -157,8 +157,9 @@ static inline bool verdict_ends_order(OrderVerdict v) {
 /* The answer to ReadHistory, and without `lines` one of a host's facts. */
 typedef struct HistoryStatus {
         Pool *pool;
-        const char *last;   /* the ID of the last entry; NULL: the host's release keeps no history */
-        const char *damage; /* why the history cannot be read; it counts as empty then */
+        const char *last;         /* the ID of the last entry; NULL: the host's release keeps no history */
+        const char *damage;       /* why the history cannot be read; it counts as empty then */
+        const char *damaged_file; /* the path of the file that `damage` is about; NULL up to release 1.7.0 */
         HistoryState state;
         const char *lines;   /* the entries that were asked for, or the first of them */
         bool heeds_verdicts; /* dhetcd 1.2 does not */

@@ -7,6 +7,7 @@
 #include "protocol/displaced.h"
 #include "view-fixture.h"
 #include "basic/advice.h"
+#include "disk/history/history.h"
 
 #define CHANGES_MAX 8U
 #define F "hosts.1.facts."
@@ -135,6 +136,25 @@ static const struct {
           "dhetcd recover --all",
           false,
           { { F "history", "{'damage':'entry 3'}" } } },
+        { "history-damaged",
+          "10.0.0.2",
+          "unreadable",
+          "mv " HISTORY_STATE_PATH " ",
+          false,
+          { { F "history", "{'damage':'unreadable','damaged_file':'" HISTORY_STATE_PATH "'}" } } },
+        { "history-damaged",
+          "10.0.0.2",
+          "mentions",
+          "mv " HISTORY_PATH " ",
+          false,
+          { { F "history", "{'damage':'mentions " HISTORY_STATE_PATH "','damaged_file':'" HISTORY_PATH "'}" } } },
+        /* A host with release 1.7.0 sends only the message. */
+        { "history-damaged",
+          "10.0.0.2",
+          "is not JSON",
+          "mv " HISTORY_STATE_PATH " ",
+          false,
+          { { F "history", "{'damage':'" HISTORY_STATE_PATH " is not JSON'}" } } },
         { "cluster-split",
           "10.0.0.2",
           "without a quorum; revision: 7; keys: unknown",

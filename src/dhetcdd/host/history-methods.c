@@ -48,7 +48,7 @@ static int read_undamaged(HostOperation *op, Own *own) {
 
         if (own->status.damage)
                 return fail(&op->why, -EBADMSG, "%s", own->status.damage,
-                            advise("Run", "%s", history_repair(own->status.damage)));
+                            advise("Run", "%s", history_repair(&own->status)));
         return 0;
 }
 

@@ -200,7 +200,7 @@ int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_e
         if (r < 0)
                 return manager_fail(
                         error, -EIO, "%s", CAUSE(why, r),
-                        advise("To fetch it from the other hosts, run", "%s", history_repair(error_text(why, r))));
+                        advise("To fetch it from the other hosts, run", "%s", HISTORY_REPAIR(HISTORY_PATH)));
 
         r = history_list_changes(&history, &((Manager *) userdata)->store.queue, &list);
         if (r < 0)

@@ -261,15 +261,18 @@ int history_save(const char *path, const History *h, Error **reterr) {
 }
 
 /* A state that is unreadable counts as damage only beside a history, so that moving the history away mends both. */
-static int load_own(History *ret, HistoryState *ret_state, Error **reterr) {
+static int load_own(History *ret, HistoryStatus *ret_status, Error **reterr) {
         int r;
 
         r = history_load(HISTORY_PATH, ret, reterr);
-        if (r < 0)
+        if (r < 0) {
+                ret_status->damaged_file = HISTORY_PATH;
                 return r;
+        }
 
-        r = history_state_load(HISTORY_STATE_PATH, ret_state, reterr);
+        r = history_state_load(HISTORY_STATE_PATH, &ret_status->state, reterr);
         if (r < 0 && r != -ENOENT && ret->n > 0) {
+                ret_status->damaged_file = HISTORY_STATE_PATH;
                 history_done(ret);
                 return r;
         }
@@ -281,7 +284,7 @@ int history_read_own(History *ret, HistoryStatus *ret_status) {
         int r;
 
         *ret_status = (HistoryStatus){};
-        r = load_own(ret, &ret_status->state, &why);
+        r = load_own(ret, ret_status, &why);
         if (r == -ENOMEM)
                 return r;
 
@@ -298,10 +301,12 @@ int history_read_own(History *ret, HistoryStatus *ret_status) {
         return ret_status->last ? 0 : -ENOMEM;
 }
 
-#define REPAIR(path) "mv " path " " path ".damaged && dhetcd recover --all"
+const char *history_repair(const HistoryStatus *status) {
+        bool in_state = streq(status->damaged_file, HISTORY_STATE_PATH);
 
-const char *history_repair(const char *damage) {
-        return strstr(damage, HISTORY_STATE_PATH) ? REPAIR(HISTORY_STATE_PATH) : REPAIR(HISTORY_PATH);
+        if (!status->damaged_file) /* Releases up to 1.7.0 name the file only in their message. */
+                in_state = strstr(status->damage, HISTORY_STATE_PATH);
+        return in_state ? HISTORY_REPAIR(HISTORY_STATE_PATH) : HISTORY_REPAIR(HISTORY_PATH);
 }
 
 bool history_has_decision(const char *job) {

@@ -64,7 +64,8 @@ unsigned history_missed_by(const History *h, const EntryHost *host);
 int history_read_own(History *ret, HistoryStatus *ret_status) _must_check_;
 
 /* Returns the command that sets the damaged file aside, and asks the other hosts. */
-const char *history_repair(const char *damage);
+const char *history_repair(const HistoryStatus *status);
+#define HISTORY_REPAIR(path) "mv " path " " path ".damaged && dhetcd recover --all"
 
 /* Returns whether this host's history has the decision that the job goes forward. */
 bool history_has_decision(const char *job);

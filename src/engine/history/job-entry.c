@@ -51,7 +51,7 @@ static int read_copy(Work *w, Host *h, void *userdata, Error **reterr) {
                 return r;
         if (copy->status.damage)
                 return fail(reterr, -EBADMSG, "%s: %s", h->address, SHORT(copy->status.damage),
-                            advise_on(h->address, "Run", "%s", history_repair(copy->status.damage)));
+                            advise_on(h->address, "Run", "%s", history_repair(&copy->status)));
         return 0;
 }
 

@@ -290,7 +290,7 @@ static int run_round(Exchange *x, Round *round, Error **reterr) {
         if (own->status.damage) {
                 log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){},
                           "%s. To set it aside and ask the other hosts, run: %s", own->status.damage,
-                          history_repair(own->status.damage));
+                          history_repair(&own->status));
                 return 0;
         }
 

@@ -13,7 +13,7 @@ void check_history_damaged(Examiner *e, const ViewHost *h) {
 
         if (damage)
                 finding_command(finding_add(e, h->address, NULL, "%s", damage), h->this_host ? NULL : h->address, "%s",
-                                history_repair(damage), advise_text("asks the other hosts"));
+                                history_repair(&h->facts.history), advise_text("asks the other hosts"));
 }
 
 static char *number_or_unknown(int64_t n) {
