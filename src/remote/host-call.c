@@ -19,6 +19,7 @@
 #include "ssh-command.h"
 #include "ssh-failure.h"
 #include "systemd/host-state.h"
+#include "systemd/polkit.h"
 #include "systemd/unit-failure.h"
 
 #define DAEMON_TRIES 4U        /* limits the repeats of a call that kills the daemon each time */
@@ -169,7 +170,7 @@ static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
 
 static bool is_denial(const sd_bus_error *e) {
         /* If polkit does not answer, the advice to join a group would be wrong. */
-        if (e->message && strstr(e->message, "polkit does not answer"))
+        if (e->message && strstr(e->message, POLKIT_NO_ANSWER))
                 return false;
 
         return sd_bus_error_has_name(e, SD_BUS_ERROR_ACCESS_DENIED) ||

@@ -132,9 +132,8 @@ static int deny(const Question *q, sd_bus_error *reterr) {
                                          member, q->action);
         return sd_bus_error_setf(
                 reterr, SD_BUS_ERROR_ACCESS_DENIED,
-                q->silent
-                        ? "%s is not allowed: polkit does not answer for %s. Install polkit, or run the command as root"
-                        : "%s is not allowed: polkit denies %s to this user. Run the command with sudo",
+                q->silent ? "%s is not allowed: " POLKIT_NO_ANSWER " for %s. Install polkit, or run the command as root"
+                          : "%s is not allowed: polkit denies %s to this user. Run the command with sudo",
                 member, q->action);
 }
 

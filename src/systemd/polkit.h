@@ -21,6 +21,9 @@
 /* A detail: what the user is asked, where the action's own message does not fit. */
 #define POLKIT_MESSAGE "polkit.message"
 
+/* Other hosts recognize this part of a denial. Earlier releases send and expect it too, so it must not be reworded. */
+#define POLKIT_NO_ANSWER "polkit does not answer"
+
 typedef struct Polkit Polkit;
 
 int polkit_new(sd_bus *bus, Polkit **ret) _must_check_;
