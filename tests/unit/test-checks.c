@@ -1778,6 +1778,21 @@ static void test_commands_of_a_finding(void **state) {
         assert_string_equal(commands_of(&pool, error_new("ls \"/a # b\"")), "[10.0.0.2|ls \"/a # b\"|]");
 }
 
+static void test_version_command_has_no_comment(void **state) {
+        _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        FindingRecord record;
+
+        fixture_set(facts, M "version", "'3.5.29'");
+        findings = examine(facts);
+        assert_int_equal(record_read(finding_record_type(), json_array_get(findings, 0), &pool, &record, NULL), 0);
+
+        assert_string_equal(record.command, "etcd --version # install the same on every member");
+        assert_int_equal(record.next.n_items, 1);
+        assert_string_equal(record.next.items[0].command, "etcd --version");
+        assert_string_equal(record.next.items[0].text, "install the same on every member");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_healthy),
@@ -1796,6 +1811,7 @@ int main(void) {
                 cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_commands_of_a_finding),
+                cmocka_unit_test(test_version_command_has_no_comment),
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_every_row),

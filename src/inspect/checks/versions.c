@@ -7,7 +7,6 @@
 #include "subjects.h"
 
 #define LEARNERS_SINCE "3.4"
-#define PRINT_VERSION "etcd --version # install the same on every member"
 
 /* The newest release of each minor version that tests/lab/etcd pins, in ascending order. */
 static const char *const tested[] = { "3.5.37", "3.6.18", "3.7.5" };
@@ -55,7 +54,7 @@ static void compare_version(Examiner *e, const char *host, const char *version, 
                 return;
 
         f = finding_add(e, host, NULL, "etcd %s; %s has %s", version, member_label(usual), version_of(usual));
-        finding_command(f, host, PRINT_VERSION);
+        finding_command(f, host, "etcd --version", advise_text("install the same on every member"));
 }
 
 static void compare_all(Examiner *e, bool minor) {
