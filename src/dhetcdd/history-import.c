@@ -92,7 +92,7 @@ static bool read_own_job(Import *im, const char *id, OldJob *ret) {
         ret->lost = read_json(im, "jobs", id, JOB_LOST_HOSTS_FILE) ?: pool_take_json(&im->pool, json_array());
         /* A refused rollback has overwritten the time of the end in the job's record. */
         FOREACH_ITEM (line, records, items)
-                if (streq(line->type, "end"))
+                if (line->type == TXN_RECORD_END)
                         ret->ended_usec = (uint64_t) line->time;
         FOREACH_ITEM (host, &ret->roster, hosts)
                 if (host->address && address_is_local(host->address) > 0)

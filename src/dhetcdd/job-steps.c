@@ -6,10 +6,12 @@
 
 /* The types of record that are about one step, with its state from then on; NULL leaves the state as it is. */
 static const struct {
-        const char *type, *state;
+        TxnRecordType type;
+        const char *state;
 } meanings[] = {
-        { "intent", "running" }, { "done", "done" },      { "commit", "done" }, { "skipped", "skipped" },
-        { "failed", "failed" },  { "undo-failed", NULL }, { "snapshot", NULL },
+        { TXN_RECORD_INTENT, "running" },  { TXN_RECORD_DONE, "done" },     { TXN_RECORD_COMMIT, "done" },
+        { TXN_RECORD_SKIPPED, "skipped" }, { TXN_RECORD_FAILED, "failed" }, { TXN_RECORD_UNDO_FAILED, NULL },
+        { TXN_RECORD_SNAPSHOT, NULL },
 };
 
 static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, const char *state) {
@@ -43,18 +45,10 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
         return 0;
 }
 
-/* A job of release 1.3.0 or earlier lacks this note. Its backup keeps the state that scripts have read. */
-static bool is_of_earlier_release(const TxnRecords *records) {
-        FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "note") && streq(record->key, "deephaven-before"))
-                        return false;
-        return true;
-}
-
 /* An undo covers all steps that were begun, but those whose results last. A job that ends as refused or failed
  * has undone nothing. */
 static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_release, const TxnRecord *record) {
-        const char *end = streq(record->type, "end") ? record->state : NULL;
+        const char *end = record->type == TXN_RECORD_END ? record->state : NULL;
 
         FOREACH_ITEM (step, view, steps) {
                 if (streq(step->state, "skipped"))
@@ -63,7 +57,7 @@ static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_releas
                 if (job_step_lasts(kind, step->step) && !(earlier_release && streq(step->step, "backup"))) {
                         if (end && !streq(end, "stuck") && step->ended_usec == 0)
                                 step->state = "failed";
-                } else if (streq(record->type, "undo")) {
+                } else if (record->type == TXN_RECORD_UNDO) {
                         step->state = "undoing";
                         step->undo_usec = record->time;
                 } else if (streq(end, "rolled-back")) {
@@ -80,7 +74,7 @@ static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_releas
 static void apply_undone_note(JobView *view, const TxnRecord *record) {
         JobStep *step;
 
-        if (!streq(record->type, "note") || !streq(record->key, "undone-step"))
+        if (record->type != TXN_RECORD_NOTE || !streq(record->key, "undone-step"))
                 return;
 
         step = job_view_find_step(view, json_string_value(record->value) ?: "");
@@ -105,13 +99,15 @@ int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *rec
         for (size_t i = 0; i < view->n_steps; i++)
                 all[i] = view->steps[i];
         added.steps = all + view->n_steps;
-        earlier_release = is_of_earlier_release(records);
+
+        /* A job of release 1.3.0 or earlier lacks this note. Its backup keeps the state that scripts have read. */
+        earlier_release = !txn_noted(records, "deephaven-before");
 
         FOREACH_ITEM (record, records, items) {
                 apply_to_all(&added, kind, earlier_release, record);
                 apply_undone_note(&added, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
-                        if (streq(meanings[i].type, record->type) &&
+                        if (meanings[i].type == record->type &&
                             apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)
                                 return -ENOMEM;
         }
@@ -136,7 +132,7 @@ int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
                 return -ENOMEM;
 
         FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "note") && record->key &&
+                if (record->type == TXN_RECORD_NOTE && record->key &&
                     json_object_set(notes, record->key, (json_t *) record->value ?: json_null()) < 0)
                         return -ENOMEM;
 
@@ -147,11 +143,7 @@ int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
 bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
         if (!kind->rehearses || !records)
                 return false;
-
-        FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "skipped"))
-                        return true;
-        return json_is_true(txn_noted(records, "partial"));
+        return txn_has_record(records, TXN_RECORD_SKIPPED) || json_is_true(txn_noted(records, "partial"));
 }
 
 bool job_has_started_installer(const TxnRecords *records) {

@@ -64,7 +64,7 @@ static bool has_failure(const TxnRecords *records) {
                 return false;
 
         FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "failed") && abs(record->error) != ECANCELED)
+                if (record->type == TXN_RECORD_FAILED && abs(record->error) != ECANCELED)
                         return true;
         return false;
 }

@@ -95,8 +95,8 @@ static int count_steps(const Job *j, const char *dir, Steps *s) {
                 return 0; /* there is none yet, or the job itself says what is wrong with it */
 
         FOREACH_ITEM (record, records, items) {
-                s->done += streq(record->type, "done") || streq(record->type, "commit");
-                s->undo_failed += streq(record->type, "undo-failed");
+                s->done += record->type == TXN_RECORD_DONE || record->type == TXN_RECORD_COMMIT;
+                s->undo_failed += record->type == TXN_RECORD_UNDO_FAILED;
         }
 
         r = job_view_add_steps(&view, j->kind, records);

@@ -31,7 +31,7 @@ struct TxnLog {
 /* clang-format off */
 DEFINE_RECORD(TxnRecord, txn_record,
         FIELD(seq),
-        FIELD(type, .required = true),
+        FIELD(texts.type, .key = "type", .required = true),
         FIELD(time),
         FIELD(step),
         FIELD(state),
@@ -44,6 +44,14 @@ DEFINE_RECORD(TxnRecord, txn_record,
         FIELD(value),
         FIELD_LIST(problems, problem, .empty = EMPTY_OMIT),
         FIELD(format, .empty = EMPTY_OMIT));
+
+static const char *const type_names[] = {
+        [TXN_RECORD_INTENT] = "intent", [TXN_RECORD_SNAPSHOT] = "snapshot", [TXN_RECORD_DONE] = "done",
+        [TXN_RECORD_COMMIT] = "commit", [TXN_RECORD_SKIPPED] = "skipped", [TXN_RECORD_FAILED] = "failed",
+        [TXN_RECORD_UNDO] = "undo", [TXN_RECORD_BACK] = "back", [TXN_RECORD_UNDO_FAILED] = "undo-failed",
+        [TXN_RECORD_END] = "end", [TXN_RECORD_NOTE] = "note", [TXN_RECORD_ADOPTED] = "adopted",
+        [TXN_RECORD_PROBE] = "probe", [TXN_RECORD_REVERT] = "revert", [TXN_RECORD_REVERT_REFUSED] = "revert-refused",
+};
 /* clang-format on */
 
 TxnRecords *txn_records_free(TxnRecords *records) {
@@ -93,6 +101,10 @@ int txn_records_add(TxnRecords *records, json_t *json) {
         r = record_read(txn_record_type(), json, &records->pool, record, NULL);
         if (r < 0)
                 return r;
+
+        for (size_t i = 0; i < ELEMENTSOF(type_names); i++)
+                if (streq(record->texts.type, type_names[i]))
+                        record->type = (TxnRecordType) i;
 
         r = restore_errors(record, &records->pool);
         if (r < 0)
@@ -373,7 +385,7 @@ static bool same_text(const char *recorded, const Error *error) {
 }
 
 /* The bytes of a record without its sum: everything up to the closing brace. */
-static int format_body(const TxnLog *l, const char *type, const TxnRecord *fields, json_t **ret_record,
+static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fields, json_t **ret_record,
                        char **ret_body) {
         _cleanup_json_ json_t *record = NULL;
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -382,7 +394,7 @@ static int format_body(const TxnLog *l, const char *type, const TxnRecord *field
         int r;
 
         next.seq = (int64_t) l->records->n_items + 1;
-        next.type = type;
+        next.texts.type = type_names[type];
         next.time = (int64_t) now_real();
         if (l->size == 0)
                 next.format = RECORD_FORMAT;
@@ -404,7 +416,7 @@ static int format_body(const TxnLog *l, const char *type, const TxnRecord *field
         return 0;
 }
 
-int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) {
+int txn_log_append(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error **reterr) {
         _cleanup_json_ json_t *record = NULL;
         _cleanup_free_ char *body = NULL, *line = NULL;
         char sum[SUM_DIGITS + 1];
@@ -445,7 +457,7 @@ bool txn_log_is_full(const TxnLog *l) {
         return l->size > TXN_LOG_FULL;
 }
 
-int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) {
+int txn_log_append_failure(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error **reterr) {
         if (txn_log_is_full(l) && txn_is_recorded(l->records, type, fields->step, NULL))
                 return 0;
         return txn_log_append(l, type, fields, reterr);
@@ -456,7 +468,7 @@ int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, Error **r
 
         if (stuck && (again || txn_log_is_full(l)) && txn_is_at_end(l->records))
                 return 0;
-        return txn_log_append(l, "end", fields, reterr);
+        return txn_log_append(l, TXN_RECORD_END, fields, reterr);
 }
 
 const char *txn_state_to_string(TxnState s) {
@@ -487,7 +499,7 @@ const json_t *txn_noted(const TxnRecords *records, const char *key) {
         for (size_t i = records->n_items; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
 
-                if (streq(record->type, "note") && streq(record->key, key))
+                if (record->type == TXN_RECORD_NOTE && streq(record->key, key))
                         return record->value ?: json_null();
         }
 
@@ -501,7 +513,7 @@ Error *txn_noted_error(const TxnRecords *records, const char *text) {
         for (size_t i = records ? records->n_items : 0; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
 
-                if (streq(record->type, "note") && stored_problem(record, text))
+                if (record->type == TXN_RECORD_NOTE && stored_problem(record, text))
                         return error_copy(stored_problem(record, text));
         }
         return error_copy(PLAIN(text));
@@ -512,19 +524,19 @@ TxnState txn_state_of(const TxnRecords *records) {
         bool committed = false;
 
         FOREACH_ITEM (record, records, items) {
-                const char *type = record->type;
+                TxnRecordType type = record->type;
 
-                if (streq(type, "end"))
+                if (type == TXN_RECORD_END)
                         state = end_state(record->state);
-                else if (streq(type, "commit")) {
+                else if (type == TXN_RECORD_COMMIT) {
                         committed = true;
                         state = TXN_FORWARD;
-                } else if (streq(type, "probe"))
+                } else if (type == TXN_RECORD_PROBE)
                         state = TXN_FORWARD;
-                else if (streq(type, "revert-refused"))
+                else if (type == TXN_RECORD_REVERT_REFUSED)
                         state = end;
-                else if (streq(type, "undo") || streq(type, "revert")) {
-                        committed = committed && streq(type, "undo");
+                else if (type == TXN_RECORD_UNDO || type == TXN_RECORD_REVERT) {
+                        committed = committed && type == TXN_RECORD_UNDO;
                         state = TXN_UNDOING;
                 } else if (state == TXN_EMPTY || state == TXN_STUCK)
                         state = committed ? TXN_FORWARD : TXN_RUNNING;
@@ -535,20 +547,24 @@ TxnState txn_state_of(const TxnRecords *records) {
         return state;
 }
 
-bool txn_was_committed(const TxnRecords *records) {
+bool txn_has_record(const TxnRecords *records, TxnRecordType type) {
         FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "commit"))
+                if (record->type == type)
                         return true;
         return false;
 }
 
+bool txn_was_committed(const TxnRecords *records) {
+        return txn_has_record(records, TXN_RECORD_COMMIT);
+}
+
 bool txn_is_checking_revert(const TxnRecords *records) {
         for (size_t i = records->n_items; i > 0; i--) {
-                const char *type = records->items[i - 1].type;
+                TxnRecordType type = records->items[i - 1].type;
 
-                if (streq(type, "probe"))
+                if (type == TXN_RECORD_PROBE)
                         return true;
-                if (streq(type, "revert") || streq(type, "revert-refused"))
+                if (type == TXN_RECORD_REVERT || type == TXN_RECORD_REVERT_REFUSED)
                         return false;
         }
 
@@ -559,10 +575,10 @@ bool txn_is_checking_revert(const TxnRecords *records) {
 static const TxnRecord *newest_reason(const TxnRecords *records) {
         for (size_t i = records->n_items; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
-                const char *type = record->type;
+                TxnRecordType type = record->type;
 
-                if (record->why && (streq(type, "failed") || streq(type, "adopted") || streq(type, "end") ||
-                                    streq(type, "revert") || streq(type, "revert-refused")))
+                if (record->why && (type == TXN_RECORD_FAILED || type == TXN_RECORD_ADOPTED || type == TXN_RECORD_END ||
+                                    type == TXN_RECORD_REVERT || type == TXN_RECORD_REVERT_REFUSED))
                         return record;
         }
 
@@ -575,37 +591,33 @@ const Error *txn_reason_of(const TxnRecords *records) {
         return newest ? newest->why : NULL;
 }
 
-static bool is_end(const TxnRecord *record) {
-        return streq(record->type, "end");
-}
-
 const Error *txn_last_words_of(const TxnRecords *records) {
         for (size_t i = records->n_items; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
 
-                if (is_end(record) && record->why)
+                if (record->type == TXN_RECORD_END && record->why)
                         return record->why;
         }
         return NULL;
 }
 
-bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const Error *why) {
+bool txn_is_recorded(const TxnRecords *records, TxnRecordType type, const char *step, const Error *why) {
         FOREACH_ITEM (record, records, items)
-                if (streq(record->type, type) && streq(record->step, step) &&
-                    (!why || same_text(record->texts.why, why)))
+                if (record->type == type && streq(record->step, step) && (!why || same_text(record->texts.why, why)))
                         return true;
         return false;
 }
 
 bool txn_was_stuck(const TxnRecords *records, const Error *why, const Error *advice) {
         FOREACH_ITEM (record, records, items)
-                if (is_end(record) && same_text(record->texts.why, why) && same_text(record->texts.advice, advice))
+                if (record->type == TXN_RECORD_END && same_text(record->texts.why, why) &&
+                    same_text(record->texts.advice, advice))
                         return true;
         return false;
 }
 
 bool txn_is_at_end(const TxnRecords *records) {
-        return records->n_items > 0 && is_end(records->items + records->n_items - 1);
+        return records->n_items > 0 && records->items[records->n_items - 1].type == TXN_RECORD_END;
 }
 
 const Error *txn_cause_of(const TxnRecords *records) {
@@ -622,15 +634,12 @@ const Error *txn_advice_of(const TxnRecords *records) {
         for (size_t i = records->n_items; i > 0; i--) {
                 const TxnRecord *record = records->items + i - 1;
 
-                if (streq(record->type, "end"))
+                if (record->type == TXN_RECORD_END)
                         return record->advice;
         }
         return NULL;
 }
 
 bool txn_went_back(const TxnRecords *records) {
-        FOREACH_ITEM (record, records, items)
-                if (streq(record->type, "back"))
-                        return true;
-        return false;
+        return txn_has_record(records, TXN_RECORD_BACK);
 }

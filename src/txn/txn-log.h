@@ -17,9 +17,28 @@
 #define TXN_LOG_FULL (1024U * 1024U) /* from here on, what only says once more that something failed is not written */
 #define TXN_TEXT_MAX 4096U           /* of a "why", a "cause" and an "advice"; what is longer is cut */
 
+typedef enum TxnRecordType {
+        TXN_RECORD_UNKNOWN, /* written by another release */
+        TXN_RECORD_INTENT,
+        TXN_RECORD_SNAPSHOT,
+        TXN_RECORD_DONE,
+        TXN_RECORD_COMMIT,
+        TXN_RECORD_SKIPPED,
+        TXN_RECORD_FAILED,
+        TXN_RECORD_UNDO,
+        TXN_RECORD_BACK,
+        TXN_RECORD_UNDO_FAILED,
+        TXN_RECORD_END,
+        TXN_RECORD_NOTE,
+        TXN_RECORD_ADOPTED,
+        TXN_RECORD_PROBE,
+        TXN_RECORD_REVERT,
+        TXN_RECORD_REVERT_REFUSED,
+} TxnRecordType;
+
 typedef struct TxnRecord {
         int64_t seq;
-        const char *type;
+        TxnRecordType type; /* no field: see `texts` */
         int64_t time;
         const char *step;
         const char *state;                 /* of an "end" */
@@ -30,9 +49,9 @@ typedef struct TxnRecord {
         const json_t *value;
         const Error *of_note; /* no field: for the writer, the error whose sentence stands in the value */
 
-        /* Only the log itself sets the rest, which is how it stores the errors above. */
+        /* Only the log itself sets the rest, which is how it stores the type and the errors above. */
         struct {
-                const char *why, *cause, *advice;
+                const char *type, *why, *cause, *advice;
         } texts;
         Error *problems; /* those errors that have any data */
         size_t n_problems;
@@ -64,12 +83,12 @@ DEFINE_CLEANUP(TxnLog *, txn_log_free)
 /* Appends {seq, time, type, ...fields} durably; `fields` may be NULL and is borrowed. After a failed write the record
  * is not there: what was written of it is cut off, and as long as that fails too, no further record is taken
  * (-EIO). */
-int txn_log_append(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) _must_check_;
+int txn_log_append(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error **reterr) _must_check_;
 
 /* Like txn_log_append(), for failures that may recur for days with varying text. Appends nothing if the log is full and
  * has a record of this type and step, or if it ends with a stuck end that suffices. `again`: it was stuck with the same
  * text before. */
-int txn_log_append_failure(TxnLog *l, const char *type, const TxnRecord *fields, Error **reterr) _must_check_;
+int txn_log_append_failure(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error **reterr) _must_check_;
 int txn_log_append_end(TxnLog *l, bool again, const TxnRecord *fields, Error **reterr) _must_check_;
 bool txn_log_is_full(const TxnLog *l);
 
@@ -94,6 +113,7 @@ typedef enum TxnState {
 } TxnState;
 const char *txn_state_to_string(TxnState s); /* "empty", "running", …, "rolled-back", "stuck" */
 TxnState txn_state_of(const TxnRecords *records);
+bool txn_has_record(const TxnRecords *records, TxnRecordType type);
 bool txn_was_committed(const TxnRecords *records);      /* its point of no return was passed */
 bool txn_state_is_final(TxnState s);                    /* there is nothing left to recover */
 bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_check() was called, and is not over */
@@ -113,7 +133,7 @@ const Error *txn_last_words_of(const TxnRecords *records);
 /* These keep days of retries, as for an unreachable host, from filling the log. They return whether such a record of
  * the step exists (`why` NULL: any); whether it ended with the same text before; whether nothing was done since it
  * ended. */
-bool txn_is_recorded(const TxnRecords *records, const char *type, const char *step, const Error *why);
+bool txn_is_recorded(const TxnRecords *records, TxnRecordType type, const char *step, const Error *why);
 bool txn_was_stuck(const TxnRecords *records, const Error *why, const Error *advice);
 bool txn_is_at_end(const TxnRecords *records);
 /* The sentence on what else to do, of the newest "end"; borrowed, NULL where none. */

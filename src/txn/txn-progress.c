@@ -27,32 +27,30 @@ static void skip_newer_steps(Txn *t) {
                         t->progress[i] = STEP_SKIPPED;
 }
 
+static StepProgress progress_after(TxnRecordType type) {
+        if (type == TXN_RECORD_INTENT)
+                return STEP_BEGUN;
+        if (type == TXN_RECORD_DONE || type == TXN_RECORD_COMMIT)
+                return STEP_DONE;
+        return type == TXN_RECORD_SKIPPED ? STEP_SKIPPED : STEP_UNTOUCHED;
+}
+
 static void load_progress(Txn *t) {
-        static const struct {
-                const char *type;
-                StepProgress progress;
-        } table[] = {
-                { "intent", STEP_BEGUN },
-                { "done", STEP_DONE },
-                { "commit", STEP_DONE },
-                { "skipped", STEP_SKIPPED },
-        };
-
         FOREACH_ITEM (record, txn_log_records(t->log), items) {
-                const char *type = record->type, *step = record->step;
+                TxnRecordType type = record->type;
+                StepProgress progress = progress_after(type);
 
-                if (streq(type, "adopted"))
+                if (type == TXN_RECORD_ADOPTED)
                         txn_adopt_progress(t);
-                t->committed = (t->committed || streq(type, "commit")) && !streq(type, "revert");
-                t->reverted = t->reverted || streq(type, "revert");
-                t->undoing = t->undoing || streq(type, "undo");
-                t->back = t->back || streq(type, "back");
-                for (size_t k = 0; k < ELEMENTSOF(table); k++)
-                        for (size_t n = 0; n < t->n_steps && streq(type, table[k].type); n++)
-                                if (streq(t->steps[n]->name, step)) {
-                                        t->progress[n] = table[k].progress;
-                                        t->at = n;
-                                }
+                t->committed = (t->committed || type == TXN_RECORD_COMMIT) && type != TXN_RECORD_REVERT;
+                t->reverted = t->reverted || type == TXN_RECORD_REVERT;
+                t->undoing = t->undoing || type == TXN_RECORD_UNDO;
+                t->back = t->back || type == TXN_RECORD_BACK;
+                for (size_t n = 0; n < t->n_steps && progress != STEP_UNTOUCHED; n++)
+                        if (streq(t->steps[n]->name, record->step)) {
+                                t->progress[n] = progress;
+                                t->at = n;
+                        }
         }
 }
 
@@ -107,7 +105,8 @@ int txn_remember(Txn *t, const char *key, json_t *value, const Error *error, Err
 
         if (!key || !owned)
                 return -ENOMEM;
-        return txn_log_append(t->log, "note", &(TxnRecord){ .key = key, .value = owned, .of_note = error }, reterr);
+        return txn_log_append(t->log, TXN_RECORD_NOTE, &(TxnRecord){ .key = key, .value = owned, .of_note = error },
+                              reterr);
 }
 
 const json_t *txn_recall(const Txn *t, const char *key) {
@@ -123,7 +122,7 @@ Error *txn_recall_error(const Txn *t, const char *text) {
 /* A step that returns STEP_RESULT_SKIPPED may already have made preparations, which the rollback has to undo. */
 static bool has_started(const Txn *t, size_t i) {
         if (t->progress[i] == STEP_SKIPPED)
-                return txn_is_recorded(txn_log_records(t->log), "intent", t->steps[i]->name, NULL);
+                return txn_is_recorded(txn_log_records(t->log), TXN_RECORD_INTENT, t->steps[i]->name, NULL);
         return t->progress[i] != STEP_UNTOUCHED;
 }
 
@@ -169,7 +168,7 @@ uint64_t txn_stuck_since(const Txn *t) {
         uint64_t since = 0;
 
         FOREACH_ITEM (line, txn_log_records(t->log), items) {
-                if (!streq(line->type, "end"))
+                if (line->type != TXN_RECORD_END)
                         continue;
                 if (!streq(line->state, txn_state_to_string(TXN_STUCK)))
                         since = 0;

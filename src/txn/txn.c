@@ -45,7 +45,7 @@ static const Step *enter_step(Txn *t, size_t i) {
 }
 
 /* Appends a record about step i; `why` may be NULL. */
-static int record(Txn *t, const char *type, size_t i, int error, const Error *why, Error **reterr) {
+static int record(Txn *t, TxnRecordType type, size_t i, int error, const Error *why, Error **reterr) {
         const TxnRecord fields = { .step = t->steps[i]->name, .why = why, .error = -error };
 
         if (error < 0)
@@ -152,8 +152,8 @@ static int take_snapshot(Txn *t, size_t i, Error **reterr) {
         r = t->ops->snapshot(t->world, t->steps[i], digests, reterr);
         if (r < 0)
                 return r;
-        return txn_log_append(t->log, "snapshot", &(TxnRecord){ .step = t->steps[i]->name, .digests = digests },
-                              reterr);
+        return txn_log_append(t->log, TXN_RECORD_SNAPSHOT,
+                              &(TxnRecord){ .step = t->steps[i]->name, .digests = digests }, reterr);
 }
 
 static int apply_step(Txn *t, size_t i, Error **reterr) {
@@ -161,14 +161,14 @@ static int apply_step(Txn *t, size_t i, Error **reterr) {
         int r;
 
         FAILPOINT(phase(t), s->name, "before-intent");
-        r = t->progress[i] == STEP_BEGUN ? 0 : record(t, "intent", i, 0, NULL, reterr);
+        r = t->progress[i] == STEP_BEGUN ? 0 : record(t, TXN_RECORD_INTENT, i, 0, NULL, reterr);
         if (r < 0)
                 return r;
         t->progress[i] = STEP_BEGUN;
         FAILPOINT(phase(t), s->name, "after-intent");
 
         /* Not once more where the step is tried again: what is to be kept was there before the first try. */
-        if (s->changes != 0 && !txn_is_recorded(txn_log_records(t->log), "snapshot", s->name, NULL)) {
+        if (s->changes != 0 && !txn_is_recorded(txn_log_records(t->log), TXN_RECORD_SNAPSHOT, s->name, NULL)) {
                 r = take_snapshot(t, i, reterr);
                 if (r < 0)
                         return r;
@@ -188,7 +188,7 @@ static int finish_step(Txn *t, size_t i, Error **reterr) {
 
         if (s->point_of_no_return)
                 FAILPOINT(phase(t), s->name, "before-commit");
-        r = record(t, s->point_of_no_return ? "commit" : "done", i, 0, NULL, reterr);
+        r = record(t, s->point_of_no_return ? TXN_RECORD_COMMIT : TXN_RECORD_DONE, i, 0, NULL, reterr);
         if (r < 0)
                 return r;
         t->progress[i] = STEP_DONE;
@@ -206,7 +206,7 @@ static int finish_step(Txn *t, size_t i, Error **reterr) {
 static int record_skipped(Txn *t, size_t i, const Error *why, Error **reterr) {
         int r;
 
-        r = record(t, "skipped", i, 0, why, reterr);
+        r = record(t, TXN_RECORD_SKIPPED, i, 0, why, reterr);
         if (r < 0)
                 return r;
 
@@ -252,7 +252,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
                 if (r < 0)
                         return r;
                 FAILPOINT("undo", "commit", "applied");
-                r = txn_log_append(t->log, "back", NULL, reterr);
+                r = txn_log_append(t->log, TXN_RECORD_BACK, NULL, reterr);
                 if (r < 0)
                         return r;
                 t->back = true;
@@ -273,7 +273,7 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
 
         t->ops->no_cancel(t->world);
         FAILPOINT("undo", NULL, "before-intent");
-        r = t->undoing ? 0 : txn_log_append(t->log, "undo", NULL, reterr);
+        r = t->undoing ? 0 : txn_log_append(t->log, TXN_RECORD_UNDO, NULL, reterr);
         if (r < 0)
                 return r;
         FAILPOINT("undo", NULL, "after-intent");
@@ -289,10 +289,10 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
                 r = undo_once(t, wanted != TXN_ROLLED_BACK, &failure);
                 if (r >= 0)
                         return end_complete(t, wanted, why, reterr);
-                again = txn_is_recorded(txn_log_records(t->log), "undo-failed", t->steps[t->at]->name,
+                again = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_UNDO_FAILED, t->steps[t->at]->name,
                                         CAUSE(failure, r));
                 if (!again)
-                        (void) (record(t, "undo-failed", t->at, r, CAUSE(failure, r), NULL) < 0);
+                        (void) (record(t, TXN_RECORD_UNDO_FAILED, t->at, r, CAUSE(failure, r), NULL) < 0);
                 report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, CAUSE(failure, r), again);
                 if (r != -ESTALE && now_boot() >= deadline && find_way_out(t, CAUSE(failure, r)) == TXN_TRY_AGAIN)
                         continue;
@@ -315,7 +315,7 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
         why = canceled ?: why;
         text = error_new("%s: %s", t->steps[i]->name, CAUSE(why, error));
 
-        r = record(t, "failed", i, error, text, reterr);
+        r = record(t, TXN_RECORD_FAILED, i, error, text, reterr);
         if (r < 0)
                 return r;
         report_phase(t, TXN_PHASE_FAILED, i, error, CAUSE(why, error), false);
@@ -337,7 +337,7 @@ static int insist(Txn *t, size_t i, uint64_t deadline, Error **reported, Error *
                         return fail_with(reterr, r, r == -ESHUTDOWN ? PLAIN(SHUTTING_DOWN) : why);
                 if (t->steps[i]->abandon) {
                         report_phase(t, TXN_PHASE_FAILED, i, r, CAUSE(why, r), false);
-                        r = record(t, "failed", i, r, why, reterr);
+                        r = record(t, TXN_RECORD_FAILED, i, r, why, reterr);
                         return r < 0 ? r : txn_end(t, TXN_FAILED, why, reterr);
                 }
                 text = error_new("the job has passed its point of no return and must be completed, but the step \"%s\" "
@@ -435,19 +435,19 @@ static int go_forward_if_happened(Txn *t, const Error *cause, Error **reterr) {
 }
 
 /* One record with a sentence. */
-static int note_why(Txn *t, const char *type, const Error *why, Error **reterr) {
+static int note_why(Txn *t, TxnRecordType type, const Error *why, Error **reterr) {
         if (!why)
                 return -ENOMEM;
         return txn_log_append(t->log, type, &(TxnRecord){ .why = why }, reterr);
 }
 
 int txn_adopt(Txn *t, bool reverted, bool back, const Error *why, Error **reterr) {
-        int r = t->adopted ? 0 : note_why(t, "adopted", why, reterr);
+        int r = t->adopted ? 0 : note_why(t, TXN_RECORD_ADOPTED, why, reterr);
 
         if (r >= 0 && reverted && !t->reverted)
-                r = note_why(t, "revert", why, reterr);
+                r = note_why(t, TXN_RECORD_REVERT, why, reterr);
         if (r >= 0 && back && !t->back)
-                r = txn_log_append(t->log, "back", NULL, reterr);
+                r = txn_log_append(t->log, TXN_RECORD_BACK, NULL, reterr);
         if (r < 0)
                 return r;
         txn_adopt_progress(t);
@@ -483,7 +483,7 @@ static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         const Step *s = t->steps[t->at];
         _cleanup_free_ Error *text =
                 error_new("%s: it was interrupted, because its worker or its host went down", s->name);
-        const Error *why = txn_is_recorded(txn_log_records(t->log), "failed", s->name, NULL) ? cause : text;
+        const Error *why = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_FAILED, s->name, NULL) ? cause : text;
         int r = why ? s->abandon(t->world, reterr) : -ENOMEM;
 
         return r < 0 ? r : t->committed ? txn_end(t, TXN_FAILED, why, reterr) : go_back(t, TXN_FAILED, why, reterr);
@@ -528,7 +528,7 @@ int txn_recover(Txn *t, Error **reterr) {
 int txn_begin_revert_check(Txn *t, Error **reterr) {
         if (!t->committed)
                 return fail(reterr, -EINVAL, "there is nothing to roll back");
-        return txn_log_append(t->log, "probe", NULL, reterr);
+        return txn_log_append(t->log, TXN_RECORD_PROBE, NULL, reterr);
 }
 
 int txn_revert(Txn *t, const Error *why, Error **reterr) {
@@ -536,7 +536,7 @@ int txn_revert(Txn *t, const Error *why, Error **reterr) {
 
         if (!t->committed)
                 return fail(reterr, -EINVAL, "only a transaction that has succeeded can be rolled back");
-        r = note_why(t, "revert", why, reterr);
+        r = note_why(t, TXN_RECORD_REVERT, why, reterr);
         if (r < 0)
                 return r;
         t->committed = false;
@@ -545,5 +545,5 @@ int txn_revert(Txn *t, const Error *why, Error **reterr) {
 }
 
 int txn_refuse_revert(Txn *t, const Error *why, Error **reterr) {
-        return note_why(t, "revert-refused", why, reterr);
+        return note_why(t, TXN_RECORD_REVERT_REFUSED, why, reterr);
 }

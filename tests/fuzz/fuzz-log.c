@@ -69,7 +69,7 @@ static void ask_records(const TxnRecords *records) {
         (void) txn_is_checking_revert(records);
         (void) txn_noted(records, "backup");
         (void) txn_was_stuck(records, why, txn_advice_of(records));
-        (void) txn_is_recorded(records, "failed", "unpack", why);
+        (void) txn_is_recorded(records, TXN_RECORD_FAILED, "unpack", why);
 }
 
 /* ---- the file ---- */
@@ -106,7 +106,7 @@ static void check_torn(const char *log, size_t size, const TxnRecords *records) 
         for (size_t i = 0; i < n; i++)
                 MUST(i < records->n_items && is_same(left->items + i, records->items + i));
 
-        MUST(txn_log_open(fuzz_dir(), false, &l, NULL) >= 0 && txn_log_append(l, "note", NULL, NULL) >= 0);
+        MUST(txn_log_open(fuzz_dir(), false, &l, NULL) >= 0 && txn_log_append(l, TXN_RECORD_NOTE, NULL, NULL) >= 0);
         MUST(txn_log_read(fuzz_dir(), &again, &torn, NULL) >= 0 && !torn && again->n_items == n + 1);
 }
 

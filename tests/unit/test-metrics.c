@@ -25,18 +25,19 @@ static Job *add(JobQueue *q, char *const *nodes, JobState state, uint64_t queued
         return j;
 }
 
-static void log_types(const Job *j, const char *const *types) {
+static void log_types(const Job *j, const TxnRecordType *types) {
         _cleanup_free_ char *path = job_dir(j, dir);
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
 
         assert_true(mkdir_durable(path, 0700) >= 0);
         assert_int_equal(txn_log_open(path, true, &l, NULL), 0);
-        for (; *types; types++)
-                assert_int_equal(txn_log_append(l, *types,
-                                                &(TxnRecord){ .step = "lock",
-                                                              .state = streq(*types, "end") ? "rolled-back" : NULL },
-                                                NULL),
-                                 0);
+        for (; *types != TXN_RECORD_UNKNOWN; types++)
+                assert_int_equal(
+                        txn_log_append(l, *types,
+                                       &(TxnRecord){ .step = "lock",
+                                                     .state = *types == TXN_RECORD_END ? "rolled-back" : NULL },
+                                       NULL),
+                        0);
 }
 
 static void assert_has(const char *text, const char *line) {
@@ -63,8 +64,9 @@ static void test_the_last_job(void **state) {
         add(&q, nodes, JOB_STUCK, 100, 150);
         last = add(&q, nodes, JOB_ROLLED_BACK, 110, 200);
         add(&q, nodes, JOB_QUEUED, 120, 0);
-        log_types(last,
-                  (const char *const[]){ "begin", "intent", "done", "commit", "undo", "undo-failed", "end", NULL });
+        log_types(last, (const TxnRecordType[]){ TXN_RECORD_NOTE, TXN_RECORD_INTENT, TXN_RECORD_DONE, TXN_RECORD_COMMIT,
+                                                 TXN_RECORD_UNDO, TXN_RECORD_UNDO_FAILED, TXN_RECORD_END,
+                                                 TXN_RECORD_UNKNOWN });
 
         text = metrics_format(&q, dir, &(BackupStore){ dir });
         info = format("dhetcd_last_job_info{job=\"%s\",kind=\"add\",state=\"rolled-back\"} 1", last->id);

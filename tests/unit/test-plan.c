@@ -91,7 +91,8 @@ static void test_others_were_asked(void **state) {
                 assert_non_null(mkdtemp(dir));
                 w = work_fixture(locks[i][0], NODES("10.9.0.2"), "{}", dir);
                 assert_return_code(txn_log_open(dir, /* create= */ true, &log, NULL), 0);
-                assert_return_code(txn_log_append(log, "intent", &(TxnRecord){ .step = locks[i][1] }, NULL), 0);
+                assert_return_code(txn_log_append(log, TXN_RECORD_INTENT, &(TxnRecord){ .step = locks[i][1] }, NULL),
+                                   0);
                 txn_log_free(log);
                 assert_return_code(
                         txn_new(dir, w->steps.steps, w->steps.n, &work_ops, &(TxnLimits){}, w, &w->transaction, NULL),

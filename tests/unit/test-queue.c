@@ -310,7 +310,7 @@ static void test_kinds(void **state) {
 }
 
 /* Appends a whole record to the job's log through the writer that the worker uses. */
-static void log_end(const Job *j, const char *type, const char *end) {
+static void log_end(const Job *j, TxnRecordType type, const char *end) {
         _cleanup_free_ char *own = job_dir(j, dir);
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
         const TxnRecord *fields = end ? &(TxnRecord){ .state = end, .why = PLAIN("because") } : NULL;
@@ -359,7 +359,7 @@ static void test_remove_untaken(void **state) {
         assert_int_equal(path_exists(record), 1);
 
         assert_int_equal(unlink(record), 0);
-        log_end(j, "intent", NULL);
+        log_end(j, TXN_RECORD_INTENT, NULL);
         assert_int_equal(job_remove_untaken(dir, j->id), 0); /* it was begun: somebody must look at it */
         assert_int_equal(path_exists(log), 1);
 
@@ -404,11 +404,11 @@ static void test_log_state(void **state) {
         assert_int_equal(found, TXN_EMPTY);
         assert_null(none);
 
-        log_end(j, "intent", NULL);
+        log_end(j, TXN_RECORD_INTENT, NULL);
         assert_int_equal(job_log_state(j, dir, &found, NULL, NULL), 0);
         assert_int_equal(found, TXN_RUNNING);
 
-        log_end(j, "end", "refused");
+        log_end(j, TXN_RECORD_END, "refused");
         assert_int_equal(job_log_state(j, dir, &found, &why, NULL), 0);
         assert_int_equal(found, TXN_REFUSED);
         assert_string_equal(text_of(why), "because");
@@ -428,13 +428,13 @@ static void test_advice(void **state) {
         own = job_dir(j, dir);
         assert_true(mkdir_durable(own, 0700) >= 0);
         assert_int_equal(txn_log_open(own, true, &l, NULL), 0);
-        assert_int_equal(txn_log_append(l, "end", fields, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_END, fields, NULL), 0);
         assert_int_equal(job_log_state(j, dir, &found, &stuck, NULL), 0);
         assert_int_equal(found, TXN_STUCK);
         assert_string_equal(text_of(stuck), "because. Run it");
 
         l = txn_log_free(l);
-        log_end(j, "end", "rolled-back");
+        log_end(j, TXN_RECORD_END, "rolled-back");
         assert_int_equal(job_log_state(j, dir, &found, &recovered, NULL), 0);
         assert_int_equal(found, TXN_ROLLED_BACK);
         assert_string_equal(text_of(recovered), "because");

@@ -70,13 +70,13 @@ static void test_log(void **state) {
         _cleanup_(txn_log_freep) TxnLog *l = NULL;
 
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
-        assert_int_equal(txn_log_append(l, "note", NULL, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_NOTE, NULL, NULL), 0);
         assert_int_equal(read_file(path, 4096, false, &text, NULL), 0);
         assert_non_null(strstr(text, ",\"format\":1,"));
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
         assert_same_records(records, txn_log_records(l));
 
-        assert_int_equal(txn_log_append(l, "note", &(TxnRecord){ .format = 9 }, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_NOTE, &(TxnRecord){ .format = 9 }, NULL), 0);
         l = txn_log_free(l);
         assert_int_equal(txn_log_read(dir, &none, NULL, NULL), -EPROTONOSUPPORT);
         assert_int_equal(txn_log_open(dir, false, &l, NULL), -EPROTONOSUPPORT);

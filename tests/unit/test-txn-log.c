@@ -36,9 +36,9 @@ static char *write_log(size_t *ret_size) {
         char *text;
 
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
-        assert_int_equal(txn_log_append(l, "intent", fields, NULL), 0);
-        assert_int_equal(txn_log_append(l, "done", fields, NULL), 0);
-        assert_int_equal(txn_log_append(l, "failed", NULL, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_INTENT, fields, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_DONE, fields, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_FAILED, NULL, NULL), 0);
         assert_int_equal(txn_log_records(l)->n_items, 3);
         assert_int_equal(read_file(path, TXN_LOG_SIZE_MAX, false, &text, ret_size), 0);
         return text;
@@ -105,10 +105,10 @@ static void test_cut_everywhere(void **state) {
                 put_log(text, cut);
                 assert_int_equal(txn_log_open(dir, false, &l, NULL), 0);
                 assert_int_equal(txn_log_records(l)->n_items, whole);
-                assert_int_equal(txn_log_append(l, "after", NULL, NULL), 0);
+                assert_int_equal(txn_log_append(l, TXN_RECORD_PROBE, NULL, NULL), 0);
                 assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
                 assert_int_equal(records->n_items, whole + 1);
-                assert_string_equal(records->items[whole].type, "after");
+                assert_int_equal(records->items[whole].type, TXN_RECORD_PROBE);
         }
 }
 
@@ -181,20 +181,20 @@ static void test_heals(void **state) {
 
         signal(SIGXFSZ, SIG_IGN);
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
-        assert_int_equal(txn_log_append(l, "intent", NULL, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_INTENT, NULL, NULL), 0);
         assert_int_equal(stat(path, &st), 0);
 
         limit_files((rlim_t) st.st_size + 10);
-        assert_int_equal(txn_log_append(l, "done", NULL, &why), -EFBIG);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_DONE, NULL, &why), -EFBIG);
         assert_non_null(strstr(text_of(why), path));
-        assert_int_equal(txn_log_append(l, "done", NULL, NULL), -EFBIG);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_DONE, NULL, NULL), -EFBIG);
         limit_files(RLIM_INFINITY);
 
-        assert_int_equal(txn_log_append(l, "failed", NULL, NULL), 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_FAILED, NULL, NULL), 0);
         assert_int_equal(txn_log_read(dir, &records, &torn, NULL), 0);
         assert_false(torn);
         assert_int_equal(records->n_items, 2);
-        assert_string_equal(records->items[1].type, "failed");
+        assert_int_equal(records->items[1].type, TXN_RECORD_FAILED);
         assert_same_records(records, txn_log_records(l));
 }
 
@@ -205,7 +205,7 @@ static size_t count(const TxnLog *l) {
 static void append_failure(TxnLog *l, const char *step, const char *why) {
         const TxnRecord *fields = &(TxnRecord){ .step = step, .why = why ? PLAIN(why) : NULL };
 
-        assert_int_equal(txn_log_append_failure(l, "undo-failed", fields, NULL), 0);
+        assert_int_equal(txn_log_append_failure(l, TXN_RECORD_UNDO_FAILED, fields, NULL), 0);
 }
 
 static void append_end(TxnLog *l, const char *end, const char *why) {
@@ -225,11 +225,11 @@ static void test_does_not_fill_up(void **state) {
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
         append_failure(l, "unpack", why);
         assert_int_equal(strlen(txn_log_records(l)->items[0].why->text), TXN_TEXT_MAX);
-        assert_true(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", PLAIN(why)));
+        assert_true(txn_is_recorded(txn_log_records(l), TXN_RECORD_UNDO_FAILED, "unpack", PLAIN(why)));
         append_end(l, "stuck", why);
         assert_true(txn_was_stuck(txn_log_records(l), PLAIN(why), NULL));
         why[0] = 'x';
-        assert_false(txn_is_recorded(txn_log_records(l), "undo-failed", "unpack", PLAIN(why)));
+        assert_false(txn_is_recorded(txn_log_records(l), TXN_RECORD_UNDO_FAILED, "unpack", PLAIN(why)));
         assert_false(txn_log_is_full(l));
         while (!txn_log_is_full(l))
                 append_failure(l, "unpack", why);
@@ -255,11 +255,12 @@ static void test_errors_keep_their_data(void **state) {
         _cleanup_json_ json_t *value = json_string(noted->text);
 
         assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
-        assert_int_equal(txn_log_append(l, "note", &(TxnRecord){ .key = "a", .value = value, .of_note = noted }, NULL),
-                         0);
         assert_int_equal(
-                txn_log_append(l, "end", &(TxnRecord){ .state = "stuck", .why = why, .advice = PLAIN("wait") }, NULL),
+                txn_log_append(l, TXN_RECORD_NOTE, &(TxnRecord){ .key = "a", .value = value, .of_note = noted }, NULL),
                 0);
+        assert_int_equal(txn_log_append(l, TXN_RECORD_END,
+                                        &(TxnRecord){ .state = "stuck", .why = why, .advice = PLAIN("wait") }, NULL),
+                         0);
 
         assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
         assert_true(error_advises(txn_reason_of(records), "dhetcd list"));
@@ -283,6 +284,8 @@ static void test_state(void **state) {
                 { "[{'type':'intent'},{'type':'failed','why':'x'}]", TXN_RUNNING, "x" },
                 { "[{'type':'intent'},{'type':'failed','why':'x'},{'type':'undo'}]", TXN_UNDOING, "x" },
                 { "[{'type':'undo'},{'type':'back'}]", TXN_UNDOING, NULL },
+                { "[{'type':'from the future','why':'x'}]", TXN_RUNNING, NULL },
+                { "[{'type':'end','state':'succeeded'},{'type':'from the future'}]", TXN_SUCCEEDED, NULL },
                 { "[{'type':'intent'},{'type':'commit'}]", TXN_FORWARD, NULL },
                 { "[{'type':'commit'},{'type':'intent'}]", TXN_FORWARD, NULL },
                 { "[{'type':'end','state':'succeeded'}]", TXN_SUCCEEDED, NULL },
@@ -305,6 +308,43 @@ static void test_state(void **state) {
         }
 }
 
+/* Other releases read these names from the file. */
+static void test_stored_types(void **state) {
+        static const char *const names[] = {
+                [TXN_RECORD_INTENT] = "intent",
+                [TXN_RECORD_SNAPSHOT] = "snapshot",
+                [TXN_RECORD_DONE] = "done",
+                [TXN_RECORD_COMMIT] = "commit",
+                [TXN_RECORD_SKIPPED] = "skipped",
+                [TXN_RECORD_FAILED] = "failed",
+                [TXN_RECORD_UNDO] = "undo",
+                [TXN_RECORD_BACK] = "back",
+                [TXN_RECORD_UNDO_FAILED] = "undo-failed",
+                [TXN_RECORD_END] = "end",
+                [TXN_RECORD_NOTE] = "note",
+                [TXN_RECORD_ADOPTED] = "adopted",
+                [TXN_RECORD_PROBE] = "probe",
+                [TXN_RECORD_REVERT] = "revert",
+                [TXN_RECORD_REVERT_REFUSED] = "revert-refused",
+        };
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL, *unknown = records_of("[{'type':'other'}]");
+        _cleanup_(txn_log_freep) TxnLog *l = NULL;
+
+        assert_int_equal(txn_log_open(dir, true, &l, NULL), 0);
+        for (size_t i = 1; i < ELEMENTSOF(names); i++)
+                assert_int_equal(txn_log_append(l, (TxnRecordType) i, NULL, NULL), 0);
+
+        assert_int_equal(txn_log_read(dir, &records, NULL, NULL), 0);
+        assert_int_equal(records->n_items, ELEMENTSOF(names) - 1);
+        FOREACH_ITEM (record, records, items) {
+                assert_int_equal(record->type, record->seq);
+                assert_string_equal(record->texts.type, names[record->seq]);
+        }
+
+        assert_int_equal(unknown->n_items, 1);
+        assert_int_equal(unknown->items[0].type, TXN_RECORD_UNKNOWN);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_round_trip, make_dir, drop_dir),
@@ -316,6 +356,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_heals, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_does_not_fill_up, make_dir, drop_dir),
                 cmocka_unit_test_setup_teardown(test_errors_keep_their_data, make_dir, drop_dir),
+                cmocka_unit_test_setup_teardown(test_stored_types, make_dir, drop_dir),
                 cmocka_unit_test(test_state),
         };
 

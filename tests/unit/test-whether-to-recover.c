@@ -12,11 +12,11 @@ static TxnRecords *make_log(const char *types) {
         char *rest = NULL;
 
         for (char *type = strtok_r(copy, " ", &rest); type; type = strtok_r(NULL, " ", &rest)) {
-                TxnRecord record = { .seq = (int64_t) records->n_items + 1, .type = type };
+                TxnRecord record = { .seq = (int64_t) records->n_items + 1, .texts.type = type };
                 _cleanup_json_ json_t *json = NULL;
 
                 if (*type == '=') {
-                        record.type = "end";
+                        record.texts.type = "end";
                         record.state = type + 1;
                 }
                 json = record_write(txn_record_type(), &record);

@@ -71,7 +71,7 @@ static int write_log(const char *dir, const char *from) {
         if (r < 0)
                 return r;
 
-        return txn_log_append(log, "note", &(TxnRecord){ .key = key, .value = note }, NULL);
+        return txn_log_append(log, TXN_RECORD_NOTE, &(TxnRecord){ .key = key, .value = note }, NULL);
 }
 
 static int write_worker_files(const char *dir, const PortablePlan *plan, const char *from) {

@@ -80,7 +80,7 @@ static int add_steps(JobView *view, const TxnRecords *records, unsigned node) {
         if (!forward)
                 return -ENOMEM;
         FOREACH_ITEM (record, records, items)
-                if (!streq(record->type, "undo"))
+                if (record->type != TXN_RECORD_UNDO)
                         forward[n++] = *record;
 
         r = job_view_add_steps(view, /* kind= */ NULL, &(TxnRecords){ .items = forward, .n_items = n });
