@@ -141,9 +141,8 @@ int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
 }
 
 bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
-        if (!kind->rehearses || !records)
-                return false;
-        return txn_has_record(records, TXN_RECORD_SKIPPED) || json_is_true(txn_noted(records, "partial"));
+        return kind->rehearses &&
+               (txn_find_newest(records, TXN_RECORD_SKIPPED) || json_is_true(txn_noted(records, "partial")));
 }
 
 bool job_has_started_installer(const TxnRecords *records) {

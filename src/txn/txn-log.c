@@ -19,6 +19,12 @@
 #define RESERVE (256 * 1024)
 #define SUM_SUFFIX_SIZE (strlen(",\"sum\":\"") + SUM_DIGITS + strlen("\"}"))
 
+/* `records` may be NULL. */
+#define FOREACH_NEWEST_FIRST(record, records)                                                                          \
+        for (const TxnRecord *record = (records) && (records)->n_items > 0 ? (records)->items + (records)->n_items - 1 \
+                                                                           : NULL;                                     \
+             record; record = record > (records)->items ? record - 1 : NULL)
+
 struct TxnLog {
         int fd;
         char *path;
@@ -493,16 +499,9 @@ static TxnState end_state(const char *state) {
 }
 
 const json_t *txn_noted(const TxnRecords *records, const char *key) {
-        if (!records)
-                return NULL;
-
-        for (size_t i = records->n_items; i > 0; i--) {
-                const TxnRecord *record = records->items + i - 1;
-
+        FOREACH_NEWEST_FIRST (record, records)
                 if (record->type == TXN_RECORD_NOTE && streq(record->key, key))
                         return record->value ?: json_null();
-        }
-
         return NULL;
 }
 
@@ -510,12 +509,9 @@ Error *txn_noted_error(const TxnRecords *records, const char *text) {
         if (!text)
                 return NULL;
 
-        for (size_t i = records ? records->n_items : 0; i > 0; i--) {
-                const TxnRecord *record = records->items + i - 1;
-
+        FOREACH_NEWEST_FIRST (record, records)
                 if (record->type == TXN_RECORD_NOTE && stored_problem(record, text))
                         return error_copy(stored_problem(record, text));
-        }
         return error_copy(PLAIN(text));
 }
 
@@ -547,24 +543,22 @@ TxnState txn_state_of(const TxnRecords *records) {
         return state;
 }
 
-bool txn_has_record(const TxnRecords *records, TxnRecordType type) {
-        FOREACH_ITEM (record, records, items)
+const TxnRecord *txn_find_newest(const TxnRecords *records, TxnRecordType type) {
+        FOREACH_NEWEST_FIRST (record, records)
                 if (record->type == type)
-                        return true;
-        return false;
+                        return record;
+        return NULL;
 }
 
 bool txn_was_committed(const TxnRecords *records) {
-        return txn_has_record(records, TXN_RECORD_COMMIT);
+        return txn_find_newest(records, TXN_RECORD_COMMIT);
 }
 
 bool txn_is_checking_revert(const TxnRecords *records) {
-        for (size_t i = records->n_items; i > 0; i--) {
-                TxnRecordType type = records->items[i - 1].type;
-
-                if (type == TXN_RECORD_PROBE)
+        FOREACH_NEWEST_FIRST (record, records) {
+                if (record->type == TXN_RECORD_PROBE)
                         return true;
-                if (type == TXN_RECORD_REVERT || type == TXN_RECORD_REVERT_REFUSED)
+                if (record->type == TXN_RECORD_REVERT || record->type == TXN_RECORD_REVERT_REFUSED)
                         return false;
         }
 
@@ -573,8 +567,7 @@ bool txn_is_checking_revert(const TxnRecords *records) {
 
 /* The newest "failed" or "end" that says why. */
 static const TxnRecord *newest_reason(const TxnRecords *records) {
-        for (size_t i = records->n_items; i > 0; i--) {
-                const TxnRecord *record = records->items + i - 1;
+        FOREACH_NEWEST_FIRST (record, records) {
                 TxnRecordType type = record->type;
 
                 if (record->why && (type == TXN_RECORD_FAILED || type == TXN_RECORD_ADOPTED || type == TXN_RECORD_END ||
@@ -592,12 +585,9 @@ const Error *txn_reason_of(const TxnRecords *records) {
 }
 
 const Error *txn_last_words_of(const TxnRecords *records) {
-        for (size_t i = records->n_items; i > 0; i--) {
-                const TxnRecord *record = records->items + i - 1;
-
+        FOREACH_NEWEST_FIRST (record, records)
                 if (record->type == TXN_RECORD_END && record->why)
                         return record->why;
-        }
         return NULL;
 }
 
@@ -629,17 +619,11 @@ const Error *txn_cause_of(const TxnRecords *records) {
 }
 
 const Error *txn_advice_of(const TxnRecords *records) {
-        if (txn_state_of(records) != TXN_STUCK)
-                return NULL;
-        for (size_t i = records->n_items; i > 0; i--) {
-                const TxnRecord *record = records->items + i - 1;
+        const TxnRecord *end = txn_find_newest(records, TXN_RECORD_END);
 
-                if (record->type == TXN_RECORD_END)
-                        return record->advice;
-        }
-        return NULL;
+        return end && txn_state_of(records) == TXN_STUCK ? end->advice : NULL;
 }
 
 bool txn_went_back(const TxnRecords *records) {
-        return txn_has_record(records, TXN_RECORD_BACK);
+        return txn_find_newest(records, TXN_RECORD_BACK);
 }

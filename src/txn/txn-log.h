@@ -113,9 +113,9 @@ typedef enum TxnState {
 } TxnState;
 const char *txn_state_to_string(TxnState s); /* "empty", "running", …, "rolled-back", "stuck" */
 TxnState txn_state_of(const TxnRecords *records);
-bool txn_has_record(const TxnRecords *records, TxnRecordType type);
-bool txn_was_committed(const TxnRecords *records);      /* its point of no return was passed */
-bool txn_state_is_final(TxnState s);                    /* there is nothing left to recover */
+const TxnRecord *txn_find_newest(const TxnRecords *records, TxnRecordType type); /* NULL if there is none */
+bool txn_was_committed(const TxnRecords *records);                               /* its point of no return was passed */
+bool txn_state_is_final(TxnState s);                                             /* there is nothing left to recover */
 bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_check() was called, and is not over */
 
 /* The newest note of that key, borrowed; NULL where there is none, or `records` is NULL. */
