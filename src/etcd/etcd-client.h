@@ -135,9 +135,8 @@ int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t
                  Error **reterr) _must_check_;
 /* Lists the active alarms. The request goes through raft, so a caller that only needs the quorum passes NULL. */
 int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarms *ret, Error **reterr) _must_check_;
-/* Clears the alarm NOSPACE of one member. */
-int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout,
-                        Error **reterr) _must_check_;
+int etcd_disarm(EtcdClient *c, const char *endpoint, const EtcdAlarm *alarm, uint64_t timeout,
+                Error **reterr) _must_check_;
 /* Discards the history before the revision, on all members, and waits until this one has removed it from its database.
  * Returns 1, or 0 if it was discarded before. */
 int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, Error **reterr) _must_check_;

@@ -185,13 +185,13 @@ const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool) {
         return text;
 }
 
-int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarms *ret, Error **reterr) {
-        Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
+static int request_alarms(EtcdClient *c, const char *endpoint, const Pb__AlarmRequest *request, uint64_t timeout,
+                          EtcdAlarms *ret, Error **reterr) {
         _cleanup_message_ Pb__AlarmResponse *answer = NULL;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = ETCD_MAINTENANCE "Alarm",
-                .message = &request.base,
+                .message = &request->base,
                 .deadline = deadline_after(timeout),
         };
         int r;
@@ -207,20 +207,19 @@ int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarm
         return 0;
 }
 
-int etcd_disarm_nospace(EtcdClient *c, const char *endpoint, uint64_t member_id, uint64_t timeout, Error **reterr) {
+int etcd_alarms(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdAlarms *ret, Error **reterr) {
         Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
-        _cleanup_message_ Pb__AlarmResponse *answer = NULL;
-        EtcdRequest q = {
-                .endpoint = endpoint,
-                .method = ETCD_MAINTENANCE "Alarm",
-                .message = &request.base,
-                .deadline = deadline_after(timeout),
-        };
+
+        return request_alarms(c, endpoint, &request, timeout, ret, reterr);
+}
+
+int etcd_disarm(EtcdClient *c, const char *endpoint, const EtcdAlarm *alarm, uint64_t timeout, Error **reterr) {
+        Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
 
         request.action = PB__ALARM_ACTION__ALARM_DEACTIVATE;
-        request.member_id = member_id;
-        request.alarm = PB__ALARM_TYPE__ALARM_NOSPACE;
-        return etcd_unary(c, q, &pb__alarm_response__descriptor, &answer, reterr);
+        request.member_id = alarm->member_id;
+        request.alarm = (Pb__AlarmType) alarm->type;
+        return request_alarms(c, endpoint, &request, timeout, /* ret= */ NULL, reterr);
 }
 
 int etcd_compact(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, Error **reterr) {

@@ -5,18 +5,18 @@
 #include <inttypes.h>
 
 #include "basic/error.h"
+#include "basic/record.h"
 #include "basic/string-util.h"
 #include "etcd-internal.h"
 #include "grpc-transport.h"
 
-static int call_method(EtcdClient *c, const char *endpoint, const char *method, const ProtobufCMessage *request,
-                       uint64_t timeout, Error **reterr) {
+static int call_method(EtcdClient *c, const char *endpoint, const char *method, uint64_t timeout, Error **reterr) {
         _cleanup_message_ Pb__Nothing *answer = NULL;
         Pb__Nothing nothing = PB__NOTHING__INIT;
         EtcdRequest q = {
                 .endpoint = endpoint,
                 .method = method,
-                .message = request ?: &nothing.base,
+                .message = &nothing.base,
                 .deadline = deadline_after(timeout),
         };
 
@@ -28,7 +28,7 @@ bool etcd_auth_is_off(const EtcdClient *c) {
 }
 
 int etcd_enable_auth(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
-        return call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", NULL, timeout, reterr);
+        return call_method(c, endpoint, "etcdserverpb.Auth/AuthEnable", timeout, reterr);
 }
 
 static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
@@ -43,7 +43,7 @@ static int shrink_database(EtcdClient *c, const char *endpoint, uint64_t timeout
         if (r < 0)
                 return r;
 
-        return call_method(c, endpoint, ETCD_MAINTENANCE "Defragment", NULL, timeout, reterr);
+        return call_method(c, endpoint, ETCD_MAINTENANCE "Defragment", timeout, reterr);
 }
 
 /* A member may serve its metrics elsewhere. Then only a write shows that it is full. */
@@ -60,28 +60,15 @@ static int check_quota(EtcdClient *c, const char *endpoint, bool was_full, uint6
 }
 
 int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_t timeout, Error **reterr) {
-        Pb__AlarmRequest request = PB__ALARM_REQUEST__INIT;
-        _cleanup_message_ Pb__AlarmResponse *active = NULL;
-        EtcdRequest q = {
-                .endpoint = endpoint,
-                .method = ETCD_MAINTENANCE "Alarm",
-                .message = &request.base,
-                .deadline = deadline_after(timeout),
-        };
-        bool was_full = false;
+        EtcdAlarms active;
         int r;
 
-        r = etcd_unary(c, q, &pb__alarm_response__descriptor, &active, reterr);
+        r = etcd_alarms(c, endpoint, timeout, &active, reterr);
         if (r < 0)
                 return r;
 
-        for (size_t i = 0; i < active->n_alarms; i++) {
-                request.action = PB__ALARM_ACTION__ALARM_DEACTIVATE;
-                request.member_id = active->alarms[i]->member_id;
-                request.alarm = active->alarms[i]->alarm;
-                was_full = was_full || request.alarm == PB__ALARM_TYPE__ALARM_NOSPACE;
-
-                r = call_method(c, endpoint, q.method, &request.base, timeout, reterr);
+        FOREACH_ITEM (alarm, &active, items) {
+                r = etcd_disarm(c, endpoint, alarm, timeout, reterr);
                 if (r < 0)
                         return r;
         }
@@ -98,9 +85,9 @@ int etcd_make_writable(EtcdClient *c, const char *endpoint, bool shrink, uint64_
                         return r;
         }
 
-        r = check_quota(c, endpoint, was_full, timeout, reterr);
+        r = check_quota(c, endpoint, etcd_alarms_contain(&active, ETCD_ALARM_NOSPACE), timeout, reterr);
         if (r < 0)
                 return r;
 
-        return active->n_alarms > 0;
+        return active.n_items > 0;
 }

@@ -60,7 +60,7 @@ static int clear_alarms(Work *w, const View *v, Error **reterr) {
                 if (alarm->type != ETCD_ALARM_NOSPACE)
                         continue;
 
-                r = etcd_disarm_nospace(w->etcd, leader->client_url, alarm->member_id, ETCD_TIMEOUT, reterr);
+                r = etcd_disarm(w->etcd, leader->client_url, alarm, ETCD_TIMEOUT, reterr);
                 if (r < 0)
                         return r;
         }
