@@ -50,7 +50,7 @@ typedef struct Args {
         Error *bad_name;           /* why the name of a node was refused; NULL: none was */
         const char *old;           /* replace: the member that leaves */
         char **request;            /* the options of a request, as they were given: "--until=05:00" */
-        json_t *options;           /* and as StartJob takes them; NULL: none */
+        JobOptions options;        /* and as StartJob takes them */
         bool yes, list, remove;
         const char *installer_dir;   /* cnf, install, grow */
         const char *file, *host_key; /* cnf */

@@ -235,9 +235,7 @@ int client_call_json(sd_bus *bus, sd_bus_message *call, json_t **ret) {
 }
 
 void request_set(const char *name, json_t *value) {
-        if (!args.options)
-                args.options = json_object();
-        (void) json_object_set_new(args.options, name, value);
+        (void) (job_options_set(&args.options, name, value) < 0);
 }
 
 static int append_options(sd_bus_message *call, uint64_t window) {
@@ -245,7 +243,7 @@ static int append_options(sd_bus_message *call, uint64_t window) {
         json_t *v;
         int r = 0;
 
-        json_object_foreach (args.options, name, v)
+        json_object_foreach ((json_t *) args.options.json, name, v)
                 if (r >= 0)
                         r = json_is_string(v) ? sd_bus_message_append(call, "{sv}", name, "s", json_string_value(v))
                                               : sd_bus_message_append(call, "{sv}", name, "b", (int) json_is_true(v));

@@ -74,7 +74,7 @@ static char *options_to_string(const json_t *options) {
 }
 
 static char *cnf_edit_to_string(const JobView *job) {
-        const char *dir = json_get_string(job->record.order.options, "installer-dir");
+        const char *dir = job->record.order.options.installer_dir;
 
         if (!job->cnf_edited || !dir)
                 return NULL;
@@ -201,7 +201,7 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Done by dhetcd", copy_or_null(job->release) },
                 { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE), .detail = true },
                 { "Ended", time_to_string(end->ended_usec, TIME_ZONE) },
-                { "Options", options_to_string(job->record.order.options), .detail = true },
+                { "Options", options_to_string(job->record.order.options.json), .detail = true },
                 { "Config ID", copy_or_null(job->cluster_id), .detail = true },
                 { "Members before", members_to_string(job, /* after= */ false), .detail = true },
                 { "Members after", members_to_string(job, /* after= */ true), .detail = true },

@@ -13,7 +13,6 @@
 
 int rehearse_now(char **nodes) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        _cleanup_json_ json_t *options = json_copy(args.options);
         const Args of_schedule = args;
         sigset_t signals;
         int k;
@@ -24,14 +23,16 @@ int rehearse_now(char **nodes) {
                 return k;
 
         /* The window and the retries are those of the night, and the JSON is that of the schedule. */
-        (void) json_object_del(options, "retry");
-        args.options = options;
+        if (job_options_copy(&of_schedule.options, &args.options) < 0)
+                return client_fail(-ENOMEM);
+        job_options_remove(&args.options, "retry");
         args.until = NULL;
         args.quiet = args.quiet || args.json != JSON_OFF;
         args.json = JSON_OFF;
         (void) sigprocmask(SIG_SETMASK, NULL, &signals);
         k = start_job(bus, "rehearse", nodes);
         (void) sigprocmask(SIG_SETMASK, &signals, NULL);
+        job_options_done(&args.options);
         args = of_schedule;
 
         if (k != EXIT_DONE)
@@ -67,9 +68,9 @@ static bool is_of_other_host(const JobEntry *rehearsal) {
 
 /* The options of the schedule that its rehearsal needs too, each followed by a space. */
 static char *rehearsal_options(void) {
-        const char *dir = json_get_string(args.options, "installer-dir");
-        const char *aside = json_object_get(args.options, "move-data-aside") ? "--move-data-aside " : "";
-        const char *no_ssh = json_object_get(args.options, "no-ssh-check") ? "--no-ssh-check " : "";
+        const char *dir = args.options.installer_dir;
+        const char *aside = args.options.move_data_aside ? "--move-data-aside " : "";
+        const char *no_ssh = args.options.no_ssh_check ? "--no-ssh-check " : "";
 
         if (!dir)
                 return strdup(aside);

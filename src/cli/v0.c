@@ -16,8 +16,8 @@ void v0_print_replacement(const char *verb, const char *option) {
 }
 
 bool v0_adds_one_by_one(char **nodes) {
-        return streq(json_get_string(args.options, "policy"), "keep") && strv_length(nodes) > 1 && args.block &&
-               args.json == JSON_OFF && !args.until && !json_object_get(args.options, "require-odd");
+        return streq(args.options.policy, "keep") && strv_length(nodes) > 1 && args.block && args.json == JSON_OFF &&
+               !args.until && !args.options.require_odd;
 }
 
 int v0_add_one_by_one(char **nodes, int (*start)(const char *kind, char **nodes)) {

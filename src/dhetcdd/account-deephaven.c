@@ -218,7 +218,7 @@ static int add_running(JobView *view) {
         const DeephavenNote *note = view->deephaven;
         _cleanup_free_ char *warning = describe_services(view);
         /* Only a job with the installer asks every node of cluster.cnf. */
-        const char *scope = json_object_get(view->record.order.options, "installer-dir") && note->n_unchecked == 0
+        const char *scope = view->record.order.options.installer_dir && note->n_unchecked == 0
                                     ? ""
                                     : ", on the hosts that were checked";
 

@@ -33,8 +33,8 @@ static time_t next_same_weekday(time_t moment) {
 }
 
 /* Suggests a single date, with the weekday, the time and the window of the failed run. */
-static void write_date(FILE *f, const char *date, const json_t *options) {
-        uint64_t deadline = (uint64_t) json_get_integer(options, "deadline", 0);
+static void write_date(FILE *f, const char *date, const JobOptions *options) {
+        uint64_t deadline = options->deadline;
         struct tm tm = {};
 
         if (strptime(date, CALENDAR_FIXED_DATE, &tm))
@@ -45,9 +45,9 @@ static void write_date(FILE *f, const char *date, const json_t *options) {
                 write_time(f, " --until=%H:%M", (time_t) (deadline / USEC_PER_SEC));
 }
 
-static void write_options(FILE *f, const JobKind *kind, const json_t *options) {
+static void write_options(FILE *f, const JobKind *kind, const JobOptions *options) {
         for (const JobOption *o = kind->options; o->name; o++) {
-                const json_t *value = json_object_get(options, o->name);
+                const json_t *value = json_object_get(options->json, o->name);
                 const char *text = json_string_value(value);
 
                 if (!o->help && !o->required)
@@ -61,9 +61,9 @@ static void write_options(FILE *f, const JobKind *kind, const json_t *options) {
 
 static void write_command(FILE *f, const JobKind *kind, const JobOrder *order, const char *date) {
         fprintf(f, "dhetcd %s", date ? "schedule" : kind->name);
-        write_options(f, kind, order->options);
+        write_options(f, kind, &order->options);
         if (date)
-                write_date(f, date, order->options);
+                write_date(f, date, &order->options);
         STRV_FOREACH (node, order->nodes)
                 fprintf(f, " %s", *node);
 }
@@ -71,7 +71,7 @@ static void write_command(FILE *f, const JobKind *kind, const JobOrder *order, c
 int account_add_retry(JobView *view) {
         const JobOrder *order = &view->record.order;
         const JobKind *kind = job_kind_from_string(order->kind);
-        const char *date = json_get_string(order->options, "scheduled-for");
+        const char *date = order->options.scheduled_for;
         const char *unit = order->requested_by ? order->requested_by->unit : NULL;
         _cleanup_free_ char *command = NULL;
         size_t size;
@@ -79,22 +79,19 @@ int account_add_retry(JobView *view) {
 
         if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
                 return 0;
-        if (json_is_true(json_object_get(order->options, "incomplete")))
+        if (order->options.incomplete)
                 return 0;
-        if (view->older_installer ||
-            downgrade_check_version("", json_get_string(order->options, "announced-version"), NULL) < 0)
+        if (view->older_installer || downgrade_check_version("", order->options.announced_version, NULL) < 0)
                 return 0;
         /* Such a schedule tries again by itself, and a person who was refused has just typed the command. */
-        if (json_is_true(json_object_get(order->options, "retry")) ||
-            (!date && !unit && streq(view->record.state, "refused")))
+        if (order->options.retry || (!date && !unit && streq(view->record.state, "refused")))
                 return 0;
 
         f = open_memstream(&command, &size);
         if (!f)
                 return -ENOMEM;
 
-        if (json_is_true(json_object_get(order->options, "timer")) ||
-            (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0)) {
+        if (order->options.timer || (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0)) {
                 fputs("systemctl start", f);
                 STRV_FOREACH (node, order->nodes)
                         fprintf(f, " dhetcd-add@%s", *node);

@@ -256,7 +256,7 @@ static int append_job(const Import *im, const OldJob *job, const char *initial_c
                 .imported = true,
                 .cluster_id = job->roster.cluster_id ?: cluster_id,
         };
-        char *const ends[] = { (char *) json_get_string(job->order.options, "job"), NULL };
+        char *const ends[] = { (char *) job->order.options.ends_job, NULL };
         const EntryMark mark = { h->n + 1, e.job, e.kind, e.usec };
         const Unfinished renewal = unfinished_renewal(&e, im->renewal.force);
         int r;

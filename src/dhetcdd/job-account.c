@@ -171,7 +171,7 @@ static int add_headline(JobView *view) {
         if (!request)
                 return -ENOMEM;
 
-        if (json_is_true(json_object_get(view->record.order.options, "missed")))
+        if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
         else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
                 view->headline =

@@ -27,10 +27,10 @@ int job_check_idle(const JobQueue *q, Error **reterr) {
 
 /* The job that has locked this host must be the named one, and stuck. A job of another host is taken over first, so
  * that its host does not go on with it when it comes back. */
-static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
+static int check_job_to_end(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock,
                             Error **reterr) {
-        const char *named = json_get_string(options, "job");
-        const char *backup = kind->takes_backup ? json_get_string(options, "from-snapshot") : NULL;
+        const char *named = options->ends_job;
+        const char *backup = kind->takes_backup ? options->backup : NULL;
         const Job *j;
 
         if (lock->job && !job_queue_find(q, lock->job))
@@ -53,8 +53,8 @@ static int check_job_to_end(const JobQueue *q, const JobKind *kind, const json_t
         return 0;
 }
 
-int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock, Error **reterr) {
-        if (!kind->queues || json_is_false(json_object_get(options, "wait"))) {
+int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock, Error **reterr) {
+        if (!kind->queues || options->no_wait) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
@@ -281,7 +281,7 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
 }
 
 Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log) {
-        Job *named = job_queue_find(q, json_get_string(j->options, "job"));
+        Job *named = job_queue_find(q, j->options.ends_job);
 
         if (!j->kind->leaves_out || !named || (log != TXN_SUCCEEDED && log != TXN_FAILED))
                 return NULL;

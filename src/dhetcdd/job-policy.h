@@ -14,7 +14,7 @@ int job_check_idle(const JobQueue *q, Error **reterr) _must_check_;
 
 /* Returns 0 if such a request may join the queue, -EBUSY if it would have to wait and does not, and -EINVAL if it is
  * refused. `lock` is this host's, and has no job if the host is not locked. */
-int job_admit(const JobQueue *q, const JobKind *kind, const json_t *options, const HostLock *lock,
+int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock,
               Error **reterr) _must_check_;
 
 /* Returns the stuck job for which a job of this kind is refused when its turn comes, or NULL. A stuck job is not tried

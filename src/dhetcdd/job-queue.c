@@ -108,8 +108,8 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next) {
                 Job *j = q->jobs[i];
                 uint64_t deadline;
 
-                if (j->state != JOB_QUEUED || j->wait_timeout_usec == 0 ||
-                    __builtin_add_overflow(j->queued_usec, j->wait_timeout_usec, &deadline))
+                if (j->state != JOB_QUEUED || j->options.wait_timeout <= 0 ||
+                    __builtin_add_overflow(j->queued_usec, j->options.wait_timeout, &deadline))
                         continue;
                 if (deadline <= now)
                         expired = expired ?: j;
@@ -122,7 +122,7 @@ Job *job_queue_expired(const JobQueue *q, uint64_t now, uint64_t *ret_next) {
 }
 
 static size_t reason_index(const Job *j) {
-        const char *reason = json_get_string(j->options, "reason");
+        const char *reason = j->options.reason;
 
         if (!reason)
                 return 0;
@@ -156,7 +156,7 @@ Job *job_queue_prunable(const JobQueue *q, const Config *keep, uint64_t now) {
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED) {
                         if (++backups[reason_index(j)] > keep->keep_backups)
                                 return j;
-                } else if (j->kind->routine || json_is_true(json_object_get(j->options, "idle"))) {
+                } else if (j->kind->routine || j->options.idle) {
                         if (++routine > keep->keep_jobs)
                                 return j;
                 } else if (++newer[j->state] > keep->keep_jobs ||

@@ -131,7 +131,7 @@ static bool has_taken_snapshot(const JobView *view, const char *address) {
                 if (json_object_get(step->hosts, address))
                         return true;
         return kind && job_adds_members(kind) && job_view_find_step(view, "backup") &&
-               !streq(address, json_get_string(view->record.order.options, "old"));
+               !streq(address, view->record.order.options.old);
 }
 
 int job_view_add_snapshots(JobView *view) {
@@ -189,9 +189,8 @@ int job_view_unreadable(const char *id, const char *parent, const Error *why, Jo
 
         (void) lstat(dir, &st);
         order->job = pool_strdup(&ret->pool, id);
-        order->options = pool_take_json(&ret->pool, json_object());
         order->queued_usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
-        if (!order->job || !order->options)
+        if (!order->job)
                 return -ENOMEM;
 
         error_make_printable(limited);

@@ -25,7 +25,7 @@ Job *job_free(Job *j) {
                 return NULL;
         strv_free(j->nodes);
         strv_free(j->units);
-        json_decref(j->options);
+        job_options_done(&j->options);
         job_audit_done(&j->audit);
         free(j->problem);
         free(j->user);
@@ -38,7 +38,7 @@ Job *job_free(Job *j) {
         return NULL;
 }
 
-int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) {
+int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, uint32_t uid, Job **ret) {
         _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
         int r;
 
@@ -50,13 +50,11 @@ int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t u
 
         j->kind = kind;
         j->nodes = strv_copy(nodes);
-        j->options = json_copy(options);
         j->uid = uid;
         j->user = user_name(uid);
-        if (!j->nodes || !j->options || !j->user)
+        if (!j->nodes || !j->user || job_options_copy(options, &j->options) < 0)
                 return -ENOMEM;
         j->queued_usec = now_real();
-        j->wait_timeout_usec = (uint64_t) json_integer_value(json_object_get(options, "wait-timeout"));
         *ret = TAKE_PTR(j);
         return 0;
 }
@@ -164,7 +162,7 @@ int job_close_rollback(Job *j, JobState state, const char *text) {
         last = j->audit.rollbacks[n - 1];
 
         /* Since 1.0.0, programs find this among the options of a job that was rolled back. */
-        if (state == JOB_ROLLED_BACK && json_object_set_new(j->options, "force", json_boolean(last.force)) < 0)
+        if (state == JOB_ROLLED_BACK && job_options_set(&j->options, "force", json_boolean(last.force)) < 0)
                 return -ENOMEM;
 
         last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
@@ -232,24 +230,22 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         j->kind = job_kind_from_string(order->kind);
         if (!j->kind)
                 return fail(reterr, -EBADMSG, "its kind is unknown to this version of dhetcd");
-        if (!job_id_is_valid(order->job) || !json_is_object(order->options) || j->state < 0)
+        if (!job_id_is_valid(order->job) || !order->options.json || j->state < 0)
                 return fail(reterr, -EBADMSG, "it lacks a job ID, a state or options");
         if (!job_nodes_are_valid(order->nodes))
                 return fail(reterr, -EBADMSG, "its nodes are not a list of 1 to %u addresses", JOB_NODES_MAX);
 
         memcpy(j->id, order->job, sizeof(j->id));
         j->nodes = strv_copy(order->nodes);
-        j->options = json_deep_copy(order->options);
         j->uid = order->uid < 0 ? 0 : (uint32_t) order->uid;
         j->queued_usec = order->queued_usec;
         j->ended_usec = record->ended_usec;
-        j->wait_timeout_usec = (uint64_t) json_get_integer(order->options, "wait-timeout", 0);
         j->cancel = record->cancel;
         j->spare_installer = record->spare_installer;
         j->revert = record->revert;
         j->recover = record->recover;
-        if (!j->nodes || !j->options || job_set_text(j, record->text ?: "") < 0 ||
-            copy_optional(order->user, &j->user) < 0 ||
+        if (!j->nodes || job_options_copy(&order->options, &j->options) < 0 ||
+            job_set_text(j, record->text ?: "") < 0 || copy_optional(order->user, &j->user) < 0 ||
             copy_optional(record->taken_over_from, &j->taken_over_from) < 0 ||
             copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
             copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)

@@ -33,11 +33,10 @@ typedef struct Job {
         const JobKind *kind;
         char **nodes;
         char **units; /* as in JobOrder */
-        json_t *options;
+        JobOptions options;
         uint32_t uid;
         char *user;                       /* its name; NULL where that is not known */
         uint64_t queued_usec, ended_usec; /* CLOCK_REALTIME */
-        uint64_t wait_timeout_usec;       /* 0: for ever; kept in options as "wait-timeout" */
         JobAudit audit;
         Error *problem; /* of its newest result, or NULL */
         JobState state;
@@ -61,7 +60,7 @@ typedef struct Job {
 } Job;
 
 /* A new queued job with an id of its own. `nodes` and `options` are copied (the options shallowly). */
-int job_new(const JobKind *kind, char *const *nodes, json_t *options, uint32_t uid, Job **ret) _must_check_;
+int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, uint32_t uid, Job **ret) _must_check_;
 Job *job_free(Job *j);
 DEFINE_CLEANUP(Job *, job_free)
 

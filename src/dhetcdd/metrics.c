@@ -43,7 +43,7 @@ static void put_last_backup(FILE *f, const JobQueue *q, const StoredBackups *sto
                 const Job *j = q->jobs[i];
 
                 /* Another host may have made the night's backup instead. */
-                if (streq(json_get_string(j->options, "reason"), BACKUP_NIGHTLY) && !stored_backups_find(stored, j->id))
+                if (streq(j->options.reason, BACKUP_NIGHTLY) && !stored_backups_find(stored, j->id))
                         continue;
                 if (j->kind->is_backup && j->state == JOB_SUCCEEDED && j->ended_usec > newest)
                         newest = j->ended_usec;

@@ -60,8 +60,6 @@ static int job_of_other_host(const char *id, JobView *ret) {
                           .record.order = plan.job,
                           .record.ended_usec = outcome.time_usec };
         order->job = pool_strdup(&ret->pool, id);
-        if (!order->options)
-                order->options = pool_take_json(&ret->pool, json_object());
         if (order->queued_usec == 0)
                 order->queued_usec = lock.since_usec;
 
@@ -69,7 +67,7 @@ static int job_of_other_host(const char *id, JobView *ret) {
         ret->record.state = pool_strdup(&ret->pool, locked ? "locked" : ended);
 
         ret->host = pool_strdup(&ret->pool, host);
-        if (!order->job || !order->options || !ret->record.state || !ret->host)
+        if (!order->job || !ret->record.state || !ret->host)
                 return -ENOMEM;
 
         return job_view_take_problem(ret, text_of_job(id, host, &plan, ret->record.state));

@@ -159,7 +159,7 @@ static int parse_schedule_file(const char *path, const char *node, Pool **pool, 
         r = record_read(schedule_type(), v, pool, ret, NULL);
         if (r == -ENOMEM)
                 return r;
-        if (r < 0 || !streq(ret->nodes[0], node) || !json_is_object(ret->options))
+        if (r < 0 || !streq(ret->nodes[0], node))
                 return fail(reterr, -EBADMSG, "%s is damaged", path,
                             advise("Remove the schedule before you schedule it again", "dhetcd unschedule %s", node));
         return 0;
@@ -197,13 +197,12 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
         ret->calendar = on;
         ret->schedule = (Schedule){
                 .nodes = pool_take_strv(pool, strv_copy((char *[]){ node, NULL })),
-                .options = pool_take_json(pool, json_object()),
                 .on = r == -EPROTONOSUPPORT ? "(newer format)" : "(damaged)",
                 .until = "",
         };
         ret->damage = pool_take(pool, error_copy(CAUSE(why, r)));
         ret->unreadable = ret->damage ? ret->damage->text : NULL;
-        return ret->schedule.nodes && ret->schedule.options && ret->unreadable ? 0 : -ENOMEM;
+        return ret->schedule.nodes && ret->unreadable ? 0 : -ENOMEM;
 }
 
 static int list_timer_nodes(const char *dir, char ***nodes) {

@@ -12,7 +12,7 @@
 #define TIMER_SLACK (3 * USEC_PER_SEC)
 
 bool schedule_is_spent(const ScheduleEntry *entry) {
-        return entry->last && !entry->unreadable && !schedule_retries(&entry->schedule);
+        return entry->last && !entry->unreadable && !entry->schedule.options.retry;
 }
 
 /* Returns the time up to which no date needs a job. */

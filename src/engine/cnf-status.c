@@ -24,7 +24,7 @@ static Change change_of(const JobRecord *job, const Node *node) {
                 return CHANGE_NONE;
         if (named && job_adds_members(kind))
                 return CHANGE_ADDS;
-        if (kind->removes && (named || streq(json_get_string(job->order.options, "old"), node->address)))
+        if (kind->removes && (named || streq(job->order.options.old, node->address)))
                 return CHANGE_REMOVES;
         return CHANGE_NONE;
 }

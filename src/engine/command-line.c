@@ -33,7 +33,7 @@ static bool is_argument(const JobKind *kind, const char *name) {
 }
 
 char *request_command(const Request *request, const char *option) {
-        const char *backup = json_get_string(request->options, "from-snapshot");
+        const char *backup = request->options.backup;
         _cleanup_free_ char *replaced = strndup(option, strcspn(option, "="));
         _cleanup_strv_ char **words = NULL;
         const JobKind *kind = request->kind;
@@ -45,7 +45,7 @@ char *request_command(const Request *request, const char *option) {
                 return NULL;
 
         for (const JobOption *o = kind->options; o && o->name; o++) {
-                const json_t *value = json_object_get(request->options, o->name);
+                const json_t *value = json_object_get(request->options.json, o->name);
 
                 if (is_argument(kind, o->name) || streq(o->name, replaced) ||
                     !(json_is_true(value) || json_is_string(value)))
@@ -56,7 +56,7 @@ char *request_command(const Request *request, const char *option) {
 
         if (kind->takes_backup && backup && append_word(&words, NULL, backup) < 0)
                 return NULL;
-        if (request->ends_job && strv_append(&words, request->ends_job) < 0)
+        if (request->options.ends_job && strv_append(&words, request->options.ends_job) < 0)
                 return NULL;
         return strv_join(words, " ");
 }

@@ -15,7 +15,7 @@ int other_job_wait(Work *w, LockQuery ask, void *userdata, Error **reterr) {
 
                 if (r <= 0)
                         return r;
-                if (!w->transaction || !w->request->wait || now_boot() >= deadline) /* a probe never waits */
+                if (!w->transaction || w->request->options.no_wait || now_boot() >= deadline) /* a probe never waits */
                         return fail_with(reterr, -EBUSY, by);
                 work_waits(w, deadline, PLAIN(by->text));
                 r = work_sleep(w, USEC_PER_SEC);

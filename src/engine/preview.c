@@ -60,15 +60,13 @@ static int limit_open(Limit *limit, int cancel_fd, uint64_t deadline) {
 }
 
 /* The job's window is as long as that of the date, but begins now. */
-static int add_window(json_t *options, const char *until, uint64_t date) {
+static int add_window(JobOptions *options, const char *until, uint64_t date) {
         uint64_t end;
 
         tzset();
         if (date == 0 || time_of_day_after(until, date, &end) < 0)
                 return 0;
-        if (json_object_set_new(options, "deadline", json_integer((json_int_t) (now_real() + end - date))) < 0)
-                return -ENOMEM;
-        return 0;
+        return job_options_set(options, "deadline", json_integer((json_int_t) (now_real() + end - date)));
 }
 
 /* The instance of a manual timer may be a host name, or a typo. */
@@ -91,15 +89,16 @@ static int resolve_instances(Work *doctor, char *const *instances, char ***ret, 
 }
 
 static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t date, int cancel_fd, Error **reterr) {
-        _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
+        _cleanup_(job_options_done) JobOptions options = {};
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_(work_freep) Work *w = NULL;
         int r;
 
-        if (!options)
-                return -ENOMEM;
+        r = job_options_copy(&schedule->options, &options);
+        if (r < 0)
+                return r;
 
-        r = add_window(options, schedule->until, date);
+        r = add_window(&options, schedule->until, date);
         if (r < 0)
                 return r;
 
@@ -107,7 +106,7 @@ static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t dat
         if (r < 0)
                 return r;
 
-        const JobOrder order = { .kind = schedule_kind(options), .nodes = nodes, .options = options, .uid = -1 };
+        const JobOrder order = { .kind = schedule_kind(&options), .nodes = nodes, .options = options, .uid = -1 };
         r = work_new_probe(&order, doctor->lookup, doctor->dir, cancel_fd, &w, reterr);
         if (r < 0)
                 return r;
@@ -205,7 +204,7 @@ static int examine_timer(Work *w, const ScheduleList *all, const ScheduleEntry *
                 return -ENOMEM;
 
         job.schedule.nodes = nodes;
-        job.schedule.options = options;
+        job.schedule.options = job_options_parse(options);
         return examine_entry(w, &job, deadline, v);
 }
 

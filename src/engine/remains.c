@@ -18,8 +18,7 @@ static bool may_have_data_aside(const Work *w, const Host *h) {
         if (host_is_lost(h) || h->reach == REACH_SILENT)
                 return false;
         if (is_new(w, h))
-                return txn_is_back(w->transaction) ||
-                       json_is_true(json_object_get(w->request->options, "move-data-aside"));
+                return txn_is_back(w->transaction) || w->request->options.move_data_aside;
         return w->request->kind->leaves_out || w->request->kind->removes;
 }
 

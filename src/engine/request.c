@@ -6,39 +6,6 @@
 
 #include "basic/error.h"
 
-typedef struct EngineOptions {
-        const char *old, *job, *scheduled_for, *installer_dir;
-        bool wait, move_data_aside, timer;
-        int64_t wait_timeout;
-        uint64_t deadline;
-} EngineOptions;
-DECLARE_RECORD_PART(EngineOptions, engine_options);
-
-/* clang-format off */
-DEFINE_RECORD(EngineOptions, engine_options,
-        FIELD(old),
-        FIELD(job),
-        FIELD(scheduled_for, .key = "scheduled-for"),
-        FIELD(installer_dir, .key = "installer-dir"),
-        FIELD(wait, .absent = true),
-        FIELD(move_data_aside, .key = "move-data-aside"),
-        FIELD(wait_timeout, .key = "wait-timeout", .absent = -1),
-        FIELD(timer),
-        FIELD(deadline));
-/* clang-format on */
-
-static const json_t *find_option(const void *options, const char *key) {
-        return json_object_get(options, key);
-}
-
-void *request_options(const Request *request, const RecordType *type, void *ret) {
-        Pool *pool = NULL;
-
-        record_read_members(type, find_option, request->options, &pool, ret);
-        assert(!pool);
-        return ret;
-}
-
 static int copy_order(Request *request, const JobOrder *order, const char *source, Error **reterr) {
         STRV_FOREACH (node, order->nodes)
                 if (address_check(*node) < 0)
@@ -51,16 +18,13 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
         }
 
         request->units = pool_texts(&request->pool, order->units);
-        request->options = pool_take_json(&request->pool, json_deep_copy(order->options));
-        if (order->options && !request->options)
-                return -ENOMEM;
-        return 0;
+        return job_options_copy(&order->options, &request->options);
 }
 
 int request_parse(const JobKind *kind, const JobOrder *order, const char *source, const Config *config, Request **ret,
                   Error **reterr) {
         _cleanup_(request_freep) Request *request = calloc(1, sizeof(Request));
-        EngineOptions options;
+        const JobOptions *options;
         int r;
 
         assert(kind);
@@ -74,17 +38,14 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
         if (r < 0)
                 return r;
 
-        request_options(request, engine_options_type(), &options);
-        request->ends_job = options.job;
-        request->wait = options.wait;
-        request->adds_rest = kind->adds && (options.scheduled_for || options.installer_dir || options.timer);
-        request->by_timer = options.timer;
-        request->move_data_aside = options.move_data_aside || config->move_data_aside;
-        request->wait_timeout = options.wait_timeout >= 0 ? (uint64_t) options.wait_timeout : config->wait_timeout_usec;
-        request->deadline = options.deadline;
+        options = &request->options;
+        request->adds_rest = kind->adds && (options->scheduled_for || options->installer_dir || options->timer);
+        request->move_data_aside = options->move_data_aside || config->move_data_aside;
+        request->wait_timeout =
+                options->wait_timeout >= 0 ? (uint64_t) options->wait_timeout : config->wait_timeout_usec;
 
         if (kind->removes) {
-                request->old = !kind->adds && request->nodes ? request->nodes[0] : options.old;
+                request->old = !kind->adds && request->nodes ? request->nodes[0] : options->old;
                 if (!request->old || address_check(request->old) < 0)
                         return fail(reterr, -EBADMSG, "%s does not name the member to remove", source);
         }
@@ -94,8 +55,11 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
 }
 
 Request *request_free(Request *request) {
-        if (request)
-                pool_free(request->pool);
+        if (!request)
+                return NULL;
+
+        job_options_done(&request->options);
+        pool_free(request->pool);
         free(request);
         return NULL;
 }

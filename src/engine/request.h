@@ -10,19 +10,16 @@
 typedef struct Request {
         Pool *pool;
         const JobKind *kind;
-        char *const *nodes;    /* in the order in which they are added; NULL: none */
-        char *const *named;    /* the same, with those that the job has found to be members already */
-        char *const *units;    /* as in JobOrder */
-        const json_t *options; /* a kind reads its own with OPTIONS() */
+        char *const *nodes; /* in the order in which they are added; NULL: none */
+        char *const *named; /* the same, with those that the job has found to be members already */
+        char *const *units; /* as in JobOrder */
+        JobOptions options;
 
-        /* The options that the engine itself acts on. */
-        const char *old;      /* the address of the member that the job removes; NULL: none */
-        const char *ends_job; /* the stuck job that ends with this one; NULL: none */
-        bool wait, move_data_aside, force;
-        bool by_timer;         /* the admin's timer has asked, whose date may repeat */
+        /* These follow from the options, the job's record and the configuration. */
+        const char *old; /* the address of the member that the job removes; NULL: none */
+        bool move_data_aside, force;
         bool adds_rest;        /* some of its nodes may have become members since the job was planned */
         uint64_t wait_timeout; /* for the hosts' locks; microseconds */
-        uint64_t deadline;     /* CLOCK_REALTIME: the job is rolled back unless it is decided by then; 0: none */
 } Request;
 
 /* `source` names the order in errors. */
@@ -30,10 +27,6 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
                   Error **reterr) _must_check_;
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)
-
-/* Returns the job's options as the record `name`, which has only strings, numbers and bools. */
-#define OPTIONS(w, name) (*(const name##_struct *) request_options((w)->request, name##_type(), &(name##_struct){}))
-void *request_options(const Request *request, const RecordType *type, void *ret);
 
 /* Takes these addresses out of `nodes`. Returns -EINVAL if none would be left. */
 int request_drop_nodes(Request *request, char *const *dropped) _must_check_;

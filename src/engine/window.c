@@ -29,15 +29,15 @@ uint64_t window_needed(Work *w, const char *step) {
 int window_check(Work *w, const char *step, Error **reterr) {
         uint64_t now = now_real(), needed, left;
 
-        if (w->request->deadline == 0)
+        if (w->request->options.deadline == 0)
                 return 0;
         needed = window_needed(w, step) / USEC_PER_SEC;
         if (needed == 0)
                 return 0;
-        if (w->request->deadline <= now)
+        if (w->request->options.deadline <= now)
                 return fail(reterr, -ETIME, "the maintenance window has ended",
                             advise_text("Try again with a later --until, or without it"));
-        left = (w->request->deadline - now) / USEC_PER_SEC;
+        left = (w->request->options.deadline - now) / USEC_PER_SEC;
         if (needed > left)
                 return fail(reterr, -ETIME,
                             "the maintenance window is too short: from \"%s\" to the %spromotion takes about %" PRIu64
@@ -48,12 +48,13 @@ int window_check(Work *w, const char *step, Error **reterr) {
 }
 
 int window_arm(const Work *w) {
-        struct itimerspec at = { .it_value = { .tv_sec = (time_t) (w->request->deadline / USEC_PER_SEC),
-                                               .tv_nsec = (long) (w->request->deadline % USEC_PER_SEC * 1000) } };
+        struct itimerspec at = { .it_value = { .tv_sec = (time_t) (w->request->options.deadline / USEC_PER_SEC),
+                                               .tv_nsec =
+                                                       (long) (w->request->options.deadline % USEC_PER_SEC * 1000) } };
         struct sigevent event = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGTERM };
         timer_t timer;
 
-        if (w->request->deadline == 0)
+        if (w->request->options.deadline == 0)
                 return 0;
         if (timer_create(CLOCK_REALTIME, &event, &timer) < 0 || timer_settime(timer, TIMER_ABSTIME, &at, NULL) < 0)
                 return -errno;
@@ -61,7 +62,7 @@ int window_arm(const Work *w) {
 }
 
 Error *window_canceled(const Work *w) {
-        if (w->request->deadline == 0 || now_real() < w->request->deadline)
+        if (w->request->options.deadline == 0 || now_real() < w->request->options.deadline)
                 return NULL;
         return error_new("the maintenance window ended before the node was promoted",
                          advise_text("Try again with a later --until, or without it"));

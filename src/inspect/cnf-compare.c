@@ -37,7 +37,7 @@ bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const v
 }
 
 static bool ran_installer(const JobRecord *job, const void *unused) {
-        return streq(job->state, "succeeded") && json_get_string(job->order.options, "installer-dir");
+        return streq(job->state, "succeeded") && job->order.options.installer_dir;
 }
 
 static char *last_installer_dir(void) {
@@ -45,7 +45,7 @@ static char *last_installer_dir(void) {
 
         if (!newest_job(ran_installer, NULL, &job))
                 return NULL;
-        return strdup(json_get_string(job.order.options, "installer-dir"));
+        return strdup(job.order.options.installer_dir);
 }
 
 /* ---- the file ---- */

@@ -39,7 +39,7 @@ DEFINE_RECORD(JobOrder, job_order,
         FIELD(job),
         FIELD(kind),
         FIELD(nodes),
-        FIELD(options),
+        FIELD_RECORD(options, job_options),
         FIELD(uid, .absent = -1, .empty = EMPTY_OMIT),
         FIELD(user),
         FIELD_RECORD(requested_by, requester),
@@ -94,7 +94,7 @@ bool job_record_forces(const JobRecord *record) {
 
         if (record->revert && rollback)
                 return rollback->force;
-        return json_is_true(json_object_get(record->order.options, "force"));
+        return record->order.options.force;
 }
 
 const char *job_record_last_words(const JobRecord *record) {

@@ -6,6 +6,7 @@
 #include <errno.h>
 
 #include "basic/problem.h"
+#include "job-options.h"
 
 typedef enum JobState {
         JOB_QUEUED,
@@ -59,8 +60,8 @@ typedef struct JobOrder {
         const char *job;
         const char *kind;
         char *const *nodes;
-        const json_t *options; /* by name; the kind's traits list them */
-        int64_t uid;           /* the account that made the call, root for a unit; -1: unknown */
+        JobOptions options;
+        int64_t uid; /* the account that made the call, root for a unit; -1: unknown */
         const char *user;
         const Requester *requested_by; /* NULL before 1.2.0 */
         char *const *units;            /* whose journals show the job; NULL before 1.6.0 */

@@ -15,6 +15,7 @@ protocol_sources = files(
   'host-requests.c',
   'job-kind.c',
   'job-notes.c',
+  'job-options.c',
   'job-record.c',
   'job-view.c',
   'membership-record.c',

@@ -42,7 +42,7 @@ DEFINE_RECORD(ProbeRequest, probe_request,
         FIELD(member, .empty = EMPTY_OMIT),
         FIELD(kind),
         FIELD(nodes, .empty = EMPTY_OMIT),
-        FIELD(options));
+        FIELD_RECORD(options, job_options));
 
 DEFINE_UPGRADED_RECORD(ProbeFailure, probe_failure, upgrade_failure,
         FIELD(error, .required = true),

@@ -7,6 +7,7 @@
 #include "cluster-status.h"
 #include "finding.h"
 #include "forecast.h"
+#include "job-options.h"
 
 /* An empty request asks for the status of the cluster. */
 typedef struct ProbeRequest {
@@ -20,7 +21,7 @@ typedef struct ProbeRequest {
 
         const char *kind; /* of the job whose plan is wanted */
         char *const *nodes;
-        const json_t *options;
+        JobOptions options;
 } ProbeRequest;
 DECLARE_RECORD(ProbeRequest, probe_request);
 

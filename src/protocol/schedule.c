@@ -5,7 +5,7 @@
 /* clang-format off */
 DEFINE_RECORD(Schedule, schedule,
         FIELD(nodes, .required = true),
-        FIELD(options, .required = true),
+        FIELD_RECORD(options, job_options, .required = true),
         FIELD(on, .required = true),
         FIELD(until, .required = true),
         FIELD(uid),
@@ -36,12 +36,8 @@ DEFINE_RECORD(ScheduleList, schedule_list,
         FIELD_LIST(items, schedule_entry));
 /* clang-format on */
 
-const char *schedule_kind(const json_t *options) {
-        return json_object_get(options, "installer-dir") ? "grow" : "add";
-}
-
-bool schedule_retries(const Schedule *schedule) {
-        return json_is_true(json_object_get(schedule->options, "retry"));
+const char *schedule_kind(const JobOptions *options) {
+        return options->installer_dir ? "grow" : "add";
 }
 
 const ScheduleEntry *schedule_list_find(const ScheduleList *list, const char *node) {

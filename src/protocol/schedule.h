@@ -8,8 +8,8 @@
 
 typedef struct Schedule {
         Pool *pool;
-        char *const *nodes;            /* the first one names the timer */
-        const json_t *options;         /* of the job */
+        char *const *nodes; /* the first one names the timer */
+        JobOptions options;
         const char *on;                /* a calendar event */
         const char *until;             /* "05:00", or "" */
         unsigned uid;                  /* the account that made the call */
@@ -19,9 +19,7 @@ typedef struct Schedule {
 DECLARE_RECORD(Schedule, schedule);
 
 /* Returns the kind of job that a schedule with these options starts. */
-const char *schedule_kind(const json_t *options);
-
-bool schedule_retries(const Schedule *schedule);
+const char *schedule_kind(const JobOptions *options);
 
 /* The newest date of a schedule that has got a job. */
 typedef struct ScheduleTurn {

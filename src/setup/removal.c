@@ -67,7 +67,7 @@ static int check_no_schedule(Error **reterr) {
 
         /* A schedule for one date is over once that date has got its job. */
         FOREACH_ITEM (entry, &schedules, items)
-                if (!entry->last || schedule_retries(&entry->schedule) || !streq(entry->last->on, entry->schedule.on))
+                if (!entry->last || entry->schedule.options.retry || !streq(entry->last->on, entry->schedule.on))
                         return fail(reterr, -EBUSY, "an addition is scheduled, and needs the keys",
                                     advise("To remove the schedule, run on that host", "dhetcd unschedule %s",
                                            entry->schedule.nodes[0]));

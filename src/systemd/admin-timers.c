@@ -116,7 +116,6 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
 
         *entry = (ScheduleEntry){
                 .schedule.nodes = pool_texts(&list->pool, (char *[]){ node, NULL }),
-                .schedule.options = pool_take_json(&list->pool, json_object()),
                 .schedule.on = pool_take(&list->pool, strv_join(dates, "; ")),
                 .schedule.until = "",
                 .timer = pool_strdup(&list->pool, timer),
@@ -124,7 +123,7 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
                 .persistent = settings.persistent,
                 .next_usec = state.next_usec,
         };
-        if (!entry->schedule.nodes || !entry->schedule.options || !entry->schedule.on || !entry->timer)
+        if (!entry->schedule.nodes || !entry->schedule.on || !entry->timer)
                 return -ENOMEM;
 
         list->n_items++;

@@ -9,10 +9,10 @@
 
 /* The first job of a queue has the ID above. */
 static Job *make(JobQueue *q, const char *kind, JobState state) {
-        _cleanup_json_ json_t *options = json_object();
+        const JobOptions options = {};
         Job *j;
 
-        assert_int_equal(job_new(job_kind_from_string(kind), (char *[]){ (char *) "10.0.0.2", NULL }, options, 0, &j),
+        assert_int_equal(job_new(job_kind_from_string(kind), (char *[]){ (char *) "10.0.0.2", NULL }, &options, 0, &j),
                          0);
         if (q->n == 0)
                 strcpy(j->id, ID);
@@ -51,13 +51,14 @@ static void test_admission(void **state) {
         };
 
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                _cleanup_json_ json_t *options = json_loads(cases[i].options, 0, NULL);
+                _cleanup_(job_options_done) JobOptions options =
+                        job_options_parse(json_loads(cases[i].options, 0, NULL));
                 HostLock lock = { .job = cases[i].locked_by, .coordinator = "10.0.0.1" };
                 _cleanup_(job_queue_done) JobQueue q = {};
                 _cleanup_free_ Error *why = NULL;
 
                 (void) make(&q, "add", cases[i].present);
-                assert_int_equal(job_admit(&q, job_kind_from_string(cases[i].kind), options, &lock, &why),
+                assert_int_equal(job_admit(&q, job_kind_from_string(cases[i].kind), &options, &lock, &why),
                                  cases[i].result);
                 if (cases[i].words)
                         assert_has(text_of(why), cases[i].words);
@@ -174,7 +175,7 @@ static void test_displaced(void **state) {
         Job *stuck = make(&q, "add", JOB_STUCK), *rescue = make(&q, "rescue", JOB_RUNNING);
 
         assert_null(job_displaced_by(&q, rescue, TXN_SUCCEEDED));
-        assert_int_equal(json_object_set_new(rescue->options, "job", json_string(ID)), 0);
+        assert_int_equal(job_options_set(&rescue->options, "job", json_string(ID)), 0);
         for (TxnState log = 0; log < _TXN_STATE_MAX; log++)
                 assert_ptr_equal(job_displaced_by(&q, rescue, log),
                                  log == TXN_SUCCEEDED || log == TXN_FAILED ? stuck : NULL);

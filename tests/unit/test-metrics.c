@@ -13,10 +13,10 @@
 static char dir[] = "/tmp/dhetcd-test-metrics-XXXXXX";
 
 static Job *add(JobQueue *q, char *const *nodes, JobState state, uint64_t queued, uint64_t ended) {
-        _cleanup_json_ json_t *options = json_object();
+        const JobOptions options = {};
         Job *j = NULL;
 
-        assert_int_equal(job_new(job_kind_from_string("add"), nodes, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), nodes, &options, 0, &j), 0);
         j->state = state;
         j->queued_usec = queued * USEC_PER_SEC;
         j->ended_usec = ended * USEC_PER_SEC;

@@ -17,10 +17,11 @@ static char *const one_node[] = { (char *) "10.0.0.2", NULL };
 static char *const two_nodes[] = { (char *) "10.0.0.2", (char *) "2001:db8::3", NULL };
 
 static Job *make(JobQueue *q, JobState state, uint64_t queued) {
-        _cleanup_json_ json_t *options = json_pack("{s:I}", "wait-timeout", (json_int_t) 100);
+        _cleanup_(job_options_done) JobOptions options =
+                job_options_parse(json_pack("{s:I}", "wait-timeout", (json_int_t) 100));
         Job *j = NULL;
 
-        assert_int_equal(job_new(job_kind_from_string("add"), one_node, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), one_node, &options, 0, &j), 0);
         j->state = state;
         j->queued_usec = queued;
         assert_int_equal(job_set_text(j, "x"), 0);
@@ -119,10 +120,11 @@ static void test_time_to_wait(void **state) {
         a->state = JOB_REFUSED;
         assert_null(job_queue_expired(&q, 110, &next));
         assert_int_equal(next, 120);
-        b->wait_timeout_usec = 0;
+        b->options.wait_timeout = 0;
         assert_null(job_queue_expired(&q, UINT64_MAX, &next));
         assert_true(next == UINT64_MAX);
-        b->wait_timeout_usec = UINT64_MAX;
+        b->queued_usec = UINT64_MAX - 1;
+        b->options.wait_timeout = INT64_MAX;
         assert_null(job_queue_expired(&q, UINT64_MAX, NULL));
         assert_int_equal(running->state, JOB_RUNNING);
 }
@@ -228,11 +230,12 @@ static int teardown(void **state) {
 }
 
 static void test_on_disk(void **state) {
-        _cleanup_json_ json_t *options = json_pack("{s:s, s:I}", "restart", "always", "wait-timeout", (json_int_t) 7);
+        _cleanup_(job_options_done) JobOptions options =
+                job_options_parse(json_pack("{s:s, s:I}", "restart", "always", "wait-timeout", (json_int_t) 7));
         _cleanup_(job_freep) Job *a = NULL, *b = NULL;
         _cleanup_free_ Error *error = NULL;
 
-        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, options, 1000, &a), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, &options, 1000, &a), 0);
         assert_int_equal(job_set_text(a, "a \"text\" – of it"), 0);
         a->state = JOB_RUNNING;
         a->cancel = true;
@@ -242,11 +245,11 @@ static void test_on_disk(void **state) {
         assert_string_equal(b->id, a->id);
         assert_int_equal(strv_length(b->nodes), 2);
         assert_string_equal(b->nodes[1], "2001:db8::3");
-        assert_true(json_equal(a->options, b->options));
+        assert_true(json_equal(a->options.json, b->options.json));
         assert_int_equal(b->uid, 1000);
         assert_int_equal(b->queued_usec, a->queued_usec);
         assert_int_equal(b->ended_usec, 5);
-        assert_int_equal(b->wait_timeout_usec, 7);
+        assert_int_equal(b->options.wait_timeout, 7);
         assert_int_equal(b->state, JOB_RUNNING);
         assert_true(b->cancel);
         assert_string_equal(b->text, a->text);
@@ -254,13 +257,13 @@ static void test_on_disk(void **state) {
 
 /* Whatever a job is told, its record can be read again. */
 static void test_long_text(void **state) {
-        _cleanup_json_ json_t *options = json_object();
+        const JobOptions options = {};
         _cleanup_(job_freep) Job *a = NULL, *b = NULL;
         _cleanup_free_ Error *error = NULL;
         static char text[2000000];
 
         memset(text, 1, sizeof(text) - 1);
-        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, options, 0, &a), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, &options, 0, &a), 0);
         assert_int_equal(job_set_text(a, text), 0);
         assert_int_equal(job_save(a, dir, &error), 0);
         assert_int_equal(job_load(dir, a->id, &b, &error), 0);
@@ -416,7 +419,7 @@ static void test_log_state(void **state) {
 
 /* What to do besides is told only as long as the transaction is stuck. */
 static void test_advice(void **state) {
-        _cleanup_json_ json_t *options = json_object();
+        const JobOptions options = {};
         const TxnRecord *fields = &(TxnRecord){ .state = "stuck", .why = PLAIN("because"), .advice = PLAIN("Run it") };
         _cleanup_free_ Error *stuck = NULL, *recovered = NULL;
         _cleanup_free_ char *own = NULL;
@@ -424,7 +427,7 @@ static void test_advice(void **state) {
         _cleanup_(job_freep) Job *j = NULL;
         TxnState found;
 
-        assert_int_equal(job_new(job_kind_from_string("add"), one_node, options, 0, &j), 0);
+        assert_int_equal(job_new(job_kind_from_string("add"), one_node, &options, 0, &j), 0);
         own = job_dir(j, dir);
         assert_true(mkdir_durable(own, 0700) >= 0);
         assert_int_equal(txn_log_open(own, true, &l, NULL), 0);

@@ -133,7 +133,7 @@ static void test_one_date(void **state) {
 }
 
 static void test_many_dates(void **state) {
-        _cleanup_json_ json_t *options = json_pack("{sb}", "retry", 1);
+        _cleanup_(job_options_done) JobOptions options = job_options_parse(json_pack("{sb}", "retry", 1));
         ScheduleEntry e = entry_of("Sat 02:00 UTC", "05:00");
         uint64_t date;
         DueDate due;
@@ -164,7 +164,7 @@ static void test_many_dates(void **state) {
 }
 
 static void test_note(void **state) {
-        _cleanup_json_ json_t *options = json_object();
+        const JobOptions options = {};
         const Schedule schedule = {
                 .nodes = (char *[]){ (char *) "10.0.0.2", NULL }, .options = options, .on = FIXED, .until = ""
         };

@@ -8,7 +8,7 @@
 /* A job without a transaction, as "dhetcd plan" makes it. `options` is JSON. */
 static inline Work *work_fixture(const char *kind, const char *const *nodes, const char *options, const char *dir) {
         _cleanup_json_ json_t *json = json_loads(options, 0, NULL);
-        const JobOrder order = { .kind = kind, .nodes = (char *const *) nodes, .options = json };
+        const JobOrder order = { .kind = kind, .nodes = (char *const *) nodes, .options = job_options_parse(json) };
         _cleanup_free_ Error *why = NULL;
         Work *w = NULL;
 

@@ -69,7 +69,7 @@ static const char *reason_of_job(const JobOrder *order) {
         const JobKind *kind = job_kind_from_string(order->kind);
 
         if (kind && kind->is_backup)
-                return json_get_string(order->options, "reason") ?: BACKUP_MANUAL;
+                return order->options.reason ?: BACKUP_MANUAL;
         return kind && kind->leaves_out ? BACKUP_REPLACED : BACKUP_JOB;
 }
 

@@ -88,7 +88,7 @@ static int request_stream(const char *name) {
         }
 
         request_set("from-snapshot", json_string(spooled.path));
-        return json_object_get(args.options, "from-snapshot") ? EXIT_DONE : client_fail(-EILSEQ);
+        return args.options.backup ? EXIT_DONE : client_fail(-EILSEQ);
 }
 
 int request_backup(const char *name) {
@@ -110,7 +110,7 @@ int request_backup(const char *name) {
         }
 
         request_set("from-snapshot", json_string(real ?: name));
-        return json_object_get(args.options, "from-snapshot") ? EXIT_DONE : client_fail(-EILSEQ);
+        return args.options.backup ? EXIT_DONE : client_fail(-EILSEQ);
 }
 
 /* The words are kept for the command that a plan ends with. */

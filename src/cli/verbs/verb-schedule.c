@@ -160,7 +160,7 @@ static void fix_date(uint64_t usec) {
 
 /* Unlike "grow", this passes on no ssh agent: the checks now must lack what the night will lack. */
 static int request_installer_dir(void) {
-        if (!args.installer_dir && json_object_get(args.options, "no-ssh-check")) {
+        if (!args.installer_dir && args.options.no_ssh_check) {
                 fprintf(stderr, "dhetcd: --no-ssh-check needs --installer-dir=\n");
                 return EXIT_USAGE;
         }
@@ -191,7 +191,7 @@ static void allow_known_downgrade(void) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = downgrade_check_version(args.installer_dir, json_get_string(args.options, "announced-version"), &why);
+        r = downgrade_check_version(args.installer_dir, args.options.announced_version, &why);
         if (r >= 0)
                 return;
 
@@ -234,7 +234,7 @@ int verb_schedule(int argc, char **argv) {
                 return EXIT_FAILED;
         }
 
-        k = args.check ? plan_job(schedule_kind(args.options), argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
+        k = args.check ? plan_job(schedule_kind(&args.options), argv + 1, window, PLAN_REFUSAL) : EXIT_DONE;
         if (k != EXIT_DONE)
                 return k;
 
@@ -269,7 +269,7 @@ static void print_fault(const ScheduleEntry *entry, const TimerFault *fault) {
 }
 
 static void print_remarks(const ScheduleEntry *entry) {
-        const char *node = entry->schedule.nodes[0], *dir = json_get_string(entry->schedule.options, "installer-dir");
+        const char *node = entry->schedule.nodes[0], *dir = entry->schedule.options.installer_dir;
 
         if (args.legend && entry->timer && !entry->fault && !entry->persistent)
                 printf("%s was configured with systemctl: it has no maintenance window, and dhetcd does not repeat a "
@@ -420,11 +420,11 @@ static int check_cluster(const Schedule *schedule) {
         json_t *value;
 
         /* The options of this command are those of a unit, which only an addition knows. */
-        (void) json_object_clear(args.options);
-        json_object_foreach ((json_t *) schedule->options, name, value)
+        job_options_done(&args.options);
+        json_object_foreach ((json_t *) schedule->options.json, name, value)
                 if (json_is_string(value) || json_is_boolean(value))
                         request_set(name, json_incref(value));
-        return plan_job(schedule_kind(schedule->options), (char **) schedule->nodes, 0, PLAN_REFUSAL);
+        return plan_job(schedule_kind(&schedule->options), (char **) schedule->nodes, 0, PLAN_REFUSAL);
 }
 
 /* Returns true as soon as the blocked SIGTERM is pending. The signal stays pending for follow_job(). */

@@ -102,7 +102,7 @@ static int start_job_of_timer(char **nodes) {
         if (entry && !entry->timer)
                 return schedules_start(bus, &schedules, nodes[0]);
 
-        r = admin_timer_find_running(bus, json_get_string(args.options, "instance") ?: nodes[0], &timer, &state);
+        r = admin_timer_find_running(bus, args.options.instance ?: nodes[0], &timer, &state);
         if (r < 0)
                 return fail_unit(
                         error_new("No job was started, because systemd does not list its timers: %s", strerror(-r)));

@@ -73,8 +73,8 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
                 read_result(s, j, &scratch, &result);
         state = job_ending(j, &result, &text);
 
-        if (result.skipped_lock && json_is_true(json_object_get(j->options, "timer")))
-                (void) json_object_set_new(j->options, "idle", json_true());
+        if (result.skipped_lock && j->options.timer)
+                (void) (job_options_set(&j->options, "idle", json_true()) < 0);
 
         end_displaced(s, j, log);
         if (state == JOB_SUCCEEDED && !j->revert && job_adds_members(j->kind))
@@ -103,8 +103,8 @@ static void report_waiting(JobStore *s) {
 
                 if (j->state != JOB_QUEUED)
                         continue;
-                if (j->wait_timeout_usec > 0)
-                        until = time_of_day_to_string(j->queued_usec + j->wait_timeout_usec);
+                if (j->options.wait_timeout > 0)
+                        until = time_of_day_to_string(j->queued_usec + (uint64_t) j->options.wait_timeout);
                 text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what ?: "running",
                               until ? ", until " : "", until ?: "", job_queue_position(&s->queue, j));
                 if (!text || streq(j->text, text))
@@ -156,7 +156,7 @@ static void advance(Dispatcher *d, Job *j) {
 
         if (!begun && end_behind_stuck(s, j))
                 return;
-        if (!begun && (json_object_get(j->options, "timer") || json_object_get(j->options, "scheduled-for")))
+        if (!begun && (j->options.timer || j->options.scheduled_for))
                 log_event(EVENT_JOB_NOTE, LOG_INFO, JOB_CONTEXT(j), "To cancel this scheduled run: dhetcd cancel %s",
                           j->id);
 
@@ -194,7 +194,7 @@ static void end_expired(Dispatcher *d) {
         while ((j = job_queue_expired(&d->store->queue, now_real(), &next))) {
                 _cleanup_free_ char *text =
                         format("timed out after %llu s in the queue; nothing was changed. It was %s",
-                               (unsigned long long) (j->wait_timeout_usec / USEC_PER_SEC), j->text);
+                               (unsigned long long) ((uint64_t) j->options.wait_timeout / USEC_PER_SEC), j->text);
 
                 job_end(d->store, j, JOB_REFUSED, PLAIN(text ?: "timed out in the queue"));
         }

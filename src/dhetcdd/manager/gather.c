@@ -180,7 +180,7 @@ static int try_to_finish(Gather *g, Job *j, Error **reterr) {
         if (now_boot() < j->gathering_since + GATHER_MIN_USEC)
                 return 0;
 
-        r = front_units_list(g->store->bus, json_is_true(json_object_get(j->options, "timer")), &units, &why);
+        r = front_units_list(g->store->bus, j->options.timer, &units, &why);
         if (r < 0 && may_wait)
                 return 0;
         if (r < 0)
@@ -200,7 +200,7 @@ static int try_to_finish(Gather *g, Job *j, Error **reterr) {
 
 /* The option keeps the summary from suggesting a retry with only the nodes that have joined. */
 static void refuse_incomplete(const Gather *g, Job *j, const Error *why) {
-        (void) json_object_set_new(j->options, "incomplete", json_true());
+        (void) (job_options_set(&j->options, "incomplete", json_true()) < 0);
         job_end(g->store, j, JOB_REFUSED, why);
 }
 
@@ -255,7 +255,7 @@ static Job *find_job_to_join(const Gather *g, const JobRequest *q, const Caller 
         for (size_t i = 0; i < g->store->queue.n; i++) {
                 Job *j = g->store->queue.jobs[i];
 
-                if (is_gathering(j) && j->uid == caller->uid && json_equal(j->options, q->options))
+                if (is_gathering(j) && j->uid == caller->uid && json_equal(j->options.json, q->options.json))
                         return j;
         }
         return NULL;

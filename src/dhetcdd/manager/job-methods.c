@@ -19,7 +19,7 @@ static int add_job(Manager *m, const JobRequest *q, const Caller *caller, Job **
         _cleanup_(job_freep) Job *owned = NULL;
         int r;
 
-        r = job_new(q->kind, q->nodes, q->options, caller->uid, &owned);
+        r = job_new(q->kind, q->nodes, &q->options, caller->uid, &owned);
         if (r < 0)
                 return r;
         r = job_enqueue(&m->store, owned, &caller->requester, reterr);
@@ -37,7 +37,7 @@ static int admit(const JobStore *s, const JobRequest *q, Error **reterr) {
         _cleanup_(host_lock_done) HostLock lock = {};
 
         /* A unit's job waits for its turn, also with the installer. */
-        if (q->gather && !json_is_false(json_object_get(q->options, "wait")))
+        if (q->gather && !q->options.no_wait)
                 return 0;
 
         if (q->kind->leaves_out) {
@@ -45,7 +45,7 @@ static int admit(const JobStore *s, const JobRequest *q, Error **reterr) {
                 if (r < 0)
                         return r;
         }
-        return job_admit(&s->queue, q->kind, q->options, &lock, reterr);
+        return job_admit(&s->queue, q->kind, &q->options, &lock, reterr);
 }
 
 /* "systemctl restart dhetcd-add@NODE" does not wait until a scheduled run has stopped. */
@@ -82,7 +82,7 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         r = caller_identify(message, &caller);
         if (r < 0)
                 return r;
-        r = job_request_window(q->options, reterr);
+        r = job_request_window(&q->options, reterr);
         if (r < 0)
                 return r;
 
@@ -101,7 +101,7 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         r = admit(&m->store, q, reterr);
         if (r < 0)
                 return r;
-        r = v0_resolve_backup(m->store.dir, q->options, reterr);
+        r = v0_resolve_backup(m->store.dir, &q->options, reterr);
         if (r < 0)
                 return r;
 
@@ -109,8 +109,8 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
 }
 
 /* Even the checks of the installer run programs as the owner of its folder. */
-static const char *action_to_start(const JobKind *kind, const json_t *options) {
-        if (json_get_string(options, "installer-dir"))
+static const char *action_to_start(const JobKind *kind, const JobOptions *options) {
+        if (options->installer_dir)
                 return job_kind_from_string("install")->action;
         return kind->action;
 }
@@ -121,10 +121,9 @@ int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus
         Job *j;
         int r;
 
-        r = manager_ask(m, message, action_to_start(q->kind, q->options), q->nodes,
-                        (const char *const[]){ "kind", q->kind->name, "job", json_get_string(q->options, "job") ?: "",
-                                               "dir", json_get_string(q->options, "installer-dir") ?: "", "old",
-                                               json_get_string(q->options, "old") ?: "", NULL },
+        r = manager_ask(m, message, action_to_start(q->kind, &q->options), q->nodes,
+                        (const char *const[]){ "kind", q->kind->name, "job", q->options.ends_job ?: "", "dir",
+                                               q->options.installer_dir ?: "", "old", q->options.old ?: "", NULL },
                         self, error);
         if (r != 0)
                 return r;
@@ -159,7 +158,7 @@ static int check_job(Manager *m, sd_bus_message *message, const char *action, co
 
 /* Whoever requested a job may cancel it with the same right; anybody else needs the right to roll back. */
 static const char *action_to_cancel(const Job *j, uid_t uid) {
-        return uid == j->uid ? action_to_start(j->kind, j->options) : POLKIT_ROLLBACK;
+        return uid == j->uid ? action_to_start(j->kind, &j->options) : POLKIT_ROLLBACK;
 }
 
 /* Finds the job that the message names, and authorizes its cancellation. Returns as manager_ask(). */

@@ -63,7 +63,7 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "No plan can be shown for %s", q.kind->name);
 
         /* The checks of the installer run programs as the owner of its folder. */
-        dir = json_get_string(q.options, "installer-dir");
+        dir = q.options.installer_dir;
         if (dir) {
                 r = manager_ask(m, message, q.kind->action, q.nodes,
                                 (const char *const[]){ "kind", q.kind->name, "dir", dir, NULL }, manager_method_plan,
@@ -72,13 +72,13 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
                         return r;
         }
 
-        r = job_request_window(q.options, &why);
+        r = job_request_window(&q.options, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
         r = job_request_check_backup_path(message, &q, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
-        r = v0_resolve_backup(m->store.dir, q.options, &why);
+        r = v0_resolve_backup(m->store.dir, &q.options, &why);
         if (r < 0)
                 return manager_set_error(error, r, why);
 

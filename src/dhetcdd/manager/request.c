@@ -21,7 +21,7 @@
 void job_request_done(JobRequest *q) {
         strv_free(q->nodes);
         strv_free(q->warnings);
-        json_decref(q->options);
+        job_options_done(&q->options);
         *q = (JobRequest){};
 }
 
@@ -121,7 +121,7 @@ static int read_option_value(sd_bus_message *message, const JobOption *o, json_t
 }
 
 /* One {sv}. */
-static int read_option(sd_bus_message *message, const JobKind *kind, json_t *options, Error **reterr) {
+static int read_option(sd_bus_message *message, const JobKind *kind, JobOptions *options, Error **reterr) {
         json_t *value = NULL;
         const char *name, *type;
         const JobOption *o;
@@ -146,12 +146,12 @@ static int read_option(sd_bus_message *message, const JobKind *kind, json_t *opt
         r = read_option_value(message, o, &value, reterr);
         if (r < 0)
                 return r;
-        if (!value || json_object_set_new(options, name, value) < 0)
+        if (job_options_set(options, name, value) < 0)
                 return -ENOMEM;
         return sd_bus_message_exit_container(message);
 }
 
-static int read_options(sd_bus_message *message, const JobKind *kind, json_t *options, Error **reterr) {
+static int read_options(sd_bus_message *message, const JobKind *kind, JobOptions *options, Error **reterr) {
         size_t n = 0;
         int r;
 
@@ -172,14 +172,13 @@ static int read_options(sd_bus_message *message, const JobKind *kind, json_t *op
 }
 
 /* What has to be right whatever the job will find. */
-static int check_options(const JobKind *kind, const json_t *options, Error **reterr) {
-        const char *dir = json_get_string(options, "installer-dir"), *job = json_get_string(options, "job"),
-                   *snapshot = json_get_string(options, "from-snapshot"), *old = json_get_string(options, "old");
+static int check_options(const JobKind *kind, const JobOptions *options, Error **reterr) {
+        const char *dir = options->installer_dir, *job = options->ends_job, *snapshot = options->backup;
 
         for (const JobOption *o = kind->options; o && o->name; o++)
-                if (o->required && !json_object_get(options, o->name))
+                if (o->required && !json_object_get(options->json, o->name))
                         return fail(reterr, -EINVAL, "Option '%s' is missing", o->name);
-        if (old && check_node(old, NULL, /* may_be_own= */ false, reterr) < 0)
+        if (options->old && check_node(options->old, NULL, /* may_be_own= */ false, reterr) < 0)
                 return -EINVAL;
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))
@@ -203,10 +202,9 @@ static json_t *default_options(const JobKind *kind, const Config *c) {
         return json_object();
 }
 
-int job_request_window(json_t *options, Error **reterr) {
-        const char *until = json_get_string(options, "until");
-        uint64_t now = now_real(), window = (uint64_t) json_get_integer(options, "window", 0), deadline = 0;
-        uint64_t wait = (uint64_t) json_get_integer(options, "wait-timeout", 0);
+int job_request_window(JobOptions *options, Error **reterr) {
+        const char *until = options->until;
+        uint64_t now = now_real(), window = options->window, deadline = 0;
 
         if (until && window > 0)
                 return fail(reterr, -EINVAL, "Options 'until' and 'window' exclude each other");
@@ -216,12 +214,11 @@ int job_request_window(json_t *options, Error **reterr) {
                 deadline = now + window;
         if (deadline == 0)
                 return 0;
-        if (wait == 0 || wait > deadline - now)
-                wait = deadline - now;
-        return json_object_set_new(options, "deadline", json_integer((json_int_t) deadline)) < 0 ||
-                               json_object_set_new(options, "wait-timeout", json_integer((json_int_t) wait)) < 0
-                       ? -ENOMEM
-                       : 0;
+        if (job_options_set(options, "deadline", json_integer((json_int_t) deadline)) < 0)
+                return -ENOMEM;
+        if (options->wait_timeout > 0 && (uint64_t) options->wait_timeout <= deadline - now)
+                return 0;
+        return job_options_set(options, "wait-timeout", json_integer((json_int_t) (deadline - now)));
 }
 
 static int read_installer_dir(sd_bus_message *message, JobRequest *q) {
@@ -231,7 +228,7 @@ static int read_installer_dir(sd_bus_message *message, JobRequest *q) {
         r = sd_bus_message_read_basic(message, 's', &dir);
         if (r < 0)
                 return r;
-        return json_object_set_new(q->options, "installer-dir", json_string(dir)) < 0 ? -ENOMEM : 0;
+        return job_options_set(&q->options, "installer-dir", json_string(dir));
 }
 
 static int parse_job_request(sd_bus_message *message, const Config *config, RequestParts parts, JobRequest *q,
@@ -239,8 +236,8 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         uint64_t flags;
         int r;
 
-        q->options = default_options(q->kind, config);
-        if (!q->options)
+        q->options = job_options_parse(default_options(q->kind, config));
+        if (!q->options.json)
                 return -ENOMEM;
         r = parts & REQUEST_INSTALLER_DIR ? read_installer_dir(message, q) : 0;
         if (r < 0)
@@ -251,7 +248,7 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         r = complete_nodes(q, reterr);
         if (r < 0)
                 return r;
-        r = parts & REQUEST_OPTIONS ? read_options(message, q->kind, q->options, reterr) : 0;
+        r = parts & REQUEST_OPTIONS ? read_options(message, q->kind, &q->options, reterr) : 0;
         if (r < 0)
                 return r;
         r = sd_bus_message_read_basic(message, 't', &flags);
@@ -259,13 +256,13 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
                 return r;
         if (flags != 0)
                 return fail(reterr, -EINVAL, "Flags must be 0");
-        r = check_options(q->kind, q->options, reterr);
+        r = check_options(q->kind, &q->options, reterr);
         if (r < 0)
                 return r;
-        q->gather = json_is_true(json_object_get(q->options, "gather"));
-        (void) json_object_del(q->options, "gather");
-        (void) json_object_del(q->options, "instance");
-        return v0_take_policy(q->options, strv_length(q->nodes), reterr);
+        q->gather = q->options.gather;
+        job_options_remove(&q->options, "gather");
+        job_options_remove(&q->options, "instance");
+        return v0_take_policy(&q->options, strv_length(q->nodes), reterr);
 }
 
 int job_request_read_parts(sd_bus_message *message, const JobKind *kind, RequestParts parts, JobRequest *ret,
@@ -306,7 +303,7 @@ int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error 
 
 /* Root would read the file for the caller, and run etcd on it. */
 int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, Error **reterr) {
-        const char *name = json_get_string(q->options, "from-snapshot");
+        const char *name = q->options.backup;
         uid_t uid;
         int r;
 

@@ -9,13 +9,14 @@
 #include "basic/error.h"
 #include "basic/json-util.h"
 #include "protocol/job-kind.h"
+#include "protocol/job-options.h"
 
 typedef struct JobRequest {
         const JobKind *kind;
         char **nodes;
-        json_t *options; /* complete: what was not said comes from the configuration */
-        char **warnings; /* of the configuration */
-        bool gather;     /* others that ask at the same time may join */
+        JobOptions options; /* complete: what was not said comes from the configuration */
+        char **warnings;    /* of the configuration */
+        bool gather;        /* others that ask at the same time may join */
 } JobRequest;
 void job_request_done(JobRequest *q);
 
@@ -35,7 +36,7 @@ int job_request_read_parts(sd_bus_message *message, const JobKind *kind, Request
 int job_request_read_any(sd_bus_message *message, JobRequest *ret, sd_bus_error *error);
 
 /* Sets "deadline" of the options from their "until" or "window", and waits no longer than it. */
-int job_request_window(json_t *options, Error **reterr);
+int job_request_window(JobOptions *options, Error **reterr);
 
 /* Refuses a backup that is named by a path, unless the caller is root or the kind allows it. */
 int job_request_check_backup_path(sd_bus_message *message, const JobRequest *q, Error **reterr) _must_check_;

@@ -36,7 +36,7 @@ int manager_method_list_schedules(sd_bus_message *message, void *userdata, sd_bu
 
 /* Schedule has no argument for the kind of job: the names of its options tell the kind. */
 static int find_kind(sd_bus_message *message, const JobKind **ret) {
-        _cleanup_json_ json_t *names = json_object();
+        JobOptions options = {};
         const char *name;
         int r;
 
@@ -54,8 +54,8 @@ static int find_kind(sd_bus_message *message, const JobKind **ret) {
                 r = sd_bus_message_read_basic(message, 's', &name);
                 if (r < 0)
                         return r;
-                if (json_object_set_new(names, name, json_true()) < 0)
-                        return -ENOMEM;
+                if (streq(name, "installer-dir"))
+                        options.installer_dir = ""; /* The value is read and checked later. */
                 r = sd_bus_message_skip(message, "v");
                 if (r < 0)
                         return r;
@@ -64,7 +64,7 @@ static int find_kind(sd_bus_message *message, const JobKind **ret) {
                         return r;
         }
 
-        *ret = job_kind_from_string(schedule_kind(names));
+        *ret = job_kind_from_string(schedule_kind(&options));
         return 0;
 }
 
@@ -72,7 +72,7 @@ static int find_kind(sd_bus_message *message, const JobKind **ret) {
 static int ask_for_job(Manager *m, sd_bus_message *message, const Schedule *schedule, sd_bus_message_handler_t self,
                        sd_bus_error *error) {
         const JobKind *kind = scheduled_kind(schedule);
-        const char *dir = json_get_string(schedule->options, "installer-dir");
+        const char *dir = schedule->options.installer_dir;
 
         return manager_ask(m, message, kind->action, schedule->nodes,
                            (const char *const[]){ "kind", kind->name, "dir", dir ?: "", NULL }, self, error);
@@ -96,10 +96,10 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
         r = sd_bus_message_read(message, "ss", on, until);
         if (r < 0)
                 return r;
-        if (json_object_get(q->options, "until") || json_object_get(q->options, "window"))
+        if (q->options.until || q->options.window)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
                                          "Options 'until' and 'window' are valid only for StartJob");
-        if (json_object_get(q->options, "ssh-agent"))
+        if (q->options.ssh_agent)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED,
                                          "Option 'ssh-agent' is valid only for StartJob: a login's agent ends with it");
         if (!add_timer_takes(*on))
@@ -130,7 +130,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
                 return r;
 
         schedule = (Schedule){ .nodes = q.nodes, .options = q.options, .on = on, .until = until };
-        if (json_object_get(q.options, "installer-dir")) {
+        if (q.options.installer_dir) {
                 r = ask_for_job(m, message, &schedule, manager_method_schedule, error);
                 if (r != 0)
                         return r;

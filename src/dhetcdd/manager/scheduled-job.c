@@ -17,10 +17,8 @@
 #include "systemd/timer-state.h"
 #include "transitions.h"
 
-#define DATE_OPTION "scheduled-for"
-
 const JobKind *scheduled_kind(const Schedule *schedule) {
-        return job_kind_from_string(schedule_kind(schedule->options));
+        return job_kind_from_string(schedule_kind(&schedule->options));
 }
 
 /* The job belongs to whoever scheduled it. */
@@ -30,29 +28,30 @@ static Requester requester_of(const Schedule *schedule, const Job *j, const char
 
 /* Without a date, the window begins now. */
 static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Error **reterr) {
-        _cleanup_json_ json_t *options = json_deep_copy(schedule->options);
+        _cleanup_(job_options_done) JobOptions options = {};
         char date[CALENDAR_FIXED_SIZE];
         int r;
 
-        if (!options || (*schedule->until && json_object_set_new(options, "until", json_string(schedule->until)) < 0))
+        if (job_options_copy(&schedule->options, &options) < 0 ||
+            (*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0))
                 return -ENOMEM;
 
-        r = job_request_window(options, reterr);
+        r = job_request_window(&options, reterr);
         if (r < 0)
                 return r;
 
         if (due &&
-            json_object_set_new(options, DATE_OPTION, json_string(calendar_fix(due->open ?: due->first, date))) < 0)
+            job_options_set(&options, "scheduled-for", json_string(calendar_fix(due->open ?: due->first, date))) < 0)
                 return -ENOMEM;
         if (due && due->window_end > 0 &&
-            json_object_set_new(options, "deadline", json_integer((json_int_t) due->window_end)) < 0)
+            job_options_set(&options, "deadline", json_integer((json_int_t) due->window_end)) < 0)
                 return -ENOMEM;
 
-        return job_new(scheduled_kind(schedule), schedule->nodes, options, schedule->uid, ret);
+        return job_new(scheduled_kind(schedule), schedule->nodes, &options, schedule->uid, ret);
 }
 
 static int check_may_wait(const JobStore *s, const Schedule *schedule, Error **reterr) {
-        if (!json_is_false(json_object_get(schedule->options, "wait")))
+        if (!schedule->options.no_wait)
                 return 0;
         return job_check_idle(&s->queue, reterr);
 }
@@ -102,14 +101,14 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
 }
 
 static Advice *advise_addition(const Schedule *schedule, const char *nodes) {
-        const char *dir = json_get_string(schedule->options, "installer-dir");
-        const char *purpose = schedule_retries(schedule)
+        const char *dir = schedule->options.installer_dir;
+        const char *purpose = schedule->options.retry
                                       ? "The schedule will run again at its next time. To add the nodes now"
                                       : "Schedule it again, or add the nodes now";
 
         if (!dir)
                 return advise(purpose, "dhetcd add %s", nodes);
-        if (downgrade_check_version(dir, json_get_string(schedule->options, "announced-version"), NULL) < 0)
+        if (downgrade_check_version(dir, schedule->options.announced_version, NULL) < 0)
                 return advise("Deephaven was upgraded in the meantime. To add the nodes with the current installer",
                               "dhetcd grow --installer-dir=DIR %s", nodes);
         return advise(purpose, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), nodes);
@@ -136,7 +135,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (r < 0)
                 return r;
 
-        if (json_object_set_new(j->options, "missed", json_true()) < 0)
+        if (job_options_set(&j->options, "missed", json_true()) < 0)
                 return -ENOMEM;
 
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .job = j->id, .node = schedule->nodes[0] },
@@ -156,7 +155,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
 
 /* A release before 1.3.0 stored no date with a job, and made no note of it. */
 static bool is_job_of_date(const Job *j, const ScheduleEntry *entry, const DueDate *due, uint64_t now) {
-        const char *date = json_get_string(j->options, DATE_OPTION);
+        const char *date = j->options.scheduled_for;
         char buffer[CALENDAR_FIXED_SIZE];
 
         if (!job_adds_members(j->kind) || !streq(j->nodes[0], entry->schedule.nodes[0]))
@@ -182,7 +181,7 @@ static bool was_missed(const JobStore *s, const Job *j) {
 
 static void note_job(const ScheduleEntry *entry, const DueDate *due, const Job *j, bool missed) {
         uint64_t date = due->open ?: due->first;
-        bool dated = json_object_get(j->options, DATE_OPTION);
+        bool dated = j->options.scheduled_for;
         _cleanup_free_ Error *why = NULL;
         ScheduleTurn turn = {
                 .on = entry->schedule.on,

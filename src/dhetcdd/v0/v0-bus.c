@@ -72,7 +72,7 @@ static bool is_install(const Job *j) {
 /* The installer's output is in the journal alone, so there are no "lines". */
 static json_t *install_of_job(const Job *j) {
         return json_pack("{ss ss ss s[] ss? so sI sI sI}", "install", j->id, "state", install_state(j->state), "text",
-                         j->text ?: "", "lines", "dir", json_get_string(j->options, "installer-dir"), "nodes",
+                         j->text ?: "", "lines", "dir", j->options.installer_dir, "nodes",
                          streq(j->kind->name, "grow") ? json_from_strv(j->nodes) : json_array(), "uid",
                          (json_int_t) j->uid, "asked_usec", (json_int_t) j->queued_usec, "ended_usec",
                          (json_int_t) j->ended_usec);

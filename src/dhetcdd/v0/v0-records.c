@@ -194,8 +194,8 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
         return explain_open_job(ret, jobs_dir);
 }
 
-int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) {
-        const char *id = json_get_string(options, "from-snapshot");
+int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr) {
+        const char *id = options->backup;
         _cleanup_(job_view_done) JobView view = {};
         int r;
 
@@ -209,17 +209,17 @@ int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) {
                 return fail(reterr, -EINVAL, "No backup of job %s is known", id,
                             advise("To list the backups, run", "dhetcd backup --list"));
 
-        return json_object_set_new(options, "from-snapshot", json_string(view.backup->path)) < 0 ? -ENOMEM : 0;
+        return job_options_set(options, "from-snapshot", json_string(view.backup->path));
 }
 
 /* ---- requests ---- */
 
-int v0_take_policy(json_t *options, size_t n_nodes, Error **reterr) {
-        if (streq(json_get_string(options, "policy"), "keep") && n_nodes > 1)
+int v0_take_policy(JobOptions *options, size_t n_nodes, Error **reterr) {
+        if (streq(options->policy, "keep") && n_nodes > 1)
                 return fail(reterr, -EINVAL,
                             "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node",
                             advise_text("Name one node at a time, or omit the policy"));
-        (void) json_object_del(options, "policy");
+        job_options_remove(options, "policy");
         return 0;
 }
 
@@ -231,8 +231,7 @@ static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
 
         if (json_file_read(path, &record, NULL) < 0 || !pool_take_json(pool, record))
                 return false;
-        if (record_read(schedule_entry_type(), record, pool, ret, NULL) < 0 || !streq(ret->schedule.nodes[0], node) ||
-            !json_is_object(ret->schedule.options))
+        if (record_read(schedule_entry_type(), record, pool, ret, NULL) < 0 || !streq(ret->schedule.nodes[0], node))
                 return false;
         if (!dropin || read_file(dropin, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
                 return false;
@@ -245,12 +244,11 @@ int v0_complete_schedules(ScheduleList *schedules) {
         FOREACH_ITEM (entry, schedules, items) {
                 _cleanup_free_ Error *why = NULL;
                 ScheduleEntry old;
-                json_t *options;
+                JobOptions *options = &old.schedule.options;
 
                 if (!entry->unreadable || !read_schedule(entry->schedule.nodes[0], &schedules->pool, &old))
                         continue;
 
-                options = (json_t *) old.schedule.options;
                 if (v0_take_policy(options, strv_length(old.schedule.nodes), &why) < 0) {
                         entry->damage = NULL;
                         entry->unreadable = pool_strdup(&schedules->pool, error_text(why, -EINVAL));
@@ -260,7 +258,7 @@ int v0_complete_schedules(ScheduleList *schedules) {
                 }
 
                 /* 0.1.0 tried a schedule at each of its dates until it had succeeded. */
-                if (json_object_set_new(options, "retry", json_true()) < 0)
+                if (job_options_set(options, "retry", json_true()) < 0)
                         return -ENOMEM;
                 old.since_usec = entry->since_usec;
                 old.last = entry->last;

@@ -14,10 +14,10 @@ bool v0_is_job(const char *jobs_dir, const char *id);
 int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) _must_check_;
 
 /* Where the option "from-snapshot" names such a job, replaces it by the path of the job's newest backup. */
-int v0_resolve_backup(const char *jobs_dir, json_t *options, Error **reterr) _must_check_;
+int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr) _must_check_;
 
 /* Replaces those entries of add_timers_read() that are schedules of 0.1.0 by their records. */
 int v0_complete_schedules(ScheduleList *schedules) _must_check_;
 
 /* Checks the option "policy" of a request for so many nodes, and removes it. */
-int v0_take_policy(json_t *options, size_t n_nodes, Error **reterr) _must_check_;
+int v0_take_policy(JobOptions *options, size_t n_nodes, Error **reterr) _must_check_;

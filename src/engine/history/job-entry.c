@@ -258,7 +258,7 @@ int history_join(Work *w, Error **reterr) {
                            ".%s, and this cluster begins its own",
                            copies.own.last);
 
-        if (copies.next.n > 0 && w->roster.examined && !w->request->ends_job) {
+        if (copies.next.n > 0 && w->roster.examined && !w->request->options.ends_job) {
                 r = adopt_changes(w, &copies, reterr);
                 if (r < 0)
                         return r;
@@ -360,7 +360,7 @@ static bool is_handover(const PortablePlan *stuck, const HistoryEntry *e, const 
 static int take_ended_job(const Work *w, const HistoryEntry *last, HistoryEntry *e) {
         _cleanup_(portable_plan_done) PortablePlan stuck = {};
 
-        if (!job_id_is_valid(w->request->ends_job) || !host_plan_find(w->request->ends_job, &stuck))
+        if (!job_id_is_valid(w->request->options.ends_job) || !host_plan_find(w->request->options.ends_job, &stuck))
                 return 0;
 
         e->handed_over = is_handover(&stuck, e, last);
@@ -420,7 +420,7 @@ static int list_ended_jobs(const Work *w, HistoryEntry *e) {
 
         if (w->taken_over_from && strv_append(&ends, w->job) < 0)
                 return -ENOMEM;
-        if (e->founds && w->request->ends_job && strv_append(&ends, w->request->ends_job) < 0)
+        if (e->founds && w->request->options.ends_job && strv_append(&ends, w->request->options.ends_job) < 0)
                 return -ENOMEM;
         if (!ends)
                 return 0;

@@ -28,7 +28,7 @@ static int check_holder(Work *w, Host *h, Error **reterr) {
 static const char *lock_to_take_over(const Work *w, const Host *h) {
         if (w->plan->stale_lock)
                 return w->plan->stale_lock(w, h);
-        return other_job_yields(w, &h->facts) ? h->facts.lock.job : w->request->ends_job;
+        return other_job_yields(w, &h->facts) ? h->facts.lock.job : w->request->options.ends_job;
 }
 
 static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Error **reterr) {
@@ -57,7 +57,7 @@ static int lock_host(Work *w, Host *h, const json_t *plan, uint64_t deadline, Er
                 if (r < 0)
                         return r;
 
-                if (!w->request->wait || now_boot() >= until)
+                if (w->request->options.no_wait || now_boot() >= until)
                         return fail_with(reterr, -EBUSY, why);
 
                 work_waits(w, until, CAUSE(why, -EBUSY));

@@ -211,7 +211,7 @@ static void log_schedule(const char *node, const char *timer, const Schedule *sc
         _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", "),
                             *who = schedule->requested_by ? requester_to_string(schedule->requested_by)
                                                           : user_name(schedule->uid);
-        const char *dir = json_get_string(schedule->options, "installer-dir");
+        const char *dir = schedule->options.installer_dir;
 
         log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE, &(EventContext){ .node = node, .unit = timer },
                   "The addition of etcd node%s %s is scheduled for '%s'%s%s%s%s, requested by %s",

@@ -10,12 +10,6 @@
 #include "trust-new-ca.h"
 #include "unpack-package.h"
 
-typedef struct AddOptions {
-        const char *restart; /* NULL: as configured */
-        bool require_odd;
-} AddOptions;
-DECLARE_RECORD_PART(AddOptions, add_options);
-
 typedef struct AddNotes {
         bool unpacked_early; /* "trust-new-ca" has done the work of "unpack" */
 } AddNotes;

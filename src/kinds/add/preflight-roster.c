@@ -165,7 +165,7 @@ static int refuse_former_members(const Work *w, Error **reterr) {
         _cleanup_(history_done) History history = {};
         int r;
 
-        if (!w->request->by_timer)
+        if (!w->request->options.timer)
                 return 0;
 
         r = history_load(HISTORY_PATH, &history, reterr);

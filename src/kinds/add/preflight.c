@@ -22,7 +22,7 @@ static int check_parity(Work *w, Error **reterr) {
 
         if (final % 2 == 1)
                 return 0;
-        if (w->config->require_odd || OPTIONS(w, add_options).require_odd)
+        if (w->config->require_odd || w->request->options.require_odd)
                 return fail(reterr, -EINVAL, "the job would leave %zu members, and require-odd is set", final,
                             advise_text("Add one node more or one node fewer"));
         work_event(

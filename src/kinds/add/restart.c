@@ -9,7 +9,7 @@
 #include "engine/hosts.h"
 
 static bool is_requested(const Work *w) {
-        return streq(OPTIONS(w, add_options).restart ?: w->config->restart, "always");
+        return streq(w->request->options.restart ?: w->config->restart, "always");
 }
 
 static int restart_check(void *world, Error **reterr) {

@@ -3,10 +3,6 @@
 #include "add.h"
 
 /* clang-format off */
-DEFINE_RECORD(AddOptions, add_options,
-        FIELD(restart),
-        FIELD(require_odd, .key = "require-odd"));
-
 DEFINE_RECORD(AddNotes, add_notes,
         FIELD(unpacked_early, .key = "unpacked-early"));
 /* clang-format on */

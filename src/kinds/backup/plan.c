@@ -13,16 +13,6 @@
 #include "engine/steps/skeleton.h"
 #include "night.h"
 
-typedef struct BackupOptions {
-        const char *reason;
-} BackupOptions;
-DECLARE_RECORD_PART(BackupOptions, backup_options);
-
-/* clang-format off */
-DEFINE_RECORD(BackupOptions, backup_options,
-        FIELD(reason));
-/* clang-format on */
-
 static int try_list(Work *w, void *userdata, Error **reterr) {
         return examine_list_members(w, userdata, reterr);
 }
@@ -89,7 +79,7 @@ static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!streq(OPTIONS(w, backup_options).reason, BACKUP_NIGHTLY))
+        if (!streq(w->request->options.reason, BACKUP_NIGHTLY))
                 return 0;
         return night_begin(w, former, reterr);
 }
@@ -111,7 +101,7 @@ static int save_apply(void *world, Error **reterr) {
         if (r < 0 || w->needless)
                 return r;
 
-        return backup_save(w, OPTIONS(w, backup_options).reason ?: BACKUP_MANUAL, reterr);
+        return backup_save(w, w->request->options.reason ?: BACKUP_MANUAL, reterr);
 }
 
 static const Step step_save = {

@@ -15,7 +15,7 @@
 static int compact_check(void *world, Error **reterr) {
         const Work *w = world;
 
-        return OPTIONS(w, defrag_options).compact ? 1 : skip_step(reterr, NOT_REQUESTED);
+        return w->request->options.compact ? 1 : skip_step(reterr, NOT_REQUESTED);
 }
 
 static int newest_revision(Work *w, void *userdata, Error **reterr) {
@@ -80,7 +80,7 @@ Error *compact_missing(Work *w) {
 static void compact_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = !OPTIONS(w, defrag_options).compact;
+        f->skipped = !w->request->options.compact;
         f->why = f->skipped ? NOT_REQUESTED
                             : "all keys keep their current values; a client that watches or reads from an older "
                               "revision gets an error";

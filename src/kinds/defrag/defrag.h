@@ -11,11 +11,6 @@
 
 #define MIB ((uint64_t) 1 << 20)
 
-typedef struct DefragOptions {
-        bool compact; /* the keys' history is discarded first */
-} DefragOptions;
-DECLARE_RECORD_PART(DefragOptions, defrag_options);
-
 typedef struct DefragNotes {
         int64_t compacted;       /* the revision, noted before etcd is asked */
         const char *alarm_stays; /* the reason */

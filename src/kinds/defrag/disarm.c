@@ -38,7 +38,7 @@ static int find_cause(const Work *w, const View *v, Error **ret) {
                         *ret = error_new("the database of %s still has %" PRIu64 " MiB, and its quota is %" PRIu64
                                          " MiB",
                                          h->address, m->status.db_size / MIB, quota / MIB,
-                                         advise(OPTIONS(w, defrag_options).compact
+                                         advise(w->request->options.compact
                                                         ? "Delete keys, or raise quota-backend-bytes; then run"
                                                         : "Discard the keys' history too",
                                                 "dhetcd defrag --compact"));

@@ -49,7 +49,7 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
 static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
         uint64_t size = m->status.db_size, used = m->status.db_size_in_use;
 
-        if (w->request->force || OPTIONS(w, defrag_options).compact || !fits_quota(size, member_quota(m, &h->facts)))
+        if (w->request->force || w->request->options.compact || !fits_quota(size, member_quota(m, &h->facts)))
                 return true;
         return size >= used + GAIN_MIN && size - used >= size / 10;
 }
@@ -57,7 +57,7 @@ static bool is_worth_it(const Work *w, const Host *h, const ViewMember *m) {
 /* The new database lies beside the old one, while etcd is stopped. Nobody knows its size before a compaction; if it
  * does not fit then, the member keeps the old one. */
 static int check_room(const Work *w, const Host *h, const ViewMember *m, Error **reterr) {
-        uint64_t needed = ROOM_MARGIN + (OPTIONS(w, defrag_options).compact ? 0 : m->status.db_size_in_use);
+        uint64_t needed = ROOM_MARGIN + (w->request->options.compact ? 0 : m->status.db_size_in_use);
         int64_t free_bytes = h->facts.data_directory.free_bytes;
 
         if (h->this_host && h->facts.state_with_data)
@@ -80,7 +80,7 @@ static int check_room(const Work *w, const Host *h, const ViewMember *m, Error *
 static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
         uint64_t quota = member_quota(m, &h->facts);
 
-        if (!OPTIONS(w, defrag_options).compact && !fits_quota(m->status.db_size_in_use, quota))
+        if (!w->request->options.compact && !fits_quota(m->status.db_size_in_use, quota))
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64 " MiB", h->address,
                            m->status.db_size_in_use / MIB, quota / MIB,

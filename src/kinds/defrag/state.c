@@ -3,9 +3,6 @@
 #include "defrag.h"
 
 /* clang-format off */
-DEFINE_RECORD(DefragOptions, defrag_options,
-        FIELD(compact));
-
 DEFINE_RECORD(DefragNotes, defrag_notes,
         FIELD(compacted),
         FIELD(alarm_stays, .key = "alarm-stays"));

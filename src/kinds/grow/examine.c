@@ -116,9 +116,9 @@ static bool nodes_are_members(Work *w) {
 static int examine_installer(Work *w, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun run = {};
 
-        if (w->request->by_timer && nodes_are_members(w))
+        if (w->request->options.timer && nodes_are_members(w))
                 return 0;
-        if (w->request->by_timer && installation_is_unfinished(&run))
+        if (w->request->options.timer && installation_is_unfinished(&run))
                 return fail(reterr, -EUCLEAN,
                             "Deephaven's installation is unfinished, and a timer does not run the installer again",
                             advise("For the commands that finish it, run", "dhetcd doctor"));
@@ -138,7 +138,7 @@ static int grow_examine_apply(void *world, Error **reterr) {
         w->before_installer = false;
         if (r < 0)
                 return r;
-        if (r > 0 && w->request->by_timer)
+        if (r > 0 && w->request->options.timer)
                 return note_summary(w, reterr, ADDITION_ALREADY);
         if (r > 0)
                 return note_summary(w, reterr,

@@ -184,7 +184,7 @@ int cnf_check_before_run(Work *w, const Installer *i, Error **reterr) {
                         w, i, PURPOSE("%s may be another address of a member", cnf.others ? cnf.others[0] : "a node"));
 
         r = cnf_explain_difference(w, i, &cnf, &why);
-        if (OPTIONS(w, install_options).expect) {
+        if (w->request->options.expect) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                            "The installer runs because of --expect=success, but probably " CANNOT_PASS ": %s",
                            error_first_cause(why, r));

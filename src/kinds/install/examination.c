@@ -209,7 +209,7 @@ int install_examine(Work *w, Error **reterr) {
                 return r;
 
         warn_of_dropped_nodes(w, &i, nodes);
-        if (OPTIONS(w, install_options).no_ssh_check)
+        if (w->request->options.no_ssh_check)
                 return 0;
 
         return installer_ssh_check(w, &i, nodes, reterr);
@@ -266,7 +266,7 @@ static bool installation_is_complete(Work *w) {
 int install_skip_if_complete(Work *w, Error **reterr) {
         int r;
 
-        if (!w->request->by_timer && !installation_is_complete(w))
+        if (!w->request->options.timer && !installation_is_complete(w))
                 return 0;
 
         r = NOTE(w, install_notes, complete, true, reterr);

@@ -202,7 +202,7 @@ static const char *find_run_obstacle(Work *w) {
         facts.interrupted = w->stop_fd < 0 || work_is_interrupted(w);
         facts.canceled_outright = work_is_stopped(w);
         facts.canceled = facts.canceled_outright || work_is_canceled(w);
-        facts.window_ended = w->request->deadline > 0 && now_real() >= w->request->deadline;
+        facts.window_ended = w->request->options.deadline > 0 && now_real() >= w->request->options.deadline;
         return installer_run_obstacle(&facts);
 }
 
@@ -445,7 +445,7 @@ static int install_check(void *world, Error **reterr) {
         int r;
 
         if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "the installation is complete");
+                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
         if (first_run_is_left_out(w))
                 return skip_step(reterr, NODES_ARE_READY);
 
@@ -555,7 +555,7 @@ static int install_again_check(void *world, Error **reterr) {
         int r;
 
         if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, w->request->by_timer ? NOT_BY_TIMER : "it has finished");
+                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
 
         /* run_script() asks again, because the checks below take time. */
         obstacle = find_run_obstacle(w);

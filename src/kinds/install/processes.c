@@ -86,7 +86,7 @@ int install_warn_of_monit(Work *w, Error **reterr) {
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
         int r;
 
-        r = ask_every_node(w, /* with_further= */ !OPTIONS(w, install_options).no_ssh_check, &hosts, reterr);
+        r = ask_every_node(w, /* with_further= */ !w->request->options.no_ssh_check, &hosts, reterr);
         if (r < 0)
                 return r;
 

@@ -69,7 +69,7 @@ static char *unit_name(const Work *w, const char *program) {
 
 /* With another account's agent, the owner of the folder could log in as that account. */
 const char *program_ssh_agent(const Work *w, const Installer *i) {
-        const char *socket = json_get_string(w->request->options, "ssh-agent");
+        const char *socket = w->request->options.ssh_agent;
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord job = {};
 
@@ -173,7 +173,7 @@ static int on_end_of_window(sd_event_source *source, uint64_t usec, void *userda
 }
 
 static int watch_job(Run *r, sd_event *event) {
-        uint64_t end = r->w->request->deadline, now = now_real();
+        uint64_t end = r->w->request->options.deadline, now = now_real();
         int k;
 
         if (r->w->stop_fd < 0 || r->program->is_query)

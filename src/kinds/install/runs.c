@@ -57,11 +57,11 @@ char *installer_upgrade(const Installer *i) {
 
 /* Without the option, only a request that names the directory for an immediate run may downgrade. */
 static bool may_downgrade(const Work *w) {
-        const json_t *allowed = json_object_get(w->request->options, "downgrade");
+        const json_t *allowed = w->request->options.downgrade;
 
         if (allowed)
                 return json_is_true(allowed);
-        return !OPTIONS(w, install_options).announced_version && !json_object_get(w->request->options, "scheduled-for");
+        return !w->request->options.announced_version && !w->request->options.scheduled_for;
 }
 
 int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) {
@@ -126,7 +126,7 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         bool adds = roster_next(&w->roster, HOSTS_NEW, NULL);
         int r;
 
-        r = installer_refuse_upgrade(w, i, OPTIONS(w, install_options).announced_version, reterr);
+        r = installer_refuse_upgrade(w, i, w->request->options.announced_version, reterr);
         if (r < 0)
                 return r;
 

@@ -3,12 +3,6 @@
 #include "state.h"
 
 /* clang-format off */
-DEFINE_RECORD(InstallOptions, install_options,
-        FIELD(dir, .key = "installer-dir"),
-        FIELD(no_ssh_check, .key = "no-ssh-check"),
-        FIELD(announced_version, .key = "announced-version"),
-        FIELD(expect));
-
 DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
         FIELD(cnf_original, .key = "cnf-original"),

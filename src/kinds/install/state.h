@@ -3,14 +3,6 @@
 
 #include "engine/notes.h"
 
-typedef struct InstallOptions {
-        const char *dir; /* the installer's folder */
-        const char *expect;
-        const char *announced_version; /* the only other version that the installer may bring; NULL: any */
-        bool no_ssh_check;
-} InstallOptions;
-DECLARE_RECORD_PART(InstallOptions, install_options);
-
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
         const char *runs;                      /* see install_describe_runs() */
@@ -20,10 +12,10 @@ typedef struct InstallNotes {
 DECLARE_RECORD_PART(InstallNotes, install_notes);
 
 static inline const char *installer_dir(const Work *w) {
-        return OPTIONS(w, install_options).dir;
+        return w->request->options.installer_dir;
 }
 
 /* Returns whether the installer is to run only up to the failure that the Deephaven procedure expects. */
 static inline bool install_expects_setup_check(const Work *w) {
-        return streq(OPTIONS(w, install_options).expect, "etcd-setup-check");
+        return streq(w->request->options.expect, "etcd-setup-check");
 }

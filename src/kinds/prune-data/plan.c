@@ -17,20 +17,12 @@
 
 #define NOTHING_ASIDE "no host that answers has data that was set aside"
 
-typedef struct PruneOptions {
-        const char *job;
-} PruneOptions;
-DECLARE_RECORD_PART(PruneOptions, prune_options);
-
 typedef struct PruneNotes {
         char *const *paths; /* of all hosts; each has the ID of its job in it */
 } PruneNotes;
 DECLARE_RECORD_PART(PruneNotes, prune_notes);
 
 /* clang-format off */
-DEFINE_RECORD(PruneOptions, prune_options,
-        FIELD(job, .key = "of-job"));
-
 DEFINE_RECORD(PruneNotes, prune_notes,
         FIELD(paths));
 /* clang-format on */
@@ -50,11 +42,11 @@ static int add_nodes_of_job(Work *w, const char *job) {
         if (r < 0)
                 return r;
 
-        return add_examined_hosts(w, (char *[]){ (char *) json_get_string(record.order.options, "old"), NULL });
+        return add_examined_hosts(w, (char *[]){ (char *) record.order.options.old, NULL });
 }
 
 static int find_hosts(Work *w, Examined *x, Error **reterr) {
-        const char *job = OPTIONS(w, prune_options).job;
+        const char *job = w->request->options.of_job;
         int r;
 
         if (job && !job_id_is_valid(job))
@@ -70,7 +62,7 @@ static int find_hosts(Work *w, Examined *x, Error **reterr) {
 
 /* Returns the number of the host's folders that are deleted. */
 static int list_folders(Work *w, const Host *h, char ***paths, uint64_t *bytes) {
-        const char *job = OPTIONS(w, prune_options).job;
+        const char *job = w->request->options.of_job;
         int n = 0;
 
         FOREACH_ITEM (folder, &h->facts, set_aside) {

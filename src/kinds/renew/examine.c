@@ -185,7 +185,7 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
         _cleanup_(history_done) History history = {};
         int r;
 
-        if (expired && OPTIONS(w, renew_options).pauses)
+        if (expired && w->request->options.pauses)
                 return fail(reterr, -EKEYEXPIRED,
                             "a member's certificate has expired, or will within minutes, so the members cannot be "
                             "restarted one at a time for a first phase",
@@ -194,12 +194,12 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
         r = first_phase_find(w, &history, reterr);
         if (r < 0)
                 return r;
-        if (r == 0 && OPTIONS(w, renew_options).resumes)
+        if (r == 0 && w->request->options.resumes)
                 return fail(reterr, -ENOENT, "no first phase of a renewal was done for the current members",
                             advise("To begin one", "dhetcd renew"));
         if (r == 0)
                 return w->request->force ? NOTE(w, renew_notes, forced, true, reterr) : 0;
-        if (!OPTIONS(w, renew_options).resumes && !expired)
+        if (!w->request->options.resumes && !expired)
                 return fail(reterr, -EALREADY, "job %s has done the first phase of a renewal",
                             history.last.unfinished->job,
                             advise("Once all clients have the new files, and Deephaven was restarted",
@@ -232,12 +232,12 @@ static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
         if (outside && expired)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "If the generator creates a new CA, the clients on %s need new files afterwards", outside);
-        else if (outside && !OPTIONS(w, renew_options).resumes && !w->transaction)
+        else if (outside && !w->request->options.resumes && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, the job ends after its first phase: the clients on %s "
                            "have to learn that CA first",
                            outside);
-        else if (!expired && !OPTIONS(w, renew_options).resumes && !OPTIONS(w, renew_options).pauses && !w->transaction)
+        else if (!expired && !w->request->options.resumes && !w->request->options.pauses && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, Deephaven processes that are running may be unable to "
                            "connect again until they are restarted",

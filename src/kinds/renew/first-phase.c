@@ -26,7 +26,7 @@ int first_phase_find(const Work *w, History *ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!ret->last.unfinished || OPTIONS(w, renew_options).starts_over ||
+        if (!ret->last.unfinished || w->request->options.starts_over ||
             !streq(ret->last.cluster_id, w->roster.cluster_id))
                 return 0;
 
@@ -37,7 +37,7 @@ int first_phase_find(const Work *w, History *ret, Error **reterr) {
         if (strv_length(members) != work_members(w))
                 return 0;
 
-        if (OPTIONS(w, renew_options).resumes && !first_phase_is_kept_here(&ret->last))
+        if (w->request->options.resumes && !first_phase_is_kept_here(&ret->last))
                 return fail(
                         reterr, -ENOENT, "this host lacks the package of the first phase",
                         advise_on(SHORT(ret->last.unfinished->host ?: "a member"), "Run", "dhetcd renew --continue"),

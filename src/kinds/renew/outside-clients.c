@@ -49,11 +49,11 @@ void renewal_list_tasks(Work *w, Tasks *left) {
         _cleanup_free_ char *outside = NULL;
         bool pauses = NOTES(w, renew_notes).pauses;
         bool new_ca = NOTES(w, renew_notes).new_ca || w->taken_over_from; /* a takeover lacks the notes */
-        bool learns = new_ca && (pauses || !OPTIONS(w, renew_options).resumes || NOTES(w, renew_notes).relearns);
+        bool learns = new_ca && (pauses || !w->request->options.resumes || NOTES(w, renew_notes).relearns);
         bool certificates = members_verify_clients(w);
 
         (void) (outside_hosts(w, &outside) < 0);
-        if (outside && (learns || (certificates && !OPTIONS(w, renew_options).resumes)))
+        if (outside && (learns || (certificates && !w->request->options.resumes)))
                 tasks_add(left, "clients",
                           format("The clients on %s %s. Copy this host's " DH_PACKAGE
                                  " to the same path on each of them, and run there",

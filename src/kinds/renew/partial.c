@@ -46,7 +46,7 @@ int partial_choose_members(Work *w, View *v, Error **reterr) {
                 if (host_has_usable_data(&h->facts)) {
                         usable = h;
                         n_usable++;
-                } else if (!OPTIONS(w, renew_options).partial)
+                } else if (!w->request->options.partial)
                         return refuse_for(w, view_host(v, h->address), reterr);
         quorum = n_usable > work_members(w) / 2;
 

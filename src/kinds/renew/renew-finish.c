@@ -179,7 +179,7 @@ static int summarize(Work *w, Error **reterr) {
         seconds = (time_t) (first / USEC_PER_SEC);
         if (gmtime_r(&seconds, &tm))
                 (void) strftime(date, sizeof(date), "%F", &tm);
-        if (OPTIONS(w, renew_options).partial)
+        if (w->request->options.partial)
                 return note_summary(w, reterr, "the members that took part have new certificates, valid until %s%s",
                                     date, NOTES(w, renew_notes).no_quorum ? ". The cluster still has no quorum" : "",
                                     advise("To diagnose the cluster, run", "dhetcd doctor"));
@@ -250,7 +250,7 @@ static int retire_apply(void *world, Error **reterr) {
 static void retire_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->force || (OPTIONS(w, renew_options).pauses && !OPTIONS(w, renew_options).resumes);
+        f->skipped = w->request->force || (w->request->options.pauses && !w->request->options.resumes);
         f->why = "a running etcd trusts it until its next restart; the CA of the client certificates is kept";
 }
 

@@ -29,7 +29,7 @@ static void generate_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
         step_generate.foresee(world, f);
-        if (OPTIONS(w, renew_options).resumes)
+        if (w->request->options.resumes)
                 *f = (StepForecast){ .skipped = true, .why = OF_FIRST_PHASE };
 }
 

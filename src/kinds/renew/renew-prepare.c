@@ -94,7 +94,7 @@ static int check_losses(Work *w, char *const *losses, Error **reterr) {
         if (!text)
                 return -ENOMEM;
 
-        if (!OPTIONS(w, renew_options).drops_names && !NOTES(w, renew_notes).resumed)
+        if (!w->request->options.drops_names && !NOTES(w, renew_notes).resumed)
                 return fail(reterr, -EKEYREJECTED, "the new certificates lack names or uses of the old ones. %s", text,
                             advise_option(w->request, NULL, "drop-names", "If nothing depends on them"));
 
@@ -247,9 +247,9 @@ static int decide_pause(Work *w, Error **reterr) {
         _cleanup_free_ char *outside = NULL, *why = NULL;
         int r;
 
-        if (renewal_is_expired(w) || OPTIONS(w, renew_options).resumes)
+        if (renewal_is_expired(w) || w->request->options.resumes)
                 return 0;
-        if (OPTIONS(w, renew_options).pauses)
+        if (w->request->options.pauses)
                 return NOTE(w, renew_notes, pauses, "only the first phase was requested", reterr);
         if (!NOTES(w, renew_notes).new_ca)
                 return 0;

@@ -131,7 +131,7 @@ static int members_apply(void *world, Error **reterr) {
 static void swap_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = OPTIONS(w, renew_options).pauses && !OPTIONS(w, renew_options).resumes;
+        f->skipped = w->request->options.pauses && !w->request->options.resumes;
         if (f->skipped)
                 f->why = "only the first phase is requested";
 }

@@ -134,9 +134,7 @@ static int trust_apply(void *world, Error **reterr) {
         int r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
-                r = OPTIONS(w, renew_options).resumes && lacks_trust(w, h)
-                            ? NOTE(w, renew_notes, relearns, true, reterr)
-                            : 0;
+                r = w->request->options.resumes && lacks_trust(w, h) ? NOTE(w, renew_notes, relearns, true, reterr) : 0;
                 if (r < 0)
                         return r;
         }
@@ -171,7 +169,7 @@ static void trust_foresee(void *world, StepForecast *f) {
 
         if (renewal_is_expired(w))
                 return;
-        if (OPTIONS(w, renew_options).resumes) {
+        if (w->request->options.resumes) {
                 f->why = "a member is restarted only if its files have lost the new CA since the first phase";
                 return;
         }

@@ -12,14 +12,6 @@
 #include "engine/tasks.h"
 #include "engine/work.h"
 
-typedef struct RenewOptions {
-        bool pauses;  /* the job ends after the first phase */
-        bool resumes; /* it goes on after an earlier job's first phase */
-        bool drops_names, partial;
-        bool starts_over; /* an earlier first phase is given up */
-} RenewOptions;
-DECLARE_RECORD_PART(RenewOptions, renew_options);
-
 typedef struct RenewNotes {
         bool expired;       /* the members are restarted together */
         bool no_quorum;     /* too few members could start, so none is restarted: a rescue or a restore follows */

@@ -46,7 +46,7 @@ static const char *describe_effect(const View *v, bool may_pause, bool certain) 
 }
 
 int renewal_preview_processes(Work *w, View *v, bool has_outside_hosts, Error **reterr) {
-        const RenewOptions options = OPTIONS(w, renew_options);
+        const JobOptions options = w->request->options;
         _cleanup_free_ char *all = NULL, *text = NULL;
         _cleanup_strv_ char **lists = NULL;
         bool certain = true, may_pause;

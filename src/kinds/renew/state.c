@@ -3,13 +3,6 @@
 #include "renew.h"
 
 /* clang-format off */
-DEFINE_RECORD(RenewOptions, renew_options,
-        FIELD(pauses, .key = "first-phase"),
-        FIELD(drops_names, .key = "drop-names"),
-        FIELD(partial),
-        FIELD(starts_over, .key = "start-over"),
-        FIELD(resumes, .key = "continue"));
-
 DEFINE_RECORD(RenewNotes, renew_notes,
         FIELD(expired),
         FIELD(no_quorum, .key = "no-quorum"),

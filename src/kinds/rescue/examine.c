@@ -47,8 +47,8 @@ static int add_own_member(Work *w, Examined *x, Error **reterr) {
 /* This host is judged before etcd is asked, so that a cause is reported without its consequences. */
 static int examine_host(Work *w, Examined *x, Error **reterr) {
         x->view.job.id = w->job;
-        x->view.job.replaces = w->request->ends_job;
-        x->view.job.from_backup = OPTIONS(w, restore_options).backup;
+        x->view.job.replaces = w->request->options.ends_job;
+        x->view.job.from_backup = w->request->options.backup;
         return judge_refusals(w, &x->view, MOMENT_RESCUE, reterr);
 }
 
@@ -87,7 +87,7 @@ static int examine_cluster(Work *w, Examined *x, Error **reterr) {
 static int open_chosen_backup(Work *w, Examined *x, Error **reterr) {
         int r;
 
-        if (!OPTIONS(w, restore_options).backup)
+        if (!w->request->options.backup)
                 return 0;
 
         r = restore_open_backup(w, reterr);
@@ -176,7 +176,7 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!OPTIONS(w, rescue_options).confirmed) {
+        if (!w->request->options.confirmed) {
                 member_announce_dependents(w);
                 left_out_announce(w);
                 return fail(reterr, -ECANCELED, "this was only the plan",

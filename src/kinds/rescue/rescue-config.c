@@ -10,7 +10,7 @@
 #include "rescue.h"
 
 static bool forces(const Work *w) {
-        return !OPTIONS(w, restore_options).backup;
+        return !w->request->options.backup;
 }
 
 static int rescue_config_apply(void *world, Error **reterr) {

@@ -15,7 +15,7 @@ static int rescue_release_check(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (OPTIONS(w, restore_options).backup && rescue_has_answered(w))
+        if (w->request->options.backup && rescue_has_answered(w))
                 return skip_step(reterr, "a restored backup needs no force-new-cluster");
         return 1;
 }
@@ -27,7 +27,7 @@ static int rescue_release_apply(void *world, Error **reterr) {
 
         if (!rescue_has_answered(w)) { /* the power was cut in rescue-start: its start, to the end */
                 r = rescue_start_alone(w, step_rescue_release.name, reterr);
-                if (r < 0 || OPTIONS(w, restore_options).backup)
+                if (r < 0 || w->request->options.backup)
                         return r;
         }
         r = rescue_stop_forcing(w, step_rescue_release.name, reterr);

@@ -88,7 +88,7 @@ static void report_loss(Work *w, const Examined *x) {
                         "member had not yet recorded as committed. If several members survive, rescue the one with "
                         "the highest INDEX in: dhetcd cluster");
 
-        if (OPTIONS(w, rescue_options).compact)
+        if (w->request->options.compact)
                 line(w, "Lost: the history of all keys. Their current values stay.");
 
         FOREACH_VIEW_MEMBER (m, &x->view)

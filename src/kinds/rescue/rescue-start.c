@@ -61,7 +61,7 @@ int rescue_start_alone(Work *w, const char *step, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!OPTIONS(w, restore_options).backup) {
+        if (!w->request->options.backup) {
                 r = rescue_stop_forcing(w, step, reterr);
                 if (r < 0)
                         return r;

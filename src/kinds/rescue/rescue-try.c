@@ -24,7 +24,7 @@ static Error *advise_on_damage(const HostFacts *facts) {
 static Error *advise_on_quota(const Work *w) {
         _cleanup_free_ char *command = request_command(w->request, "compact");
 
-        if (OPTIONS(w, rescue_options).compact || !command)
+        if (w->request->options.compact || !command)
                 return error_new("", advise_text("Raise quota-backend-bytes in " DH_ETCD_CONFIG));
         return error_new("", advise("To discard the history of all keys too", "%s", command));
 }
@@ -72,7 +72,7 @@ static int rescue_try_apply(void *world, Error **reterr) {
         }
 
         trial.wanted = is_survivor;
-        trial.shrinks = OPTIONS(w, rescue_options).compact;
+        trial.shrinks = w->request->options.compact;
         trial.advice = advise_on_fault;
         return trial_pass(w, &trial, reterr);
 }

@@ -36,8 +36,8 @@ static int adopt_rescued_cluster(Work *w, Error **reterr) {
         r = rescue_wait_alone(w, timeout, reterr);
         if (r < 0)
                 return r;
-        r = etcd_make_writable(w->etcd, own->client_url, OPTIONS(w, rescue_options).compact,
-                               w->config->sync_timeout_usec, reterr);
+        r = etcd_make_writable(w->etcd, own->client_url, w->request->options.compact, w->config->sync_timeout_usec,
+                               reterr);
         if (r < 0)
                 return r;
 

@@ -13,11 +13,7 @@ extern const Verification rescue_verification;
 extern const Step step_rescue_try, step_rescue_stop, step_rescue_data, step_rescue_config, step_rescue_start,
         step_rescue_release;
 
-/* A rescue from a backup has the options, the notes and the state of a restore too. */
-typedef struct RescueOptions {
-        bool confirmed, compact;
-} RescueOptions;
-DECLARE_RECORD_PART(RescueOptions, rescue_options);
+/* A rescue from a backup has the notes and the state of a restore too. */
 
 typedef struct RescueVoter {
         const char *address, *client_url, *peer_url;

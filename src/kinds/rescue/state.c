@@ -3,10 +3,6 @@
 #include "rescue.h"
 
 /* clang-format off */
-DEFINE_RECORD(RescueOptions, rescue_options,
-        FIELD(compact),
-        FIELD(confirmed, .key = "yes-i-lose-quorum"));
-
 DEFINE_RECORD(RescueVoter, rescue_voter,
         FIELD(address),
         FIELD(client_url),

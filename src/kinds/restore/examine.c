@@ -152,7 +152,7 @@ static size_t leave_silent_out(Work *w, View *v) {
 }
 
 static int leave_named_out(Work *w, View *v, Error **reterr) {
-        _cleanup_free_ char *list = strdup(OPTIONS(w, restore_options).leave_out ?: "");
+        _cleanup_free_ char *list = strdup(w->request->options.leave_out ?: "");
         char *saved = NULL;
 
         if (!list)
@@ -288,14 +288,14 @@ static int check_locks(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const char *job = h->facts.lock.job;
 
-                if (job && !streq(job, w->request->ends_job) && !other_job_yields(w, &h->facts))
+                if (job && !streq(job, w->request->options.ends_job) && !other_job_yields(w, &h->facts))
                         return fail(
                                 reterr, -EBUSY, "%s is locked by job %s of %s", h->address, job,
                                 h->facts.lock.coordinator ?: "?",
                                 advise_on(h->facts.lock.coordinator,
                                           "If that job is stuck, copy an exported backup to its host if that has none, "
                                           "and run",
-                                          "dhetcd restore %s %s", OPTIONS(w, restore_options).backup, job),
+                                          "dhetcd restore %s %s", w->request->options.backup, job),
                                 advise("If that host is lost, first run here", "dhetcd recover --takeover %s", job));
         }
         return 0;
@@ -316,7 +316,7 @@ static int examine_hosts(Work *w, Examined *x, Error **reterr) {
         int r;
 
         silent = leave_silent_out(w, v) + possible;
-        if (silent > voters / 2 && !OPTIONS(w, restore_options).others_are_off)
+        if (silent > voters / 2 && !w->request->options.others_are_off)
                 return fail(
                         reterr, -EHOSTUNREACH,
                         "%zu of %zu members do not answer. If they are only unreachable from this host, they would "

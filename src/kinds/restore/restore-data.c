@@ -126,7 +126,7 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
         _cleanup_free_ Error *why = NULL;
         Backup *b = restore_backup(w);
         Mending mending = {
-                .enables_auth = !v->cluster.auth_off && !OPTIONS(w, restore_options).without_auth,
+                .enables_auth = !v->cluster.auth_off && !w->request->options.without_auth,
                 .path = w->transaction ? path : NULL,
         };
         int r;
@@ -138,7 +138,7 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
                 if (gets_data(w, h) && !fits_quota(b->bytes, host_facts_quota(&h->facts)))
                         mending.shrinks = true;
 
-        r = proof_run(w, b, OPTIONS(w, restore_options).backup, own, &mending, &why);
+        r = proof_run(w, b, w->request->options.backup, own, &mending, &why);
         (void) unlink(path);
         if (r == -ENOKEY)
                 return fail(reterr, r, "%s", CAUSE(why, r),

@@ -246,7 +246,7 @@ static int summarize(Work *w, Error **reterr) {
         return note_summary(w, reterr,
                             "the backup %s is restored; etcd's cluster ID is now %" PRIx64
                             ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
-                            OPTIONS(w, restore_options).backup, w->roster.etcd_cluster_id, n, n == 1 ? "" : "s",
+                            w->request->options.backup, w->roster.etcd_cluster_id, n, n == 1 ? "" : "s",
                             silent ? "; unreachable, and started on their return: " : "", list);
 }
 

@@ -13,7 +13,7 @@
 #include "restore.h"
 
 char *restore_command_without(const Work *w, const Host *h) {
-        const char *earlier = OPTIONS(w, restore_options).leave_out;
+        const char *earlier = w->request->options.leave_out;
         _cleanup_free_ char *option = format("leave-out=%s%s%s", earlier ?: "", earlier ? "," : "", h->address);
 
         return option ? request_command(w->request, option) : NULL;

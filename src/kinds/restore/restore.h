@@ -24,13 +24,6 @@ extern const Step step_restore_unpack, step_restore_stage, step_restore_try, ste
 
 /* ---- state.c ---- */
 
-typedef struct RestoreOptions {
-        const char *backup; /* a job of this host, or a file */
-        bool others_are_off, without_auth;
-        const char *leave_out; /* addresses, with commas between them */
-} RestoreOptions;
-DECLARE_RECORD_PART(RestoreOptions, restore_options);
-
 typedef struct RestoredCluster {
         const char *token;
         int64_t bump;            /* by how much the revision is raised */

@@ -5,12 +5,6 @@
 #include "restore.h"
 
 /* clang-format off */
-DEFINE_RECORD(RestoreOptions, restore_options,
-        FIELD(backup, .key = "from-snapshot"),
-        FIELD(without_auth, .key = "without-authentication"),
-        FIELD(leave_out, .key = "leave-out"),
-        FIELD(others_are_off, .key = "others-are-off"));
-
 DEFINE_RECORD(RestoredCluster, restored_cluster,
         FIELD(token),
         FIELD(bump),
@@ -31,7 +25,7 @@ int restore_open_backup(Work *w, Error **reterr) {
         if (!state)
                 return -ENOMEM;
 
-        return proof_open_backup(w, OPTIONS(w, restore_options).backup, &state->backup, reterr);
+        return proof_open_backup(w, w->request->options.backup, &state->backup, reterr);
 }
 
 void restore_state_free(void *state) {
@@ -46,5 +40,5 @@ Backup *restore_backup(const Work *w) {
 }
 
 void restore_describe_aftermath(Work *w, Aftermath *aftermath) {
-        aftermath->restored_backup = OPTIONS(w, restore_options).backup && !txn_is_back(w->transaction);
+        aftermath->restored_backup = w->request->options.backup && !txn_is_back(w->transaction);
 }

@@ -12,16 +12,6 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 
-typedef struct VerifyBackupOptions {
-        const char *backup; /* a job, or a file; NULL: the newest */
-} VerifyBackupOptions;
-DECLARE_RECORD_PART(VerifyBackupOptions, verify_backup_options);
-
-/* clang-format off */
-DEFINE_RECORD(VerifyBackupOptions, verify_backup_options,
-        FIELD(backup, .key = "from-snapshot"));
-/* clang-format on */
-
 /* A host that was installed anew is configured from the package. */
 static int check_package(Work *w, const Backup *b, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *package = NULL;
@@ -74,7 +64,7 @@ static int prove_apply(void *world, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_(backup_freep) Backup *b = NULL;
         Work *w = world;
-        const char *name = OPTIONS(w, verify_backup_options).backup;
+        const char *name = w->request->options.backup;
         _cleanup_(stored_backups_done) StoredBackups stored = {};
         int r;
 
