@@ -86,6 +86,12 @@ const char *purpose_format(char ret[static PURPOSE_SIZE], const char *fmt, ...) 
         return ret;
 }
 
+const char *shell_word(const char *s, const char *otherwise) {
+        static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/:-=,+@[]";
+
+        return s && *s && *s != '-' && s[strspn(s, plain)] == '\0' ? s : otherwise;
+}
+
 const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path) {
         static const char apostrophe[] = "'\\''";
         char *end = stpcpy(ret, "'");

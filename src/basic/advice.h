@@ -38,6 +38,9 @@ static inline Phrase *as_phrase(Error *error) {
 #define PURPOSE(...) purpose_format((char[PURPOSE_SIZE]){ 0 }, __VA_ARGS__)
 const char *purpose_format(char ret[static PURPOSE_SIZE], const char *fmt, ...) _printf_(2, 3);
 
+/* Returns text from a host or etcd if it is safe to paste into a shell, else `otherwise`. */
+const char *shell_word(const char *s, const char *otherwise);
+
 /* Quotes a path as one word of a command; "PATH" if it is too long. The result is valid until the block ends. */
 #define SHELL_QUOTED(path) shell_quote((char[SHELL_QUOTED_SIZE]){ 0 }, path)
 #define SHELL_QUOTED_SIZE 1024U

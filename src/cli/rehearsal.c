@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "follow.h"
+#include "protocol/job-command.h"
 #include "protocol/job-kind.h"
 #include "systemd/journal.h"
 
@@ -66,26 +67,14 @@ static bool is_of_other_host(const JobEntry *rehearsal) {
         return rehearsal->host && !streq(rehearsal->state, "succeeded");
 }
 
-/* The options of the schedule that its rehearsal needs too, each followed by a space. */
-static char *rehearsal_options(void) {
-        const char *dir = args.options.installer_dir;
-        const char *aside = args.options.move_data_aside ? "--move-data-aside " : "";
-        const char *no_ssh = args.options.no_ssh_check ? "--no-ssh-check " : "";
-
-        if (!dir)
-                return strdup(aside);
-        return format("%s%s--installer-dir='%s' ", aside, no_ssh, strchr(dir, '\'') ? "DIR" : dir);
-}
-
 void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
-        _cleanup_free_ char *when = time_to_string(rehearsal ? rehearsal->ended_usec : 0, TIME_DAY),
-                            *list = strv_join(nodes, " "), *options = rehearsal_options();
+        _cleanup_free_ char *when = time_to_string(rehearsal ? rehearsal->ended_usec : 0, TIME_DAY);
         const char *job = rehearsal ? rehearsal->job : NULL;
 
         if (!rehearsal || !job_id_is_valid(job))
                 say_note("This addition was not rehearsed",
-                         advise("To test it now without changing anything, run", "dhetcd rehearse %s%s", options ?: "",
-                                list ?: "NODE"));
+                         advise_job(/* host= */ NULL, "To test it now without changing anything, run",
+                                    &(JobCommand){ "rehearse", args.options, nodes }));
         else if (is_of_other_host(rehearsal))
                 say_note("Last rehearsed: %s, on %s", when ?: "?", SHORT(rehearsal->host),
                          advise_on(rehearsal->host, "For the result, run", "dhetcd show %s", job));

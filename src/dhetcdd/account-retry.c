@@ -5,19 +5,13 @@
 #include <fnmatch.h>
 #include <time.h>
 
-#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "deephaven/downgrade.h"
 #include "disk/calendar.h"
 #include "kinds/kinds.h"
+#include "protocol/job-command.h"
 
-static void write_time(FILE *f, const char *how, time_t seconds) {
-        char text[64];
-        struct tm tm;
-
-        if (localtime_r(&seconds, &tm) && strftime(text, sizeof(text), how, &tm) > 0)
-                fputs(text, f);
-}
+#define DATE_SIZE 32U
 
 /* Returns the first future moment with the same local weekday and time. */
 static time_t next_same_weekday(time_t moment) {
@@ -32,40 +26,31 @@ static time_t next_same_weekday(time_t moment) {
         return mktime(&tm);
 }
 
-/* Suggests a single date, with the weekday, the time and the window of the failed run. */
-static void write_date(FILE *f, const char *date, const JobOptions *options) {
-        uint64_t deadline = options->deadline;
+/* Suggests a single date, with the weekday and the time of the failed run. */
+static const char *suggest_date(const char *scheduled_for, char ret[static DATE_SIZE]) {
         struct tm tm = {};
+        time_t next;
 
-        if (strptime(date, CALENDAR_FIXED_DATE, &tm))
-                write_time(f, " --on='%F %H:%M'", next_same_weekday(timegm(&tm)));
-        else
-                fputs(" --on=DATE", f);
-        if (deadline > 0)
-                write_time(f, " --until=%H:%M", (time_t) (deadline / USEC_PER_SEC));
+        if (!strptime(scheduled_for, CALENDAR_FIXED_DATE, &tm))
+                return "DATE";
+
+        next = next_same_weekday(timegm(&tm));
+        return localtime_r(&next, &tm) && strftime(ret, DATE_SIZE, "%F %H:%M", &tm) > 0 ? ret : "DATE";
 }
 
-static void write_options(FILE *f, const JobKind *kind, const JobOptions *options) {
-        for (const JobOption *o = kind->options; o->name; o++) {
-                const json_t *value = json_object_get(options->json, o->name);
-                const char *text = json_string_value(value);
+static char *command_to_retry(const JobOrder *order, const char *unit) {
+        const char *date = order->options.scheduled_for;
+        _cleanup_free_ char *units = NULL;
+        char buffer[DATE_SIZE];
 
-                if (!o->help && !o->required)
-                        continue;
-                if (json_is_true(value))
-                        fprintf(f, " --%s", o->name);
-                if (text && !streq(text, o->values[0]))
-                        fprintf(f, " --%s=%s", o->name, SHELL_QUOTED(text));
-        }
-}
-
-static void write_command(FILE *f, const JobKind *kind, const JobOrder *order, const char *date) {
-        fprintf(f, "dhetcd %s", date ? "schedule" : kind->name);
-        write_options(f, kind, &order->options);
         if (date)
-                write_date(f, date, &order->options);
-        STRV_FOREACH (node, order->nodes)
-                fprintf(f, " %s", *node);
+                return job_command(
+                        &(JobCommand){ "schedule", order->options, order->nodes, .on = suggest_date(date, buffer) });
+        if (!order->options.timer && fnmatch("dhetcd-add@*", unit ?: "", 0) != 0)
+                return job_command(&(JobCommand){ order->kind, order->options, order->nodes });
+
+        units = strv_join(order->nodes, " dhetcd-add@");
+        return units ? format("systemctl start dhetcd-add@%s", units) : NULL;
 }
 
 int account_add_retry(JobView *view) {
@@ -74,8 +59,6 @@ int account_add_retry(JobView *view) {
         const char *date = order->options.scheduled_for;
         const char *unit = order->requested_by ? order->requested_by->unit : NULL;
         _cleanup_free_ char *command = NULL;
-        size_t size;
-        FILE *f;
 
         if (!kind || !job_adds_members(kind) || kind->removes || view->record.cancel || view->unfinished_installation)
                 return 0;
@@ -87,17 +70,8 @@ int account_add_retry(JobView *view) {
         if (order->options.retry || (!date && !unit && streq(view->record.state, "refused")))
                 return 0;
 
-        f = open_memstream(&command, &size);
-        if (!f)
-                return -ENOMEM;
-
-        if (order->options.timer || (unit && !date && fnmatch("dhetcd-add@*", unit, 0) == 0)) {
-                fputs("systemctl start", f);
-                STRV_FOREACH (node, order->nodes)
-                        fprintf(f, " dhetcd-add@%s", *node);
-        } else
-                write_command(f, kind, order, date);
-        if (fclose(f) != 0)
+        command = command_to_retry(order, unit);
+        if (!command)
                 return -ENOMEM;
 
         return job_view_add_command(view, "To retry", command, "fix the cause, then %s again: %s",

@@ -16,6 +16,7 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD(job, .required = true),
         FIELD(dir, .required = true),
         FIELD(nodes, .empty = EMPTY_OMIT),
+        FIELD_RECORD(options, job_options),
         FIELD(upgrade),
         FIELD(only_prepared, .empty = EMPTY_OMIT),
         FIELD(installed));

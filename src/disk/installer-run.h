@@ -3,7 +3,7 @@
 
 /* The record of a run of the vendor's installer that a job of this host has begun, and that has not reached its end. */
 
-#include "basic/record.h"
+#include "protocol/job-options.h"
 
 #define INSTALLER_RUN_PATH DHETCD_STATE_DIR "/installer-run.json"
 
@@ -12,6 +12,7 @@ typedef struct InstallerRun {
         const char *job;
         const char *dir;       /* the installer's folder */
         char *const *nodes;    /* that the job was to add; NULL: it only ran the installer */
+        JobOptions options;    /* that a command needs to finish the installation; empty up to 1.7.0 */
         const char *upgrade;   /* the other version of Deephaven that the installer brings, or NULL */
         bool only_prepared;    /* the job has edited cluster.cnf and run the jar, but not master_install.sh */
         const char *installed; /* a stamp of the installed cluster.cnf when the record was written; NULL up to 1.4.0 */

@@ -16,7 +16,10 @@ static bool is_unfinished_elsewhere(Work *w, InstallerRun *ret) {
                 return false;
 
         w->plan->describe_aftermath(w, &aftermath);
-        *ret = (InstallerRun){ .job = w->job, .dir = aftermath.installer_dir, .nodes = w->request->named };
+        *ret = (InstallerRun){ .job = w->job,
+                               .dir = aftermath.installer_dir,
+                               .nodes = w->request->named,
+                               .options = w->request->options };
         return aftermath.installer_dir && aftermath.installer_began && !aftermath.installer_ran;
 }
 

@@ -14,6 +14,7 @@ void view_set_job(View *v, const Work *w) {
         v->job.leaving = old ? old->member_id : 0;
         v->job.move_data_aside = w->request->move_data_aside;
         v->job.unit_runs_installer = w->config->install_directory && *w->config->install_directory;
+        v->job.options = &w->request->options;
         v->job.force = w->request->force;
         v->job.before_installer = w->before_installer;
         v->job.after_installer = w->after_installer;

@@ -67,6 +67,15 @@ bool job_has_changed_members(Work *w) {
         return job_aftermath(w).changed_members;
 }
 
+/* Returns the command that runs the installer to its end, with the job's options. With nodes, it also adds those. */
+static char *installer_command(const Work *w, const Site *s, char *const *nodes) {
+        JobCommand command = { nodes ? "grow" : "install", w->request->options, nodes };
+
+        command.options.installer_dir = s->dir;
+        command.options.expect = NULL;
+        return job_command(&command);
+}
+
 /* ---- cluster.cnf ---- */
 
 static const char *where(const Site *s) {
@@ -131,14 +140,11 @@ static void leave_replacement(Site *s, const CnfStatus *cnf) {
 
 /* The job has edited the file for nodes that have not become members. A rollback may have undone that edit. */
 static void leave_edit(const Work *w, Site *s, char *const *others) {
-        _cleanup_free_ char *nodes = strv_join(others ?: w->request->named, " "), *remove = NULL, *jar = NULL;
+        _cleanup_free_ char *remove = NULL, *jar = NULL;
         _cleanup_(installer_done) Installer i = {};
 
-        if (!nodes)
-                return;
-
         tasks_add(&s->left, "grow", strdup("To add the nodes, start the job again; its installer may stop Deephaven"),
-                  format("dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(s->dir), nodes));
+                  installer_command(w, s, others ?: w->request->named));
 
         jar = installer_jar_command(s->dir);
         remove = cnf_command("remove", s->dir, others);
@@ -235,7 +241,7 @@ static char *hosts_outside(Work *w, const Site *s) {
         return outside ? strv_join(outside, ", ") : NULL;
 }
 
-static void leave_installer(Site *s, const char *outside) {
+static void leave_installer(const Work *w, Site *s, const char *outside) {
         _cleanup_free_ char *why = NULL;
 
         if (outside)
@@ -244,7 +250,7 @@ static void leave_installer(Site *s, const char *outside) {
                              outside);
         if (s->dir)
                 tasks_add(&s->left, "installer", format("Run the installer%s; this may stop Deephaven", where(s)),
-                          format("dhetcd install --installer-dir=%s", SHELL_QUOTED(s->dir)));
+                          installer_command(w, s, /* nodes= */ NULL));
         else
                 tasks_add(&s->left, "installer",
                           strdup("Copy " CNF_INSTALLED
@@ -286,7 +292,7 @@ static void find_left(Work *w, Site *s, bool changed) {
                 /* After a rollback the installed file may still be right, and then nothing is to be installed. */
                 if (outside || cnf_status_differs(&s->installed) || s->job.installer_awaits_nodes ||
                     (changed && !s->installed.nodes))
-                        leave_installer(s, outside);
+                        leave_installer(w, s, outside);
         }
         if (changed && job_adds_members(w->request->kind) && !txn_is_back(w->transaction))
                 leave_differences(w, s);

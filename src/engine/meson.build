@@ -2,7 +2,6 @@
 # A job: its roster, the steps that all kinds share, and recovery. librt has the timers before glibc 2.34.
 engine_sources = files(
   'cnf-status.c',
-  'command-line.c',
   'etcd-access.c',
   'forecast.c',
   'gather.c',

@@ -64,6 +64,23 @@ Request *request_free(Request *request) {
         return NULL;
 }
 
+static JobCommand repeat_request(const Request *request, const char *extra) {
+        return (JobCommand){ request->kind->name, request->options,
+                             request->kind->nodes_max > 0 ? request->named : NULL, extra };
+}
+
+char *request_command(const Request *request, const char *extra) {
+        const JobCommand command = repeat_request(request, extra);
+
+        return job_command(&command);
+}
+
+Advice *advise_option(const Request *request, const char *host, const char *extra, const char *purpose) {
+        const JobCommand command = repeat_request(request, extra);
+
+        return advise_job(host, purpose, &command);
+}
+
 int request_drop_nodes(Request *request, char *const *dropped) {
         _cleanup_strv_ char **rest = NULL;
         char **kept;

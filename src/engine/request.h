@@ -4,6 +4,7 @@
 /* What the operator asked for, with the defaults of the configuration applied. Only work_drop_members() changes it. */
 
 #include "basic/config.h"
+#include "protocol/job-command.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
 
@@ -27,6 +28,12 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
                   Error **reterr) _must_check_;
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)
+
+/* Returns the command that requests this job again. `extra` is as in JobCommand. Caller frees; NULL on OOM. */
+char *request_command(const Request *request, const char *extra);
+
+/* As advise_on(), with request_command(). */
+Advice *advise_option(const Request *request, const char *host, const char *extra, const char *purpose);
 
 /* Takes these addresses out of `nodes`. Returns -EINVAL if none would be left. */
 int request_drop_nodes(Request *request, char *const *dropped) _must_check_;

@@ -8,6 +8,7 @@
 #include "deephaven/downgrade.h"
 #include "disk/add-timer.h"
 #include "disk/schedule-dates.h"
+#include "protocol/job-command.h"
 #include "protocol/job-kind.h"
 #include "systemd/admin-timers.h"
 
@@ -102,10 +103,8 @@ static char *describe_run(const InstallerRun *run, Pool **pool) {
         return pool_format(pool, "the " CNF_FILE " in %s was generated, but has not been installed", SHORT(run->dir));
 }
 
-static char *command_to_grow(const char *dir, char *const *nodes, Pool **pool) {
-        _cleanup_free_ char *words = strv_join(nodes, " ");
-
-        return words ? pool_format(pool, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), words) : NULL;
+static char *pool_command(Pool **pool, const char *verb, const JobOptions *options, char *const *nodes) {
+        return pool_take(pool, job_command(&(JobCommand){ verb, *options, nodes }));
 }
 
 static bool names_this_host(char *const *addresses) {
@@ -113,16 +112,6 @@ static bool names_this_host(char *const *addresses) {
                 if (address_is_local(*address) > 0)
                         return true;
         return false;
-}
-
-/* A host cannot add itself. Once it is a member, the installer's last run is what remains. */
-static int advise_addition_by_member(char *const *newcomers, const char *member, Pool **pool,
-                                     UnfinishedInstallation *ret) {
-        _cleanup_free_ char *words = strv_join(newcomers, " ");
-
-        ret->finish = words ? pool_format(pool, "dhetcd add %s", words) : NULL;
-        ret->host = pool_strdup(pool, member);
-        return ret->finish && ret->host ? 0 : -ENOMEM;
 }
 
 /* A schedule that is still armed would add the nodes again. Returns the commands that remove it, each with "&&". */
@@ -150,20 +139,22 @@ static const char *commands_to_unschedule(char *const *nodes, Pool **pool) {
 int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, Pool **pool,
                           UnfinishedInstallation *ret) {
         _cleanup_free_ char *current = installer_dir_unless_older(strdup(run->dir)) ?: find_installer_dir();
-        const char *dir = current ?: "INSTALLER-FOLDER";
-        const char *install = pool_format(pool, "dhetcd install --installer-dir=%s", SHELL_QUOTED(dir));
         _cleanup_strv_ char **newcomers = NULL;
         _cleanup_free_ char *removal = NULL;
-        const char *unschedule;
+        JobOptions options = run->options;
+        const char *unschedule, *install;
         int r;
 
-        *ret = (UnfinishedInstallation){ .text = describe_run(run, pool), .finish = install };
-        if (!ret->text || !install)
+        options.installer_dir = current ?: "INSTALLER-FOLDER";
+
+        *ret = (UnfinishedInstallation){ .text = describe_run(run, pool),
+                                         .finish = pool_command(pool, "install", &options, /* nodes= */ NULL) };
+        if (!ret->text || !ret->finish)
                 return -ENOMEM;
 
         if (!members) {
                 if (run->nodes) /* "grow" adds only those that are not members yet */
-                        ret->finish = command_to_grow(dir, run->nodes, pool);
+                        ret->finish = pool_command(pool, "grow", &options, run->nodes);
                 return ret->finish ? 0 : -ENOMEM;
         }
 
@@ -171,15 +162,21 @@ int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, 
         if (r < 0 || !newcomers)
                 return r;
 
-        if (names_this_host(newcomers))
-                return advise_addition_by_member(newcomers, members[0], pool, ret);
+        /* A host cannot add itself. Once it is a member, the installer's last run is what remains. */
+        if (names_this_host(newcomers)) {
+                ret->finish = pool_command(pool, "add", &options, newcomers);
+                ret->host = pool_strdup(pool, members[0]);
+                return ret->finish && ret->host ? 0 : -ENOMEM;
+        }
 
-        removal = cnf_command("remove", dir, newcomers);
+        options.expect = NULL; /* Without the new nodes, the run has to succeed. */
+        install = pool_command(pool, "install", &options, /* nodes= */ NULL);
+        removal = cnf_command("remove", options.installer_dir, newcomers);
         unschedule = commands_to_unschedule(run->nodes ?: newcomers, pool);
-        if (!removal || !unschedule)
+        if (!install || !removal || !unschedule)
                 return -ENOMEM;
 
-        ret->finish = command_to_grow(dir, run->nodes ?: newcomers, pool);
+        ret->finish = pool_command(pool, "grow", &options, run->nodes ?: newcomers);
         ret->give_up = pool_format(pool, "%s%s && %s", unschedule, removal, install);
         return ret->finish && ret->give_up ? 0 : -ENOMEM;
 }

@@ -8,6 +8,7 @@
 #include "etcd/etcd-client.h"
 #include "host-role.h"
 #include "protocol/cluster-status.h"
+#include "protocol/job-command.h"
 #include "protocol/job-notes.h"
 #include "remote/host-client.h"
 
@@ -195,6 +196,7 @@ typedef struct View {
                 const char *vendor_cluster_id; /* NULL: each host's own counts */
                 uint64_t leaving;              /* the member that it takes out; 0: none */
                 bool move_data_aside, force;
+                const JobOptions *options;   /* for suggested commands; may be NULL */
                 bool begins;                 /* the view is that of the job's examination */
                 bool before_installer;       /* the vendor's installer is still to run */
                 bool after_installer;        /* it has run, and has to have brought what the new nodes lacked */

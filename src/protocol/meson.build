@@ -13,6 +13,7 @@ protocol_sources = files(
   'host-answers.c',
   'host-facts.c',
   'host-requests.c',
+  'job-command.c',
   'job-kind.c',
   'job-notes.c',
   'job-options.c',

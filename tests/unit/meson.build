@@ -38,6 +38,7 @@ else
     'host-requests' : [[], protocol],
     'installer' : [[], disk],
     'installer-output' : [[], disk],
+    'job-command' : [[], [traits, protocol]],
     'job-options' : [[], [traits, protocol]],
     'job-policy' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c', '../../src/dhetcdd/job-policy.c'], [traits, txn]],
     'job-steps' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol]],

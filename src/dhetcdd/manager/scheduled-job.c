@@ -13,6 +13,7 @@
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
+#include "protocol/job-command.h"
 #include "request.h"
 #include "systemd/timer-state.h"
 #include "transitions.h"
@@ -100,18 +101,17 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
         return strdup("that time has passed, and a schedule without --until is not started late");
 }
 
-static Advice *advise_addition(const Schedule *schedule, const char *nodes) {
-        const char *dir = schedule->options.installer_dir;
-        const char *purpose = schedule->options.retry
-                                      ? "The schedule will run again at its next time. To add the nodes now"
-                                      : "Schedule it again, or add the nodes now";
+static Advice *advise_addition(const Schedule *schedule) {
+        JobCommand command = { schedule_kind(&schedule->options), schedule->options, schedule->nodes };
+        const char *dir = schedule->options.installer_dir, *purpose = "Schedule it again, or add the nodes now";
 
-        if (!dir)
-                return advise(purpose, "dhetcd add %s", nodes);
-        if (downgrade_check_version(dir, schedule->options.announced_version, NULL) < 0)
-                return advise("Deephaven was upgraded in the meantime. To add the nodes with the current installer",
-                              "dhetcd grow --installer-dir=DIR %s", nodes);
-        return advise(purpose, "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(dir), nodes);
+        if (schedule->options.retry)
+                purpose = "The schedule will run again at its next time. To add the nodes now";
+        if (dir && downgrade_check_version(dir, schedule->options.announced_version, NULL) < 0) {
+                purpose = "Deephaven was upgraded in the meantime. To add the nodes with the current installer";
+                command.options.installer_dir = "DIR";
+        }
+        return advise_job(/* host= */ NULL, purpose, &command);
 }
 
 static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, const char *cause,
@@ -126,8 +126,7 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (!nodes || !cause)
                 return -ENOMEM;
 
-        text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause,
-                         advise_addition(schedule, nodes));
+        text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(schedule));
         if (!text)
                 return -ENOMEM;
 

@@ -8,7 +8,6 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "engine/backup/proof.h"
-#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "etcd/etcd-log.h"

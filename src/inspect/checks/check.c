@@ -91,12 +91,6 @@ void finding_fix(Finding *f, const FindingFix *fix) {
                 f->fix = TAKE_PTR(copy);
 }
 
-const char *shell_word(const char *s, const char *otherwise) {
-        static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/:-=,+@[]";
-
-        return s && *s && *s != '-' && s[strspn(s, plain)] == '\0' ? s : otherwise;
-}
-
 void findings_done(Findings *findings) {
         while (findings->first) {
                 Finding *f = findings->first;

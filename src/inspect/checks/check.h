@@ -113,8 +113,5 @@ void finding_take_message(Finding *f, Error *message);
 void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject);
 bool examiner_knows(const Examiner *e, const char *kind, const char *host, const char *subject);
 
-/* Returns text from a host or etcd if it is safe to paste into a shell, else `otherwise`. */
-const char *shell_word(const char *s, const char *otherwise);
-
 /* Returns the bytes that "prune-data" would free on the file system of etcd's data. */
 uint64_t room_set_aside(const HostFacts *facts);

@@ -92,9 +92,13 @@ static Advice *advise_installer(const View *v) {
                               "--expect=etcd-setup-check",
                               dir, words, dir);
 
+        JobCommand grow = { "grow", v->job.options ? *v->job.options : (JobOptions){}, nodes };
+
+        grow.options.installer_dir = v->installer_dir ?: "INSTALLER-FOLDER";
         return advice_join(
-                advise("Install etcd by hand, or add the nodes now with the installer, which may stop Deephaven",
-                       "dhetcd grow --installer-dir=%s %s", dir, words),
+                advise_job(/* host= */ NULL,
+                           "Install etcd by hand, or add the nodes now with the installer, which may stop Deephaven",
+                           &grow),
                 v->job.unit_runs_installer
                         ? NULL
                         : advise("To make dhetcd-add@ run the installer too", "dhetcd setup --installer-dir=%s", dir));

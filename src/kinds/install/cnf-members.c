@@ -30,15 +30,14 @@ static int explain_missing(Work *w, const Installer *i, const CnfStatus *s, Erro
 
 int cnf_explain_difference(Work *w, const Installer *i, const CnfStatus *s, Error **reterr) {
         char *const *strangers = s->removed ?: s->others;
-        _cleanup_free_ char *hosts = NULL, *words = NULL, *command = NULL;
+        _cleanup_free_ char *hosts = NULL, *command = NULL;
 
         if (s->missing)
                 return explain_missing(w, i, s, reterr);
 
         hosts = strv_join_and(strangers);
-        words = strv_join(strangers, " ");
         command = cnf_command("remove", i->dir, strangers);
-        if (!hosts || !words || !command)
+        if (!hosts || !command)
                 return -ENOMEM;
 
         if (s->removed)
@@ -47,9 +46,10 @@ int cnf_explain_difference(Work *w, const Installer *i, const CnfStatus *s, Erro
 
         return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " lists etcd nodes that are not members: %s", i->dir, hosts,
                     advise("If they are not meant to be members, run", "%s", command),
-                    w->request->kind->adds ? advise_text("To add them as well, name them in the command")
-                                           : advise("To add them instead, which may stop Deephaven",
-                                                    "dhetcd grow --installer-dir=%s %s", SHELL_QUOTED(i->dir), words));
+                    w->request->kind->adds
+                            ? advise_text("To add them as well, name them in the command")
+                            : advise_job(/* host= */ NULL, "To add them instead, which may stop Deephaven",
+                                         &(JobCommand){ "grow", w->request->options, strangers }));
 }
 
 /* ---- an addition ---- */

@@ -164,15 +164,36 @@ static int run_and_judge_script(Work *w, const Program *script, MembersBefore *m
         return r;
 }
 
-static int note_run(const Work *w, const char *upgrade, bool only_prepared, Error **reterr) {
-        const InstallerRun run = {
+static InstallerRun describe_run(const Work *w) {
+        return (InstallerRun){
                 .job = w->job,
                 .dir = installer_dir(w),
                 .nodes = w->request->kind->adds ? w->request->named : NULL,
-                .upgrade = upgrade,
-                .only_prepared = only_prepared,
+                .options = w->request->options,
         };
+}
 
+static int note_preparation(const Work *w, Error **reterr) {
+        InstallerRun run = describe_run(w);
+
+        run.only_prepared = true;
+        return installer_run_note(&run, reterr);
+}
+
+/* Once the expected failure has occurred, the next run is the last one, and must not expect it again. */
+static int note_run(const Work *w, const char *upgrade, bool failed_as_expected, Error **reterr) {
+        _cleanup_(job_options_done) JobOptions options = {};
+        InstallerRun run = describe_run(w);
+        int r;
+
+        r = job_options_copy(&run.options, &options);
+        if (r < 0)
+                return r;
+        if (failed_as_expected)
+                job_options_remove(&options, "expect");
+
+        run.options = options;
+        run.upgrade = upgrade;
         return installer_run_note(&run, reterr);
 }
 
@@ -241,7 +262,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                            "The last installer run starts although the job was canceled, because Deephaven is waiting "
                            "for that run");
 
-        r = note_run(w, upgrade, /* only_prepared= */ false, reterr);
+        r = note_run(w, upgrade, /* failed_as_expected= */ false, reterr);
         if (r < 0)
                 return r;
 
@@ -257,7 +278,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         /* The record has to know a cluster.cnf that this run has installed, and a version that it has brought. */
         after = realpath(DH_LATEST, NULL);
         (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
-                         /* only_prepared= */ false, NULL) < 0);
+                         /* failed_as_expected= */ r == 0, NULL) < 0);
         if (r < 0) {
                 error_attach(reterr,
                              &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
@@ -317,7 +338,7 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
                 return r;
 
         if (missing && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
-                r = note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
+                r = note_preparation(w, reterr);
                 if (r < 0)
                         return r;
         }
@@ -347,7 +368,7 @@ static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **re
         if (r < 0 || was_unfinished)
                 return r;
 
-        return note_run(w, /* upgrade= */ NULL, /* only_prepared= */ true, reterr);
+        return note_preparation(w, reterr);
 }
 
 /* Returns whether this error comes from a cancellation that has terminated no program. */
@@ -536,8 +557,8 @@ static int left(const Work *w, int error, const Error *cause, Error **reterr) {
         return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s",
                     first_run_is_left_out(w) && NOTES(w, engine_notes).installer_began_usec == 0 ? "run" : "finish",
                     cause,
-                    advise("Run the installer, which may stop Deephaven", "dhetcd install --installer-dir=%s",
-                           SHELL_QUOTED(installer_dir(w))));
+                    advise_job(/* host= */ NULL, "Run the installer, which may stop Deephaven",
+                               &(JobCommand){ "install", w->request->options }));
 }
 
 Error *install_again_missing(Work *w) {
@@ -580,8 +601,9 @@ static int install_again_apply(void *world, Error **reterr) {
                 return left(w, -ECANCELED, CAUSE(why, -ECANCELED), reterr);
         if (r < 0)
                 return fail(reterr, r, "the nodes are members, but the last installer run failed: %s", CAUSE(why, r),
-                            advise("Fix the cause, then run the installer again, which may stop Deephaven",
-                                   "dhetcd install --installer-dir=%s", SHELL_QUOTED(installer_dir(w))));
+                            advise_job(/* host= */ NULL,
+                                       "Fix the cause, then run the installer again, which may stop Deephaven",
+                                       &(JobCommand){ "install", w->request->options }));
         return 0;
 }
 

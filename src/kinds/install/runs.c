@@ -87,11 +87,8 @@ int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) {
 
 int installer_refuse_upgrade(const Work *w, const Installer *i, const char *announced, Error **reterr) {
         const char *wanted = installer_version(i);
-        _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL,
-                            *nodes = strv_join(w->request->named, " ");
+        _cleanup_free_ char *installed = wanted ? find_installed_version(wanted) : NULL;
 
-        if (!nodes)
-                return -ENOMEM;
         if (!announced || !installed || streq(wanted, installed) || streq(wanted, announced))
                 return 0;
 
@@ -102,8 +99,8 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
         return fail(reterr, -EUCLEAN,
                     "the installer would change Deephaven from %s to %s, but no upgrade was requested", installed,
                     wanted,
-                    advise("To upgrade Deephaven while adding the nodes, run", "dhetcd grow --installer-dir=%s %s",
-                           SHELL_QUOTED(i->dir), nodes));
+                    advise_job(/* host= */ NULL, "To upgrade Deephaven while adding the nodes, run",
+                               &(JobCommand){ "grow", w->request->options, w->request->named }));
 }
 
 /* Returns why the first run is made, or NULL. Caller frees. */

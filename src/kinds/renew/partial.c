@@ -7,7 +7,6 @@
 #include "basic/error.h"
 #include "basic/string-util.h"
 #include "engine/cluster/quorum.h"
-#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "inspect/start-failure.h"

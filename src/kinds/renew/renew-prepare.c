@@ -11,7 +11,6 @@
 #include "deephaven/package.h"
 #include "deephaven/tls/member-tls.h"
 #include "deephaven/tls/package-tls.h"
-#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/generate.h"

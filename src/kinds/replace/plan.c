@@ -36,7 +36,7 @@ static int remove_dead_check(void *world, Error **reterr) {
                (!work_replaces_in_place(w) && quorum_peer_answers(w, old->peer_url));
         if (runs && !old_member_has_expired(w))
                 return fail(reterr, -EEXIST, "%s was dead, but is running again", old->address,
-                            advise("To replace it anyway", "dhetcd replace %s %s", old->address, w->request->nodes[0]));
+                            advise_option(w->request, /* host= */ NULL, /* extra= */ NULL, "To replace it anyway"));
         return 1;
 }
 

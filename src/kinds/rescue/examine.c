@@ -6,7 +6,6 @@
 #include "basic/advice.h"
 #include "disk/history/history.h"
 #include "disk/lock-file.h"
-#include "engine/command-line.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"

@@ -6,7 +6,6 @@
 #include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "engine/command-line.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/checks/check.h"
 #include "rescue.h"

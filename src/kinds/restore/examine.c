@@ -9,7 +9,6 @@
 #include "engine/backup/configuration.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
-#include "engine/command-line.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"

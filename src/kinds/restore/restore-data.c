@@ -10,7 +10,6 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "engine/command-line.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/left-out.h"

@@ -8,7 +8,6 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/tls/member-tls.h"
-#include "engine/command-line.h"
 #include "engine/notes.h"
 #include "restore.h"
 

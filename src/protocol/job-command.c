@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "job-command.h"
+
+#include "basic/advice.h"
+#include "basic/string-util.h"
+
+static void write_word(FILE *f, const char *word) {
+        fputs(shell_word(word, NULL) ?: SHELL_QUOTED(word), f);
+}
+
+static bool is_replaced(const char *name, const char *extra) {
+        return extra && strcspn(extra, "=") == strlen(name) && strncmp(extra, name, strlen(name)) == 0;
+}
+
+/* A new schedule gets a new window, so an old deadline does not matter to it. */
+static const char *find_until(const JobCommand *c) {
+        return c->on || c->options.deadline > now_real() ? c->options.until : NULL;
+}
+
+static void write_options(FILE *f, const JobCommand *c) {
+        const JobOptions *o = &c->options;
+        bool installs = streq(c->verb, "install"), replaces = streq(c->verb, "replace");
+        bool only_etcd = replaces || streq(c->verb, "add");
+        bool adds = only_etcd || streq(c->verb, "grow") || streq(c->verb, "rehearse") || streq(c->verb, "schedule");
+        bool other = !adds && !installs; /* Such a verb only repeats its own job, so it accepts that job's options. */
+        const struct {
+                const char *name;
+                bool accepted, flag;
+                const char *value;
+        } table[] = {
+                { "no-ssh-check", !only_etcd, o->no_ssh_check },
+                { "expect", installs, .value = o->expect },
+                { "restart", adds, .value = streq(o->restart, "always") ? o->restart : NULL },
+                { "move-data-aside", adds, o->move_data_aside },
+                { "require-odd", adds, o->require_odd },
+                { "no-wait", adds, o->no_wait },
+                { "on", adds, .value = c->on },
+                { "until", adds, .value = find_until(c) },
+                { "yes-i-lose-quorum", other, o->confirmed },
+                { "compact", other, o->compact },
+                { "others-are-off", other, o->others_are_off },
+                { "leave-out", other, .value = o->leave_out },
+                { "without-authentication", other, o->without_auth },
+                { "from-snapshot", streq(c->verb, "rescue"), .value = o->backup },
+                { "first-phase", other, o->pauses },
+                { "start-over", other, o->starts_over },
+                { "continue", other, o->resumes },
+                { "drop-names", other, o->drops_names },
+                { "partial", other, o->partial },
+                { "of-job", other, .value = o->of_job },
+                { "force", replaces || other, o->force },
+        };
+
+        if (o->installer_dir && !only_etcd)
+                fprintf(f, " --installer-dir=%s", SHELL_QUOTED(o->installer_dir));
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                if (!table[i].accepted || !(table[i].flag || table[i].value) || is_replaced(table[i].name, c->extra))
+                        continue;
+
+                fprintf(f, " --%s%s", table[i].name, table[i].value ? "=" : "");
+                if (table[i].value)
+                        write_word(f, table[i].value);
+        }
+}
+
+static void write_argument(FILE *f, const char *argument) {
+        if (!argument)
+                return;
+
+        fputc(' ', f);
+        write_word(f, argument);
+}
+
+char *job_command(const JobCommand *c) {
+        char *text = NULL;
+        size_t size;
+        FILE *f;
+
+        f = open_memstream(&text, &size);
+        if (!f)
+                return NULL;
+
+        fprintf(f, "dhetcd %s%s%s", c->verb, c->extra ? " --" : "", c->extra ?: "");
+        write_options(f, c);
+        write_argument(f, streq(c->verb, "replace") ? c->options.old : NULL);
+        write_argument(f, streq(c->verb, "restore") ? c->options.backup : NULL);
+        write_argument(f, streq(c->verb, "restore") || streq(c->verb, "rescue") ? c->options.ends_job : NULL);
+        STRV_FOREACH (node, c->nodes)
+                write_argument(f, *node);
+
+        if (fclose(f) != 0)
+                free(TAKE_PTR(text));
+        return text;
+}
+
+Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) {
+        _cleanup_free_ char *text = job_command(command);
+
+        return text ? advise_on(host, purpose, "%s", text) : NULL;
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Turns a request into the command that an operator can type to make it again. */
+
+#include "job-options.h"
+
+typedef struct JobCommand {
+        const char *verb;   /* may differ from the kind of the original job, as "install" does after "grow" */
+        JobOptions options; /* only the members are read, so a caller may change them */
+        char *const *nodes; /* NULL if the verb takes none */
+        const char *extra;  /* one more option, such as "force" or "leave-out=10.0.0.2"; it replaces its old value */
+        const char *on;     /* the time, for the verb "schedule" */
+} JobCommand;
+
+/* The command has every option that the verb accepts, except for an --until= whose deadline has passed. Returns NULL if
+ * memory runs out. Caller frees. */
+char *job_command(const JobCommand *command);
+
+/* As advise_on(), with job_command(). */
+Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) _must_check_;
