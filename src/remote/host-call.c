@@ -182,15 +182,15 @@ static Advice *see_daemon(const HostClient *h) {
 }
 
 /* The host's systemd still answers, and knows the status; its journal is not on the bus. */
-static int daemon_did_not_start(const HostClient *h, int error, Error **reterr) {
+static int daemon_did_not_start(const HostClient *h, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
         char status[UNIT_STATUS_SIZE];
 
         if (unit_read_state(h->connection->bus, "dhetcdd.service", &state, NULL) < 0 ||
             !*unit_failure_status(&state, status))
-                return fail(reterr, error, "%s: dhetcdd failed to start", h->address, see_daemon(h));
+                return fail(reterr, -EREMOTEIO, "%s: dhetcdd failed to start", h->address, see_daemon(h));
 
-        return fail(reterr, error, "%s: dhetcdd failed to start (%s)", h->address, status, see_daemon(h));
+        return fail(reterr, -EREMOTEIO, "%s: dhetcdd failed to start (%s)", h->address, status, see_daemon(h));
 }
 
 #define OTHER_VERSION "it has another version of dhetcd", "Install the same version on all hosts"
@@ -227,10 +227,8 @@ static int error_answer(const HostClient *h, const Call *call, const sd_bus_erro
         if (sd_bus_error_has_name(e, SD_BUS_ERROR_NO_REPLY))
                 return fail(reterr, -EREMOTEIO, "%s: dhetcdd ended without an answer", h->address, see_daemon(h));
         /* dbus-broker answers when the unit fails; dbus-daemon waits for it until it times out. */
-        if (sd_bus_error_has_name(e, SD_BUS_ERROR_NAME_HAS_NO_OWNER))
-                return daemon_did_not_start(h, -ENOPKG, reterr);
-        if (sd_bus_error_has_name(e, DBUS_ERROR_TIMED_OUT))
-                return daemon_did_not_start(h, -EREMOTEIO, reterr);
+        if (sd_bus_error_has_name(e, SD_BUS_ERROR_NAME_HAS_NO_OWNER) || sd_bus_error_has_name(e, DBUS_ERROR_TIMED_OUT))
+                return daemon_did_not_start(h, reterr);
         if (user && !streq(user, "root") && !streq(user, SSH_GROUP) && is_denial(e))
                 return fail(
                         reterr, -EACCES, "%s: %s may not call %s on that host (%s)", h->address, user, call->method,
