@@ -235,6 +235,9 @@ it has only the fields that this host knows.
 *unreadable* (string, optional)
 	Why one of the job's records cannot be read.
 
+*text_prefix* (string, optional)
+	The warning about Deephaven or etcd that was put before the result in *text*, with its separator.
+
 *cancel* (boolean)
 	Whether cancellation was requested.
 

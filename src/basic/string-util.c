@@ -90,6 +90,14 @@ void strv_sort(char **v) {
                 qsort(v, strv_length(v), sizeof(char *), by_name);
 }
 
+const char *skip_prefix(const char *text, const char *prefix, const char *separator) {
+        size_t n = strlen(prefix ?: "");
+
+        if (n == 0 || strncmp(text, prefix, n) != 0 || strncmp(text + n, separator, strlen(separator)) != 0)
+                return text;
+        return text + n + strlen(separator);
+}
+
 char *strv_join(char *const *v, const char *separator) {
         size_t size = 1;
         char *joined, *p;

@@ -54,6 +54,9 @@ char *strv_join(char *const *v, const char *separator); /* NULL on OOM */
 char *strv_join_and(char *const *list);                 /* "a, b and c" */
 #define STRV_FOREACH(s, v) for (char *const *s = (v); s && *s; s++)
 
+/* Returns what follows the prefix and the separator, or the whole text if it lacks them. `prefix` may be NULL. */
+const char *skip_prefix(const char *text, const char *prefix, const char *separator);
+
 /* asprintf() that returns the string, or NULL on OOM. */
 char *format(const char *fmt, ...) _printf_(1, 2);
 char *format_args(const char *fmt, va_list ap) _printf_(1, 0);

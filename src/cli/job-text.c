@@ -106,7 +106,8 @@ static bool is_offered_by_account(const JobView *job, const LeftTask *task) {
                 return false;
 
         FOREACH_ITEM (line, job, account)
-                if (streq(line->command, command) || (streq(task->id, "grow") && streq(line->label, "To retry")))
+                if (streq(line->command, command) ||
+                    (streq(task->id, "grow") && streq(line->label, ACCOUNT_RETRY_LABEL)))
                         return true;
         return unfinished && !streq(job->record.state, "succeeded") && strstr(unfinished->give_up ?: "", command);
 }
@@ -139,13 +140,6 @@ void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
         }
 }
 
-/* The headline begins with the same warning as the text. */
-static const char *skip_warning(const char *text, const char *warning) {
-        size_t n = strlen(warning ?: "");
-
-        return n > 0 && strncmp(text, warning, n) == 0 ? text + n + strspn(text + n, ". ") : text;
-}
-
 /* A program names its cause at the end. Further programs have mostly failed in the same way, on other hosts. */
 static void print_last_words(const Error *problem, JobField on_field, void *userdata) {
         size_t n = problem && problem->n_evidence > 0 ? strv_length(problem->evidence[0].lines) : 0;
@@ -167,7 +161,7 @@ void job_result(const JobView *job, bool brief, JobField on_field, void *userdat
                 on_field(userdata, "Cause", *cause, NULL);
         if (!job->cause && record->text && *record->text)
                 on_field(userdata, record->ended_usec > 0 ? JOB_RESULT_LABEL : "Now",
-                         skip_warning(record->text, brief ? job->warning : NULL), last_command(job));
+                         brief ? job_view_skip_warning(job, record->text) : record->text, last_command(job));
         if (brief)
                 print_last_words(record->problem, on_field, userdata);
 

@@ -74,6 +74,6 @@ int account_add_retry(JobView *view) {
         if (!command)
                 return -ENOMEM;
 
-        return job_view_add_command(view, "To retry", command, "fix the cause, then %s again: %s",
+        return job_view_add_command(view, ACCOUNT_RETRY_LABEL, command, "fix the cause, then %s again: %s",
                                     date ? "schedule it" : "start it", command);
 }

@@ -13,6 +13,7 @@
 #include "basic/time-of-day.h"
 #include "kinds/kinds.h"
 #include "protocol/next-command.h"
+#include "txn/step.h"
 
 static bool has_state(const JobView *view, JobState state) {
         return streq(view->record.state, job_state_to_string(state));
@@ -289,14 +290,6 @@ static int add_task(JobView *view, const char *label, const LeftTask *task) {
         return job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
-static const char *skip_prefix(const char *text, const char *prefix, const char *separator) {
-        size_t n = strlen(prefix ?: "");
-
-        if (n == 0 || strncmp(text, prefix, n) != 0 || strncmp(text + n, separator, strlen(separator)) != 0)
-                return text;
-        return text + n + strlen(separator);
-}
-
 static int add_causes(JobView *view) {
         _cleanup_strv_ char **causes = NULL;
 
@@ -308,7 +301,7 @@ static int add_causes(JobView *view) {
                 const char *text = reason->text;
 
                 if (!causes) /* The headline already contains the warning and the step. */
-                        text = skip_prefix(skip_prefix(text, view->warning, ". "), view->failed_step, ": ");
+                        text = skip_prefix(job_view_skip_warning(view, text), view->failed_step, STEP_NAME_SEPARATOR);
                 if (strv_append(&causes, text) < 0)
                         return -ENOMEM;
         }

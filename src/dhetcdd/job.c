@@ -30,6 +30,7 @@ Job *job_free(Job *j) {
         free(j->problem);
         free(j->user);
         free(j->text);
+        free(j->text_prefix);
         free(j->taken_over_from);
         free(j->why_revert);
         free(j->stuck_text);
@@ -183,6 +184,7 @@ JobRecord job_to_record(const Job *j) {
                 .ended_usec = j->ended_usec,
                 .state = job_state_to_string(j->state),
                 .text = j->text ?: "",
+                .text_prefix = job_state_is_open(j->state) ? NULL : j->text_prefix,
                 .cancel = j->cancel,
                 .spare_installer = j->spare_installer,
                 .taken_over_from = j->taken_over_from,
@@ -248,6 +250,7 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
             job_set_text(j, record->text ?: "") < 0 || copy_optional(order->user, &j->user) < 0 ||
             copy_optional(record->taken_over_from, &j->taken_over_from) < 0 ||
             copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
+            copy_optional(record->text_prefix, &j->text_prefix) < 0 ||
             copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)
                 return -ENOMEM;
         STRV_FOREACH (unit, order->units)

@@ -41,6 +41,7 @@ typedef struct Job {
         Error *problem; /* of its newest result, or NULL */
         JobState state;
         char *text;
+        char *text_prefix;    /* as in JobRecord */
         bool cancel;          /* asked to go back; survives a restart of the daemon */
         bool spare_installer; /* as in JobRecord */
         bool revert;          /* succeeded, and being rolled back; survives too */

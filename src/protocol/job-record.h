@@ -75,6 +75,7 @@ typedef struct JobRecord {
         uint64_t ended_usec;
         const char *state; /* the name of a JobState */
         const char *text;
+        const char *text_prefix; /* the warning that was put before the result, with its separator; NULL up to 1.7.0 */
         bool cancel;
         bool spare_installer; /* the cancel request neither terminates the installer nor skips a run that is awaited */
         const char *taken_over_from;

@@ -177,6 +177,16 @@ char *job_view_account_text(const JobView *view) {
         return text;
 }
 
+const char *job_view_skip_warning(const JobView *view, const char *text) {
+        if (!view->warning)
+                return text;
+        if (view->record.text_prefix)
+                return skip_prefix(text, view->record.text_prefix, "");
+
+        /* Releases up to 1.7.0 did not record the prefix. */
+        return skip_prefix(text, view->warning, ". ");
+}
+
 JobStep *job_view_find_step(const JobView *view, const char *name) {
         FOREACH_ITEM (step, view, steps)
                 if (streq(step->step, name))

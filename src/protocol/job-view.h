@@ -32,6 +32,8 @@ typedef struct JobSnapshots {
 } JobSnapshots;
 DECLARE_RECORD_PART(JobSnapshots, job_snapshots);
 
+#define ACCOUNT_RETRY_LABEL "To retry"
+
 typedef struct AccountLine {
         const char *label; /* NULL: the line continues the one before */
         const char *text;
@@ -103,6 +105,9 @@ int job_view_add_command(JobView *view, const char *label, const char *command, 
 
 /* Returns the causes and the account as "LABEL: TEXT", each with its newline; NULL on OOM. */
 char *job_view_account_text(const JobView *view);
+
+/* Returns the job's text, or that of its first cause, without the warning that the headline already shows. */
+const char *job_view_skip_warning(const JobView *view, const char *text);
 
 JobStep *job_view_find_step(const JobView *view, const char *name); /* NULL if it was not begun */
 

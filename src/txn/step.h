@@ -26,6 +26,9 @@ typedef struct StepForecast {
  * put the reason into *reterr. The step then counts as skipped, and TxnOps.may_begin must refuse the next one. */
 #define STEP_RESULT_SKIPPED INT_MAX
 
+/* The reason for the failure of a transaction starts with the name of the step and this separator. */
+#define STEP_NAME_SEPARATOR ": "
+
 typedef struct Step {
         const char *name;  /* [a-z0-9-]{1,32}: in the log, the journal and the snapshots' names */
         const char *title; /* what it does, as a sentence without a full stop: "Restarting members one at a time" */

@@ -313,7 +313,7 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
         if (error == -ECANCELED && t->ops->canceled && !txn_is_abandoned(t, i))
                 canceled = t->ops->canceled(t->world);
         why = canceled ?: why;
-        text = error_new("%s: %s", t->steps[i]->name, CAUSE(why, error));
+        text = error_new("%s" STEP_NAME_SEPARATOR "%s", t->steps[i]->name, CAUSE(why, error));
 
         r = record(t, TXN_RECORD_FAILED, i, error, text, reterr);
         if (r < 0)
@@ -481,8 +481,8 @@ int txn_run(Txn *t, Error **reterr) {
 /* The worker died in a step that is not tried again; it may have failed by itself before. */
 static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         const Step *s = t->steps[t->at];
-        _cleanup_free_ Error *text =
-                error_new("%s: it was interrupted, because its worker or its host went down", s->name);
+        _cleanup_free_ Error *text = error_new(
+                "%s" STEP_NAME_SEPARATOR "it was interrupted, because its worker or its host went down", s->name);
         const Error *why = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_FAILED, s->name, NULL) ? cause : text;
         int r = why ? s->abandon(t->world, reterr) : -ENOMEM;
 

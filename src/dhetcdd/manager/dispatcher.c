@@ -85,10 +85,11 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
                         return job_end_refused_rollback(s, j, state, text ?: PLAIN("the rollback was refused"));
         }
 
-        /* The text is all that a list of jobs or a chat shows. Keep the separator: stored jobs have it, and
-         * job-account.c and cli/job-text.c rely on it to remove the warning where it is shown separately. */
+        /* A list of jobs or a chat shows only the text, so the text has to start with the warning. */
         warning = job_describe_warning(&scratch);
-        warned = text && warning ? error_new("%s. %s", warning, text) : NULL;
+        free(j->text_prefix);
+        j->text_prefix = warning ? format("%s; ", warning) : NULL;
+        warned = text && j->text_prefix ? error_new("%s%s", j->text_prefix, text) : NULL;
         const Error *ending = text ?: PLAIN(job_state_to_string(state));
         job_end(s, j, state, warned ?: ending);
 }

@@ -28,6 +28,7 @@ static void log_account(const Job *j, JobState state, JobView *view) {
         view->record.state = job_state_to_string(state);
         view->record.problem = j->problem;
         view->record.text = j->problem->text;
+        view->record.text_prefix = j->text_prefix;
         if (job_view_add_account(view, /* with_restricted= */ true) < 0 || (view->n_account == 0 && !view->causes))
                 return;
 

@@ -122,7 +122,8 @@ class BeforeTheInstaller(NightCase):
         job = self.ends("grow", AT, address(2), address(3))
         self.assertEqual(job["already_members"], [address(2)])
         # The warning is there because this lab has no monit.
-        self.assertRegex(job["text"], rf"^Deephaven may not be running\. added {address(3)} to the etcd cluster")
+        self.assertEqual(job["text"], f"{job['text_prefix']}added {address(3)} to the etcd cluster")
+        self.assertIn(job["warning"], job["text_prefix"])
         self.assert_voters(3)
         self.assertIn("DH_NODE_COUNT=3", self.lab.read("dh1", INSTALLED))
 
