@@ -329,6 +329,18 @@ static void test_unknowns_raise_no_alarm(void **state) {
                                   ", which could not be checked, to use the restored data []");
 }
 
+static void test_later_job_repeats_unchecked_hosts(void **state) {
+        for (unsigned began = 900; began <= 1100; began += 200) {
+                _cleanup_(view_done) View v = {};
+                DeephavenFacts *nodes = make_view(&(Situation){ { RESTORE }, A, began, 1, .job = "00000002" }, &v);
+                _cleanup_free_ char *text = NULL;
+
+                nodes[v.n_further_nodes++] = (DeephavenFacts){ .host = OUTSIDE, .outside = true };
+                text = describe_report(&v, /* changed_members= */ false);
+                assert_int_equal(strstr(text, OUTSIDE) != NULL, began < 1000);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_restore_and_rescue),
@@ -337,6 +349,7 @@ int main(void) {
                 cmocka_unit_test(test_members),
                 cmocka_unit_test(test_summary),
                 cmocka_unit_test(test_unknowns_raise_no_alarm),
+                cmocka_unit_test(test_later_job_repeats_unchecked_hosts),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,6 +29,16 @@ static Responsibility find_responsibility(const View *v, bool changed_members) {
         return (Responsibility){ .reasons = made | completed, .only_continued = made == 0 && completed != 0 };
 }
 
+/* Returns whether a Deephaven process cannot rely on etcd, whichever job has caused that. */
+static bool a_restart_is_overdue(const View *v) {
+        for (size_t i = 0; view_node(v, i); i++)
+                FOREACH_ITEM (process, view_node(v, i), processes)
+                        if (process_name_is_deephavens(process->name) &&
+                            (process_needs_restart(v, view_node(v, i), process).certain & RESTART_URGENT))
+                                return true;
+        return false;
+}
+
 void restart_report_done(RestartReport *report) {
         tasks_done(&report->tasks);
 }
@@ -169,9 +179,11 @@ static void add_doubtful_task(const ProcessList *doubtful, Responsibility own, T
 static char *describe_unchecked(const char *hosts, Responsibility own) {
         const char *purpose = purpose_of_restart(own.reasons);
 
+        if (own.reasons == 0)
+                return format("The processes on %s could not be checked, and may need a restart too", hosts);
         if (own.only_continued)
-                return format("The processes on %s could not be checked. Restart any Deephaven process there that was "
-                              "not restarted after the first phase",
+                return format("The processes on %s could not be checked. Unless this was done after the first phase, "
+                              "update the client files there, and restart Deephaven's processes",
                               hosts);
         if (own.reasons == MEMBER_REASONS)
                 return format("The processes on %s could not be checked, and may have to be restarted %s", hosts,
@@ -226,7 +238,7 @@ int restart_report_build(const View *v, bool changed_members, RestartReport *ret
                         return r;
         }
         if (own.reasons == 0)
-                return 0;
+                return a_restart_is_overdue(v) ? add_unchecked_task(v, own, &ret->tasks) : 0;
 
         r = sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
         if (r < 0)
@@ -366,7 +378,7 @@ int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) {
         if (r < 0)
                 return r;
 
-        if (find_responsibility(&v, changed_members).reasons != 0) {
+        if (find_responsibility(&v, changed_members).reasons != 0 || a_restart_is_overdue(&v)) {
                 r = add_further_nodes(w, answers, &v);
                 if (r < 0)
                         return r;

@@ -20,8 +20,8 @@ void restart_report_done(RestartReport *report);
 /* A pure function of the view at the end of the job View.job.id. */
 int restart_report_build(const View *v, bool changed_members, RestartReport *ret) _must_check_;
 
-/* Builds the report from the last answers of the job's hosts, and notes its tasks. If the job may have made a restart
- * necessary, the other nodes of cluster.cnf are queried too. */
+/* Builds the report from the last answers of the job's hosts, and notes its tasks. If a restart may be necessary,
+ * the other nodes of cluster.cnf are queried too. */
 int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) _must_check_;
 
 /* Appends the noted tasks. */
