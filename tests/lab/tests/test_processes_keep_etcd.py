@@ -1,0 +1,238 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""After every job that changes the cluster, each Deephaven process can still use etcd, or the summary names it."""
+
+import json
+import shlex
+import unittest
+
+from kinds import CONFIG, KINDS
+from support import REFUSED, ROLLED_BACK, SUCCEEDED, address
+from dhlab import by_hand, night
+from dhlab.night import Process
+from test_renew import PACKAGE
+from test_whole_night import AT, NightCase
+
+CLIENTS = {"configuration_server", "authentication_server", "db_acl_write_server", "iris_controller",
+           "db_query_server", "db_merge_server"}
+ALARM = "Deephaven needs a restart"
+CHANGE_NOTHING = {"backup", "verify-backup", "rehearse", "prune-data"}
+
+
+class ProcessesCase(NightCase):
+    lab_options = {"site": True, "keys": 30, "switches": {"ca": "new"}}
+    clients_work = False  # Only the installer updates the client files of the merge node.
+
+    def setUp(self) -> None:
+        super().setUp()
+        by_hand.catch_mail(self.lab, "dh1", "dh2")
+        self.off: set[str] = set()
+        self.kinds: set[str] = set()
+
+    def pids_of_clients(self) -> dict[Process, int]:
+        return {Process(host, name): pid for host, running in self.lab.processes().items() if host not in self.off
+                for name, pid in running.items() if name in CLIENTS}
+
+    def cut_off(self) -> set[Process]:
+        """Waits for a fresh reading of every running client, and returns those that etcd has not served."""
+        files = {one: self.lab.host(one.host).path(f"/run/deephaven/{one.name}/etcd") for one in self.pids_of_clients()}
+        self.assertTrue(files)
+        for file in files.values():
+            file.unlink(missing_ok=True)
+        self.wait("all processes have tried etcd", lambda: all(f.exists() and f.read_text() for f in files.values()))
+        return {one for one, file in files.items() if file.read_text().strip() != "served"}
+
+    def urgent(self, job: dict) -> set[Process]:
+        return {Process(self.lab.host(row["host"]).name, row["name"])
+                for row in job["deephaven"].get("needs_restart", []) if row["name"] in CLIENTS}
+
+    def is_reported(self, job: dict, process: Process) -> bool:
+        """The merge node has no dhetcd, so it is enough to name that host."""
+        texts = [task["text"] for task in job["left"] or [] if task["id"].startswith("restart")]
+        return any(self.lab.host(process.host).address in text and (process.name in text or process.host == "dh4")
+                   for text in texts)
+
+    def change(self, *argv: str, alarm: bool = False, expect: int = SUCCEEDED, host: str = "dh1") -> dict:
+        """Runs a job, and compares its summary and its mail with what the processes experience."""
+        done = self.dhetcd(*argv, host=host, timeout=600)
+        self.assertEqual(done.returncode, expect, done.stdout + done.stderr)
+        job = json.loads(self.dhetcd("show", "--json=short", self.newest_job(host)["job"], host=host).stdout)
+        account = night.read_account(self.lab, host, job["job"])
+        self.kinds.add(job["kind"])
+
+        self.lost = self.cut_off()
+        self.assertEqual([one for one in self.lost if not self.is_reported(job, one)], [], account.text)
+
+        subject = night.subject_of(night.read_mail(self.lab, host, account))
+        self.assertEqual((job["headline"].startswith(ALARM), subject.startswith(ALARM)), (alarm, alarm), subject)
+        return job
+
+    def named_by_doctor(self, severity: str) -> set[Process]:
+        return {Process(self.lab.host(f["host"]).name, name) for f in self.findings() for name in CLIENTS
+                if (f["id"], f["severity"]) == ("restart-needed", severity) and name in f["evidence"]}
+
+    def restart_with(self, commands: dict[str, str]) -> None:
+        """Runs a command on each of these hosts, and waits until it has restarted all clients there."""
+        for host, command in commands.items():
+            old = {one: pid for one, pid in self.pids_of_clients().items() if one.host == host}
+            self.typed(command, host)
+            self.wait(f"the processes on {host} have restarted",
+                      lambda old=old: all(self.pids_of_clients().get(one, pid) != pid for one, pid in old.items()))
+            self.wait(f"monit on {host} has nothing left to do",
+                      lambda host=host: "pending" not in self.lab.dh_monit(host, "summary").stdout)
+
+    def restart_as_advised(self, job: dict) -> None:
+        self.restart_with({self.lab.host(task["host"]).name: task["command"]
+                           for task in job["left"] if task["id"] == "restart" and task.get("host")})
+
+    def update_client_files(self, job: dict, *hosts: str) -> None:
+        command = next(task["command"] for task in job["left"] if task["id"] == "clients")
+        for host in hosts:
+            self.lab.exec(host, ["tee", PACKAGE], input=self.lab.host("dh1").path(PACKAGE).read_bytes(), text=False)
+            self.typed(command, host)
+
+    def clients_on(self, *hosts: str) -> set[Process]:
+        return {one for one in self.pids_of_clients() if one.host in hosts}
+
+
+class Renewals(ProcessesCase):
+    """dh1 is the only member. dhetcd can query dh2 and dh3, but does not update their client files."""
+
+    seconds = 240
+    covers = {"renew"}
+
+    def setUp(self):
+        super().setUp()
+        self.lab.make_ready()
+        self.typed("install -m 0600 /etc/dhetcd/ssh/id_ed25519 /root/.ssh/")
+        self.said("setup", "--yes", address(2), address(3))
+
+    def prompt(self, command):
+        """Declines on a terminal, and returns what follows the plan."""
+        done = self.lab.exec("dh1", ["sh", "-c", f"echo no | script -qec {shlex.quote(command)} /dev/null"],
+                             check=False, timeout=200)
+        self.assertEqual(done.returncode, REFUSED, done.stdout)
+        return done.stdout.replace("\r", "").strip().rpartition("\n\n")[2]
+
+    def test_second_phase_without_a_restart(self):
+        reachable = self.clients_on("dh1", "dh2", "dh3")
+        self.assertIn("configuration_server", self.prompt("dhetcd renew"))
+
+        job = self.change("renew", "--yes")
+        self.assertEqual(self.lost, set())
+        self.assertEqual([job["left"][0]["id"], job["left"][1]["id"], job["left"][-1]["id"]],
+                         ["clients", "restart", "renew"])
+        self.assertEqual(self.named_by_doctor("note"), reachable)
+        self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
+        prompt = self.prompt("dhetcd renew --continue")
+        self.assertEqual([one for one in reachable if one.name not in prompt], [])
+
+        job = self.change("renew", "--yes", "--continue", alarm=True)
+        self.assertEqual(self.lost, set(self.pids_of_clients()))
+        self.assertEqual(self.urgent(job), reachable)
+        self.assertEqual(self.named_by_doctor("warning"), reachable)
+        self.change("defrag", "--yes", "--force")
+
+        self.update_client_files(job, "dh2", "dh3")
+        self.restart_as_advised(job)
+        self.assertEqual(self.named_by_doctor("warning"), set())
+        self.assertEqual(self.cut_off(), self.clients_on("dh4"))
+
+    def test_correct_renewals_raise_no_alarm(self):
+        job = self.ends("renew", "--yes", "--first-phase")
+        self.update_client_files(job, "dh2", "dh3", "dh4")
+        self.restart_as_advised(job)
+        self.restart_with({"dh4": "sudo -u irisadmin /usr/illumon/latest/bin/dh_monit restart db_merge_server"})
+        self.assertNotIn("restart-needed", self.finding_ids())
+        self.assertIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
+        self.assertNotIn("cuts_off", json.loads(self.dhetcd("plan", "renew", "--continue", "--json=short").stdout))
+
+        job = self.change("renew", "--yes", "--continue")
+        self.assertEqual((self.lost, {task["id"] for task in job["left"]}), (set(), {"restart-check"}))
+
+        self.lab.set_switch("dh1", ca="same")
+        job = self.change("renew", "--yes")
+        self.assertEqual((self.lost, job["left"]), (set(), None))
+        self.assertNotIn("restart-needed", self.finding_ids())
+
+
+class Membership(ProcessesCase):
+    seconds = 420
+    covers = {"add", "grow", "defrag", "repair", "remove", "replace", "install"}
+
+    def test_changes_of_members(self):
+        self.lab.make_ready()
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
+        self.assertFalse(self.change("add", address(2), address(3), expect=ROLLED_BACK)["left"])
+        self.lab.fix("dh3")
+
+        job = self.change("add", address(2), address(3))
+        self.change("rollback", "--yes", job["job"])
+        self.change("grow", AT, address(2), address(3))
+        self.change("defrag", "--yes", "--force")
+
+        self.typed(rf"sed -i 's/^\(initial-cluster-state:\).*/\1 existing/' {CONFIG}", "dh2")
+        self.change("doctor", "--fix")
+
+        self.change("remove", "--yes", address(3))
+        self.change("replace", "--yes", address(2), address(3))
+        self.said("cnf", "remove", AT, address(2))
+        self.change("install", AT)
+        self.assertEqual(self.lost, set())
+        self.assertEqual(self.kinds, self.covers)
+
+    def test_last_known_member_leaves(self):
+        self.lab.make_ready()
+        self.ends("add", address(2), address(3))
+        job = self.change("remove", "--yes", "--force", address(1), alarm=True, host="dh2")
+        self.assertEqual(self.lost, set(self.pids_of_clients()))
+        self.assertEqual(self.urgent(job), self.clients_on("dh1", "dh2", "dh3"))
+        self.restart_as_advised(job)
+        self.assertEqual(self.cut_off(), self.clients_on("dh4"))
+
+
+class Disasters(ProcessesCase):
+    seconds = 360
+    covers = {"restore", "rescue", "abandon"}
+
+    def test_restore_rescue_and_abandon(self):
+        self.ends("grow", AT, address(2), address(3))
+        members = self.clients_on("dh1", "dh2", "dh3")
+
+        job = self.change("restore", "--yes", self.ends("backup")["job"], alarm=True)
+        self.assertLessEqual(members, self.urgent(job))
+        self.assertEqual(self.named_by_doctor("warning"), members)
+        self.restart_as_advised(job)
+        self.assertNotIn("restart-needed", self.finding_ids())
+
+        self.lab.etcdctl("dh1", "put", "/tick", "tock")  # A rescue may lose the very last write.
+        self.off = {"dh2", "dh3"}
+        for host in self.off:
+            self.lab.cut_power(host)
+        job = self.change("rescue", "--yes-i-lose-quorum", alarm=True)
+        self.assertEqual(self.urgent(job), self.clients_on("dh1"))
+        self.assertEqual(self.named_by_doctor("warning"), self.clients_on("dh1"))
+        self.restart_as_advised(job)
+
+        # dh2 returns while dh1 is out of reach, and is rescued too. Its query server then starts on that side.
+        self.lab.cut_link("dh1")
+        self.lab.boot("dh2", wait=False)
+        self.wait("dh2 is up", self.lab.host("dh2").reachable)
+        self.lab.exec("dh2", ["dhetcd", "rescue", "--yes-i-lose-quorum"], timeout=300)
+        self.lab.fix_link("dh1")
+        self.off = {"dh3"}
+        self.lab.dh_monit("dh2", "start", "db_query_server")
+        self.wait("the query server of dh2 runs",
+                  lambda: self.clients_on("dh2") and "pending" not in self.lab.dh_monit("dh2", "summary").stdout)
+
+        job = self.change("abandon", "--yes", address(2), alarm=True)
+        self.assertLessEqual(self.clients_on("dh2"), self.urgent(job))
+        self.restart_as_advised(job)
+        self.assertLessEqual(self.cut_off(), self.clients_on("dh4"))
+        self.assertEqual(self.kinds, self.covers)
+
+
+# A new job type needs a place in one of the tests above.
+assert set(KINDS) == CHANGE_NOTHING | Renewals.covers | Membership.covers | Disasters.covers
+
+if __name__ == "__main__":
+    unittest.main()
