@@ -74,7 +74,7 @@ static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_releas
 static void apply_undone_note(JobView *view, const TxnRecord *record) {
         JobStep *step;
 
-        if (record->type != TXN_RECORD_NOTE || !streq(record->key, "undone-step"))
+        if (record->type != TXN_RECORD_NOTE || !streq(record->key, NOTE_UNDONE_STEP))
                 return;
 
         step = job_view_find_step(view, json_string_value(record->value) ?: "");
@@ -143,8 +143,4 @@ int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
 bool job_is_partial(const JobKind *kind, const TxnRecords *records) {
         return kind->rehearses &&
                (txn_find_newest(records, TXN_RECORD_SKIPPED) || json_is_true(txn_noted(records, "partial")));
-}
-
-bool job_has_started_installer(const TxnRecords *records) {
-        return records && json_integer_value(txn_noted(records, "installer-began")) > 0;
 }

@@ -15,6 +15,3 @@ bool job_is_partial(const JobKind *kind, const TxnRecords *records);
 
 /* A note that cannot be read is empty. */
 int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) _must_check_;
-
-/* Returns whether the job has started master_install.sh. `records` may be NULL. */
-bool job_has_started_installer(const TxnRecords *records);

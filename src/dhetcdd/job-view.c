@@ -106,9 +106,9 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->already_members = notes.already_members;
         ret->deephaven = notes.deephaven;
         ret->etcd_trouble = notes.etcd_trouble;
-        ret->cnf_edited = notes.edited_cnf || (records && txn_noted(records, "cnf-edited"));
-        ret->cnf_restored = records && txn_noted(records, "undone-step");
-        ret->installer_ran = job_has_started_installer(records);
+        ret->cnf_edited = notes.edited_cnf || (records && txn_noted(records, "cnf-edited")); /* up to 1.6.0 */
+        ret->cnf_restored = notes.undone_step;
+        ret->installer_ran = notes.installer_began_usec > 0;
         ret->older_installer = notes.older_installer;
         ret->installer_overdue = notes.installer_overdue;
         ret->unfinished_installation = notes.unfinished_installation;
@@ -130,7 +130,7 @@ static bool has_taken_snapshot(const JobView *view, const char *address) {
         FOREACH_ITEM (step, view, steps)
                 if (json_object_get(step->hosts, address))
                         return true;
-        return kind && job_adds_members(kind) && job_view_find_step(view, "backup") &&
+        return kind && job_view_find_step(view, kind->after_snapshots_step) &&
                !streq(address, view->record.order.options.old);
 }
 

@@ -25,8 +25,7 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(installs),
         FIELD(cuts_off, .key = "cuts-off"),
         FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
-        FIELD(first_run_left_out, .key = "first-run-left-out"),
-        FIELD(installer_began_usec, .key = "installer-began"));
+        FIELD(first_run_left_out, .key = "first-run-left-out"));
 /* clang-format on */
 
 struct Notes {

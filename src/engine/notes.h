@@ -72,9 +72,8 @@ typedef struct EngineNotes {
         bool fencing, fenced;                   /* a takeover has begun to take the hosts' locks, and has all of them */
         const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
         size_t n_deephaven_before;
-        bool first_run_left_out;       /* the installer is to run only after the addition */
-        uint64_t installer_began_usec; /* CLOCK_REALTIME: of the job's first run of it */
-        char *const *without_etcd;     /* as in PlanAnswer, like the next two */
+        bool first_run_left_out;   /* the installer is to run only after the addition */
+        char *const *without_etcd; /* as in PlanAnswer, like the next two */
         const char *installs, *cuts_off;
         const LeftTask *restart_tasks; /* processes/restarts.h */
         size_t n_restart_tasks;

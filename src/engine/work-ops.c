@@ -114,7 +114,7 @@ static char *describe_phase(Work *w, const TxnReport *report, const char *why) {
         case TXN_PHASE_UNDONE:
                 if (!report->step->abandon)
                         return strdup("the rollback is complete");
-                if (NOTES(w, engine_notes).installer_began_usec > 0)
+                if (NOTES(w, job_notes).installer_began_usec > 0)
                         return strdup("changes made by the Deephaven installer were not rolled back");
                 return format("any changes made by the step \"%s\" were not rolled back", report->step->name);
         case TXN_PHASE_UNDO_FAILED:

@@ -53,12 +53,15 @@ typedef struct JobKind {
         bool takes_backup;    /* the arguments of its verb are BACKUP [JOB] */
         bool local;           /* its verb names files of this host, so it refuses --host */
 
-        const char *const *lasting_steps; /* those that no rollback undoes, then NULL; may be NULL */
+        /* Names of steps in its plan, from which dhetcdd interprets the job log. Each may be NULL. */
+        const char *const *lasting_steps; /* those that no rollback undoes, then NULL */
+        const char *first_change_step;    /* it is skipped only if the job has nothing to do */
+        const char *after_snapshots_step; /* once it has started, every host has a snapshot */
 
         const char *doing;   /* "adding etcd node"; for job_phrase(), like the next one */
         const char *noun;    /* "addition of etcd node" */
         const char *job_did; /* how a job ended well, "added to the etcd cluster" */
-        const char *already; /* the same if it had nothing to add, and skipped the step "lock" */
+        const char *already; /* the same if it has skipped `first_change_step` */
         const char *confirm; /* on a terminal the verb shows the plan and this sentence, and asks; NULL: it does not */
 
         /* With `leaves_out`: the last text of the stuck job that `job` has ended. Caller frees. */

@@ -135,6 +135,8 @@ typedef struct ToleranceNote {
 } ToleranceNote;
 DECLARE_RECORD_PART(ToleranceNote, tolerance_note);
 
+#define NOTE_UNDONE_STEP "undone-step"
+
 typedef struct JobNotes {
         const char *summary; /* the text with which the job ends if it succeeds */
         const BackupNote *backup;
@@ -150,6 +152,8 @@ typedef struct JobNotes {
         bool older_installer;   /* the installer is older than the installed version */
         bool installer_running; /* master_install.sh is running; never set up to release 1.7.0 */
         bool installer_overdue; /* it is running, although the job's window has ended */
+        uint64_t installer_began_usec; /* CLOCK_REALTIME: when the job first started master_install.sh */
+        const char *undone_step;       /* one of JobKind.lasting_steps that the job has undone after all */
         const UnfinishedInstallation *unfinished_installation;
         char *const *members; /* their addresses after the job */
         const LeftTask *left; /* for the operator, in order */

@@ -79,6 +79,7 @@ else
     'snapshot-mounts' : [['snapshot-fixture.c'], txn],
     'ssh-command' : [[], remote],
     'sshd' : [[], disk],
+    'step-traits' : [[], kinds],
     'string-util' : [[], basic],
     'summaries' : [['../../src/cli/verbs/verb-show.c', '../../src/cli/job-text.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/word-wrap.c',

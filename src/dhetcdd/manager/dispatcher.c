@@ -29,15 +29,15 @@ static void dispatch(Dispatcher *d);
 /* Adds what the log says about the end. The result points into `scratch`. */
 static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobResult *result) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        const JobStep *lock;
+        const JobStep *first_change;
         JobNotes notes;
 
         if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(scratch, j->kind, records) < 0 ||
             job_read_notes(records, &scratch->pool, &notes) < 0)
                 return;
 
-        lock = job_view_find_step(scratch, "lock");
-        result->skipped_lock = lock && streq(lock->state, "skipped");
+        first_change = job_view_find_step(scratch, j->kind->first_change_step);
+        result->skipped_lock = first_change && streq(first_change->state, "skipped");
         result->summary = pool_take(&scratch->pool, txn_noted_error(records, notes.summary));
         result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
@@ -249,7 +249,7 @@ static StopFacts read_stop_facts(const JobStore *s, const Job *j) {
 
         return (StopFacts){
                 .log_readable = true,
-                .installer_started = job_has_started_installer(records),
+                .installer_started = notes.installer_began_usec > 0,
                 .installer_running = notes.installer_running,
                 .promoted = txn_was_committed(records),
         };

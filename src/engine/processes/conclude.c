@@ -256,7 +256,7 @@ static void list_started(Conclusion *c, DeephavenNote *note) {
 
 /* Nobody sees when the installer stops Deephaven, so the downtime counts from its start. */
 static void add_outcome(const Conclusion *c, DeephavenNote *note) {
-        uint64_t began = NOTES(c->work, engine_notes).installer_began_usec;
+        uint64_t began = NOTES(c->work, job_notes).installer_began_usec;
         bool is_over = true;
 
         FOREACH_ITEM (process, note, down) {

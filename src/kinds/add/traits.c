@@ -11,6 +11,7 @@ const JobKind kind_add = {
         .queues = true,
         .previews = true,
         .options = JOB_OPTIONS(ADDITION_OPTIONS, UNATTENDED_OPTIONS),
+        ADDITION_STEP_TRAITS,
         .doing = "adding etcd node",
         .noun = "addition of etcd node",
         .job_did = "added to the etcd cluster",

@@ -17,6 +17,8 @@
         { "until", 's' },                                                                                              \
         { "window", 't' }
 
+#define ADDITION_STEP_TRAITS .first_change_step = "lock", .after_snapshots_step = "backup"
+
 /* The options of the kinds that units and schedules ask for. */
 #define UNATTENDED_OPTIONS { "gather", 'b' }, { "instance", 's' }, { "timer", 'b' }, { "retry", 'b' }
 /* clang-format on */

@@ -16,6 +16,7 @@ const JobKind kind_grow = {
                                { "announced-version", 's' }),
         .lasting_steps = (const char *const[]){ "examine", "first-backup", "prepare-installer", "install",
                                                 "install-again", NULL },
+        ADDITION_STEP_TRAITS,
         .doing = "installing and adding etcd node",
         .noun = "installation and addition of etcd node",
         .job_did = "installed, and added to the etcd cluster",

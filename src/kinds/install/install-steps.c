@@ -211,8 +211,9 @@ static bool last_run_is_awaited(const Work *w) {
         const EngineNotes notes = NOTES(w, engine_notes);
         _cleanup_(installer_run_done) InstallerRun earlier = {};
 
-        return deephaven_awaits_last_run(notes.installer_began_usec > 0, installation_is_unfinished(&earlier),
-                                         notes.deephaven_before, notes.n_deephaven_before);
+        return deephaven_awaits_last_run(NOTES(w, job_notes).installer_began_usec > 0,
+                                         installation_is_unfinished(&earlier), notes.deephaven_before,
+                                         notes.n_deephaven_before);
 }
 
 /* Returns why master_install.sh must not start now, or NULL. A worker that recovers the job never starts it, since that
@@ -266,8 +267,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         if (r < 0)
                 return r;
 
-        r = NOTE(w, engine_notes, installer_began_usec, NOTES(w, engine_notes).installer_began_usec ?: now_real(),
-                 reterr);
+        r = NOTE(w, job_notes, installer_began_usec, NOTES(w, job_notes).installer_began_usec ?: now_real(), reterr);
         if (r < 0)
                 return r;
 
@@ -555,8 +555,7 @@ const Step step_install = {
 
 static int left(const Work *w, int error, const Error *cause, Error **reterr) {
         return fail(reterr, error, "the nodes are members, but the installer did not %s, because %s",
-                    first_run_is_left_out(w) && NOTES(w, engine_notes).installer_began_usec == 0 ? "run" : "finish",
-                    cause,
+                    first_run_is_left_out(w) && NOTES(w, job_notes).installer_began_usec == 0 ? "run" : "finish", cause,
                     advise_job(/* host= */ NULL, "Run the installer, which may stop Deephaven",
                                &(JobCommand){ "install", w->request->options }));
 }
@@ -624,7 +623,7 @@ void install_describe_aftermath(Work *w, Aftermath *aftermath) {
         aftermath->installer_awaits_nodes = install_expects_setup_check(w) && !complete && !back;
 
         /* The log of an earlier release, or of a takeover, has no time of the first run. */
-        aftermath->installer_began = NOTES(w, engine_notes).installer_began_usec > 0 ||
+        aftermath->installer_began = NOTES(w, job_notes).installer_began_usec > 0 ||
                                      (!first_run_is_left_out(w) && work_was_begun(w, &step_install, 0));
         aftermath->edited_cnf = w->request->kind->adds &&
                                 (NOTES(w, job_notes).edited_cnf || work_was_begun(w, &step_prepare_installer, 0) ||

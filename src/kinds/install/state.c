@@ -7,6 +7,5 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
         FIELD(cnf_original, .key = "cnf-original"),
         FIELD(cnf_edited, .key = "cnf-edited"),
-        FIELD(undone_step, .key = "undone-step"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

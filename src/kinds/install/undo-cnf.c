@@ -72,13 +72,13 @@ static void undo_and_report(Work *w, const InstallNotes *notes) {
         }
 
         work_progress(w, "restored %s/" CNF_FILE " to its content before the job", installer_dir(w));
-        (void) (NOTE(w, install_notes, undone_step, step_prepare_installer.name, NULL) < 0);
+        (void) (NOTE(w, job_notes, undone_step, step_prepare_installer.name, NULL) < 0);
 }
 
 void install_undo_cnf(Work *w) {
         const InstallNotes notes = NOTES(w, install_notes);
 
-        if (!notes.cnf_edited || NOTES(w, engine_notes).installer_began_usec > 0 || txn_is_reverted(w->transaction))
+        if (!notes.cnf_edited || NOTES(w, job_notes).installer_began_usec > 0 || txn_is_reverted(w->transaction))
                 return;
 
         if (w->stop_fd < 0) { /* A recovery only ends the programs that the first worker has left. */

@@ -12,6 +12,7 @@ const JobKind kind_rehearse = {
         .rehearses = true,
         .queues = true,
         .options = JOB_OPTIONS(ADDITION_OPTIONS, INSTALLER_OPTIONS(/* is_required= */ false)),
+        .first_change_step = "lock",
         .doing = "rehearsing the addition of etcd node",
         .noun = "rehearsal of the addition of etcd node",
         .job_did = "rehearsed",

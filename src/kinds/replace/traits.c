@@ -11,6 +11,7 @@ const JobKind kind_replace = {
         .removes = true,
         .previews = true,
         .options = JOB_OPTIONS(ADDITION_OPTIONS, { "old", 's', .required = true }, { "force", 'b' }),
+        ADDITION_STEP_TRAITS,
         .doing = "replacing a member by etcd node",
         .noun = "replacement of a member by etcd node",
         .job_did = "added to the etcd cluster in place of another member",
