@@ -15,6 +15,7 @@
 #include "journal-follow.h"
 #include "kinds/kinds.h"
 #include "live.h"
+#include "protocol/status-text.h"
 #include "systemd/host-state.h"
 #include "systemd/signal-sender.h"
 #include "table.h"
@@ -516,7 +517,7 @@ static int print_end(Follow *f) {
         if (client_open(&bus) == EXIT_DONE)
                 (void) client_get_job(bus, f->job, &job, &v);
 
-        end = format("Job %s: %s: %s", f->job, f->end, job.cause ?: f->text ?: "");
+        end = format(JOB_END_PREFIX("%s", "%s") "%s", f->job, f->end, job.cause ?: f->text ?: "");
         if (!end)
                 return client_fail(-ENOMEM);
 

@@ -7,6 +7,7 @@
 
 #include "basic/event.h"
 #include "basic/string-util.h"
+#include "protocol/status-text.h"
 #include "table.h"
 
 #define STEPS_MAX 80U /* more than a job of 16 nodes has */
@@ -115,9 +116,10 @@ static void set_mark(Live *l, Row *row, const JournalLine *line) {
 
 /* "[5/14] unpack: unpacking …" without what the row says anyway. */
 static const char *sentence(const char *message) {
-        const char *colon = *message == '[' ? strstr(message, ": ") : NULL;
+        int length = 0;
 
-        return colon ? colon + 2 : message;
+        (void) sscanf(message, STEP_PREFIX("%*u", "%*u", "%*[a-z0-9-]") "%n", &length);
+        return message + length;
 }
 
 void live_status(Live *l, const char *text) {

@@ -8,6 +8,7 @@
 
 #include "basic/problem.h"
 #include "basic/time-of-day.h"
+#include "protocol/status-text.h"
 #include "work.h"
 
 #define LOG_AGAIN_USEC (60 * USEC_PER_SEC)
@@ -120,8 +121,8 @@ void work_status(const Work *w, const char *text) {
         else if (w->reporter.step_count == 0)
                 (void) sd_notifyf(0, "STATUS=%s", text);
         else
-                (void) sd_notifyf(0, "STATUS=[%u/%u] %s: %s", w->reporter.step_index, w->reporter.step_count,
-                                  w->step ? w->step->name : "start", text);
+                (void) sd_notifyf(0, "STATUS=" STEP_PREFIX("%u", "%u", "%s") "%s", w->reporter.step_index,
+                                  w->reporter.step_count, w->step ? w->step->name : "start", text);
 }
 
 void work_log_step(Work *w, EventKind kind, int priority, const EventContext *context, bool repeats, const char *text) {
@@ -133,8 +134,8 @@ void work_log_step(Work *w, EventKind kind, int priority, const EventContext *co
         if (w->reporter.step_count == 0) /* the rollback of a finished job has no numbered steps */
                 log_event(kind, priority, context, "%s", text);
         else
-                log_event(kind, priority, context, "[%u/%u] %s: %s", w->reporter.step_index, w->reporter.step_count,
-                          step, text);
+                log_event(kind, priority, context, STEP_PREFIX("%u", "%u", "%s") "%s", w->reporter.step_index,
+                          w->reporter.step_count, step, text);
 }
 
 static void log_progress(Work *w, const Host *h, const Progress *progress, const char *fmt, va_list ap) _printf_(4, 0);

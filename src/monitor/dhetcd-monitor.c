@@ -12,6 +12,7 @@
 #include "finding-news.h"
 #include "overdue.h"
 #include "protocol/field.h"
+#include "protocol/status-text.h"
 #include "remote/manager-call.h"
 #include "systemd/textfile.h"
 #include "systemd/unit-io.h"
@@ -100,7 +101,7 @@ static int monitor_doctor(sd_bus *bus, const Config *config, Error **reterr) {
 static bool is_end_of_job(const char *status) {
         int length = 0;
 
-        (void) sscanf(status, "Job %*8[0-9a-f]: %*[a-z-]:%n", &length);
+        (void) sscanf(status, JOB_END_PREFIX("%*8[0-9a-f]", "%*[a-z-]") "%n", &length);
         return length > 0;
 }
 

@@ -14,6 +14,7 @@
 #include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
 #include "protocol/job-command.h"
+#include "protocol/status-text.h"
 #include "request.h"
 #include "systemd/timer-state.h"
 #include "transitions.h"
@@ -211,7 +212,7 @@ static int refuse_as_busy(JobStore *s, const ScheduleEntry *entry, const DueDate
                 return r;
 
         note_job(entry, due, j, /* missed= */ true);
-        return fail(reterr, -EBUSY, "Job %s: refused: %s", j->id, CAUSE(j->problem, -EBUSY));
+        return fail(reterr, -EBUSY, JOB_END_PREFIX("%s", "refused") "%s", j->id, CAUSE(j->problem, -EBUSY));
 }
 
 static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due, const char *unit, Job **ret,

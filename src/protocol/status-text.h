@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Prefixes that one program writes into a unit status or a journal message, and another one recognizes. Each macro
+ * takes conversions, so that it makes the format of both printf() and sscanf(). Scripts match these prefixes too. */
+
+/* The status of a unit whose job has ended. */
+#define JOB_END_PREFIX(id, state) "Job " id ": " state ": "
+
+/* A message about one step of a job. */
+#define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
