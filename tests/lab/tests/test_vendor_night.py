@@ -239,7 +239,7 @@ class EtcdUnderMonit(SiteCase):
 
     def test_advice_after_a_restore_spares_etcd(self):
         job = self.ends("restore", "--yes", self.ends("backup")["job"])
-        commands = " ".join(task["command"] for task in job["left"] if task["id"] == "restart")
+        commands = " ".join(task["command"] or "" for task in job["left"] if task["id"] == "restart")
         self.assertIn("for name in configuration_server authentication_server", commands)
         self.assertNotRegex(commands, "restart all|etcd")
 
