@@ -345,7 +345,7 @@ static int look_and_start(Conclusion *c, TxnState state) {
 static void find_restarts(Conclusion *c) {
         int r;
 
-        r = restarts_conclude(c->work, &c->answers, &c->restarts);
+        r = restarts_conclude(c->work, &c->answers, job_has_changed_members(c->work), &c->restarts);
         if (r < 0)
                 work_event(c->work, EVENT_REPORT_INCOMPLETE, LOG_WARNING, NULL,
                            "It could not be determined which processes need a restart: %s", strerror(-r));

@@ -3,7 +3,6 @@
 #include "restarts.h"
 
 #include "basic/names.h"
-#include "engine/left-to-do.h"
 #include "engine/notes.h"
 #include "inspect/gather.h"
 #include "inspect/running-clients.h"
@@ -366,9 +365,8 @@ static int add_further_nodes(const Work *w, const Comparison *answers, View *v) 
         return inspect_further_nodes(&own, &ssh, v);
 }
 
-int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) {
+int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, RestartReport *ret) {
         _cleanup_(view_done) View v = {};
-        bool changed_members = job_has_changed_members(w);
         int r;
 
         if (txn_is_back(w->transaction) && !changed_members)

@@ -22,7 +22,7 @@ int restart_report_build(const View *v, bool changed_members, RestartReport *ret
 
 /* Builds the report from the last answers of the job's hosts, and notes its tasks. If a restart may be necessary,
  * the other nodes of cluster.cnf are queried too. */
-int restarts_conclude(Work *w, const Comparison *answers, RestartReport *ret) _must_check_;
+int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, RestartReport *ret) _must_check_;
 
 /* Appends the noted tasks. */
 void restarts_add_tasks(const Work *w, Tasks *left);

@@ -242,7 +242,7 @@ static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
                            "If the generator creates a new CA, Deephaven processes that are running may be unable to "
                            "connect again until they are restarted",
                            advise("To restart them before the members change", "dhetcd renew --first-phase"));
-        return renewal_preview_processes(w, v, outside, reterr);
+        return renewal_preview_processes(w, v, outside && !expired, reterr);
 }
 
 static int check_hosts(Work *w, Examined *x, Error **reterr) {

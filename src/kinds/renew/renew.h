@@ -60,7 +60,7 @@ void renewal_list_tasks(Work *w, Tasks *left); /* Plan.list_tasks */
 /* ---- running-processes.c ---- */
 
 /* In a plan, reports the processes that the renewal would cut off. A job reports them at its end instead. */
-int renewal_preview_processes(Work *w, View *v, bool has_outside_hosts, Error **reterr) _must_check_;
+int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **reterr) _must_check_;
 
 /* ---- first-phase.c: the package between the two jobs of a renewal; only root can read it ---- */
 

@@ -45,7 +45,7 @@ static const char *describe_effect(const View *v, bool may_pause, bool certain) 
         return "These processes may lack the new CA, and would then be cut off from etcd until they are restarted";
 }
 
-int renewal_preview_processes(Work *w, View *v, bool has_outside_hosts, Error **reterr) {
+int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **reterr) {
         const JobOptions options = w->request->options;
         _cleanup_free_ char *all = NULL, *text = NULL;
         _cleanup_strv_ char **lists = NULL;
@@ -56,7 +56,7 @@ int renewal_preview_processes(Work *w, View *v, bool has_outside_hosts, Error **
                 return 0;
 
         v->job.generates_certificates = !NOTES(w, renew_notes).resumed;
-        may_pause = v->job.generates_certificates && has_outside_hosts && !renewal_is_expired(w);
+        may_pause = v->job.generates_certificates && new_ca_pauses;
 
         r = view_gather_deephaven(w, v);
         if (r < 0)
