@@ -325,12 +325,16 @@ Each task has one of these IDs:
 	The installer has not yet run with the current members.
 
 *clients*
-	Hosts that were not part of the job keep their old endpoints until the installer runs.
+	Hosts that were not part of the job keep their old endpoints until the installer runs. After a
+	renewal, they lack the new CA.
 
 *restart*
-	The listed processes started before a client directory on their host was changed, and need a restart.
-	If monit cannot provide this information, any process may need one. After a restore, all processes do,
-	and the task includes the command.
+	Processes need a restart, or may need one. If the restart is urgent, each host has a task with its
+	command. See RUNNING PROCESSES in *dhetcd*(1).
+
+*restart-check*
+	After the second phase of a renewal, dhetcd could not confirm that these processes or hosts were
+	restarted.
 
 # CLUSTER.CNF
 
