@@ -33,24 +33,19 @@ typedef struct Args {
         const char *host; /* whose dhetcdd, over ssh; NULL: this host's */
         bool quiet;
         bool ask_password;
-        bool wait;     /* for jobs that are there */
         bool block;    /* until the job has ended */
         bool unit;     /* run by a unit: STATUS= instead of lines */
         bool canceled; /* a signal has canceled the job that was followed */
         bool all, takeover;
         const char *without;       /* recover: the address of a host that is left out, or NULL */
-        bool force;                /* rollback, though files were changed since */
         const char *from_snapshot; /* rescue: NULL: this member's own data */
         const char *on, *until;    /* schedule */
         bool check;                /* before scheduling */
         bool rehearse;             /* the same */
-        bool retry;                /* at each date, until it is done */
         bool scheduled;            /* run by dhetcd-scheduled@.service */
         const char *fingerprint;   /* trust */
         Error *bad_name;           /* why the name of a node was refused; NULL: none was */
-        const char *old;           /* replace: the member that leaves */
-        char **request;            /* the options of a request, as they were given: "--until=05:00" */
-        JobOptions options;        /* and as StartJob takes them */
+        JobOptions options;        /* of the request, as StartJob takes them */
         bool yes, list, remove;
         const char *installer_dir;   /* cnf, install, grow */
         const char *file, *host_key; /* cnf */

@@ -68,7 +68,7 @@ typedef struct Option {
         const char *help;    /* NULL: neither shown by --help nor completed */
         bool *set, *clear;   /* one of these */
         const char **text;   /* or this */
-        const char *request; /* goes by this name into the request for a job */
+        const char *request; /* its name in the request for a job; a flag with another name negates that one */
         const char *values;  /* the only ones, separated by spaces */
         Offer *offer;        /* else what the value can be; NULL: cannot be known */
         int (*parse)(const char *s);

@@ -27,7 +27,6 @@
 Args args = {
         .legend = true,
         .ask_password = true,
-        .wait = true,
         .block = true,
         .check = true,
 };

@@ -28,21 +28,20 @@ static int parse_role(const char *s) {
 
 /* An option that only passes a value on to a job is in the traits of its kind instead. */
 static const Option own_options[] = {
-        { "no-wait", "", NULL, "Refuse if another job is running or queued (exit code 75)", .clear = &args.wait,
-          .request = "wait", .kinds = KINDS_WITH_OPTION },
+        { "no-wait", "", NULL, "Refuse if another job is running or queued (exit code 75)", .request = "wait",
+          .kinds = KINDS_WITH_OPTION },
         { "until", "", "HH:MM", "Roll back unless all nodes are promoted by this time", .text = &args.until,
           .kinds = KINDS_WITH_OPTION },
         { "no-block", "rollback recover doctor", NULL, "Print the job ID and do not wait for the job to finish",
           .clear = &args.block, .kinds = KINDS_ALL },
         { "on", "schedule", "DATE", "When to run, in the format of systemd.time(7): \"Sat 02:00\"", .text = &args.on },
-        { "retry", "schedule", NULL, "Retry at each matching time until the addition succeeds", .set = &args.retry,
-          .request = "retry" },
+        { "retry", "schedule", NULL, "Retry at each matching time until the addition succeeds", .request = "retry" },
         { "rehearse", "schedule", NULL, "Rehearse the addition first; schedule it only if that succeeds",
           .set = &args.rehearse },
         { "no-check", "schedule", NULL, "Skip the checks now; they still run at the scheduled time",
           .clear = &args.check },
-        { "force", "rollback", NULL, "Override the checks whose message suggests this option", .set = &args.force,
-          .request = "force", .kinds = KINDS_WITH_OPTION },
+        { "force", "rollback", NULL, "Override the checks whose message suggests this option", .request = "force",
+          .kinds = KINDS_WITH_OPTION },
         { "all", "recover setup", NULL, "Recover all unfinished jobs; with setup --remove: revoke all keys",
           .set = &args.all },
         { "takeover", "recover", NULL, "Take over the job of a host that is permanently lost", .set = &args.takeover },
@@ -238,12 +237,6 @@ static int key_of(size_t i) {
 }
 
 static int use(const Option *o) {
-        if (o->verbs && has_word(o->verbs, "plan") && o->text != &args.installer_dir) {
-                _cleanup_free_ char *text = format("--%s%s%s", o->name, optarg ? "=" : "", optarg ?: "");
-
-                if (!text || strv_append(&args.request, text) < 0)
-                        return -ENOMEM;
-        }
         if (o->values && !has_word(o->values, optarg)) {
                 fprintf(stderr, "dhetcd: --%s= must be one of: %s; not \"%s\"\n", o->name, o->values, optarg);
                 return -EINVAL;
@@ -259,7 +252,7 @@ static int use(const Option *o) {
         if (o->text)
                 *o->text = optarg;
         if (o->request)
-                request_set(o->request, optarg ? json_string(optarg) : json_boolean(!o->clear));
+                request_set(o->request, optarg ? json_string(optarg) : json_boolean(streq(o->name, o->request)));
         return o->parse ? o->parse(optarg) : 0;
 }
 

@@ -3,6 +3,7 @@
 #include "job-policy.h"
 
 #include "basic/advice.h"
+#include "protocol/job-command.h"
 
 static Error *stuck_text(const Job *j, const Error *why) {
         return error_new("%s", why,
@@ -30,16 +31,19 @@ int job_check_idle(const JobQueue *q, Error **reterr) {
 static int check_job_to_end(const JobQueue *q, const JobKind *kind, const JobOptions *options, const HostLock *lock,
                             Error **reterr) {
         const char *named = options->ends_job;
-        const char *backup = kind->takes_backup ? options->backup : NULL;
+        JobCommand ending = { kind->name, *options };
         const Job *j;
+
+        ending.options.ends_job = lock->job;
+        ending.options.confirmed = false; /* The operator has not seen the plan for that command. */
 
         if (lock->job && !job_queue_find(q, lock->job))
                 return fail(reterr, -EINVAL, "This host is locked by job %s of %s", lock->job, lock->coordinator,
                             advise("Take it over first", "dhetcd recover --takeover %s", lock->job));
         if (lock->job && !streq(lock->job, named))
-                return fail(reterr, -EINVAL, "This host is locked by job %s of %s", lock->job, lock->coordinator,
-                            advise(PURPOSE("To end that job with the %s, run", kind->name), "dhetcd %s %s%s%s",
-                                   kind->name, SHORT(backup ?: ""), backup ? " " : "", lock->job));
+                return fail(
+                        reterr, -EINVAL, "This host is locked by job %s of %s", lock->job, lock->coordinator,
+                        advise_job(/* host= */ NULL, PURPOSE("To end that job with the %s, run", kind->name), &ending));
         if (!named)
                 return 0;
 

@@ -113,16 +113,11 @@ int request_backup(const char *name) {
         return args.options.backup ? EXIT_DONE : client_fail(-EILSEQ);
 }
 
-/* The words are kept for the command that a plan ends with. */
 int request_backup_and_job(const char *verb, char **words) {
         if (!words[0] || strv_length(words) > 2) {
                 fprintf(stderr, "dhetcd: Usage: dhetcd [plan] %s BACKUP [JOB]\n", verb);
                 return EXIT_USAGE;
         }
-
-        STRV_FOREACH (word, words)
-                if (strv_append(&args.request, *word) < 0)
-                        return client_fail(-ENOMEM);
 
         if (words[1])
                 request_set("job", json_string(words[1]));

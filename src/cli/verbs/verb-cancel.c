@@ -147,7 +147,7 @@ int verb_rollback(int argc, char **argv) {
                 k = confirm(what ?: argv[1]);
         }
         if (k == EXIT_DONE)
-                k = call_with_job("RollbackJob", argv[1], "b", (int) args.force);
+                k = call_with_job("RollbackJob", argv[1], "b", (int) args.options.force);
         if (k != EXIT_DONE)
                 return k;
         if (!args.block)

@@ -10,6 +10,7 @@
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
+#include "protocol/job-command.h"
 #include "protocol/job-kind.h"
 #include "request-paths.h"
 #include "verb-cluster.h"
@@ -129,25 +130,22 @@ static void print_hazards(const PlanAnswer *v) {
                         field_print(&layout, "Note", *text, NULL);
 }
 
-/* As it was requested, with its options. */
 static void print_command(const char *kind, const PlanAnswer *v) {
-        _cleanup_free_ char *nodes = strv_join(v->nodes, " "), *given = strv_join(args.request, " ");
+        JobCommand command = { kind, args.options, job_kind_from_string(kind)->nodes_max > 0 ? v->nodes : NULL };
+        _cleanup_free_ char *text = NULL;
 
-        printf("Nothing was changed. To start the job, run: dhetcd %s", kind);
-        if (args.installer_dir)
-                printf(" --installer-dir=%s", SHELL_QUOTED(args.installer_dir));
-        if (args.request)
-                printf(" %s", given ?: "");
-        if (args.old)
-                printf(" %s", args.old);
-        if (job_kind_from_string(kind)->nodes_max > 0)
-                printf(" %s", nodes ?: "NODE");
-        putchar('\n');
+        /* These options were typed just now, so neither is a default or has expired. */
+        command.extra = streq(args.options.restart, "needed") ? "restart=needed" : NULL;
+        command.options.until = args.until;
+        command.options.deadline = UINT64_MAX;
+
+        text = job_command(&command);
+        printf("Nothing was changed. To start the job, run: %s\n", text ?: kind);
 }
 
 /* While another job runs; all others are refused then. */
 static bool would_wait(const char *kind) {
-        return args.wait && job_kind_from_string(kind)->queues;
+        return !args.options.no_wait && job_kind_from_string(kind)->queues;
 }
 
 static int print_plan(const char *kind, const PlanAnswer *v, const char *running, PlanUse use) {
@@ -287,8 +285,7 @@ int verb_plan(int argc, char **argv) {
                 if (strv_length(words) != 2)
                         return plan_usage();
 
-                args.old = *words++;
-                request_set("old", json_string(args.old));
+                request_set("old", json_string(*words++));
         }
         if ((kind->nodes_max > 0) != (words[0] != NULL))
                 return plan_usage();

@@ -141,7 +141,7 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
                 say_note("Scheduled the addition of %s (%s).\n%s", all ?: "?",
-                         args.retry ? "repeated until it succeeds" : "runs once",
+                         args.options.retry ? "repeated until it succeeds" : "runs once",
                          window > 0
                                  ? "If this host is down at that time, the job still starts if the host boots within "
                                    "the window"
@@ -216,10 +216,10 @@ int verb_schedule(int argc, char **argv) {
                 return k;
 
         use_time_of_host();
-        n = find_dates(args.on, dates, args.retry ? DATES : 1);
+        n = find_dates(args.on, dates, args.options.retry ? DATES : 1);
         if (n <= 0)
                 return EXIT_FAILED;
-        if (!args.retry)
+        if (!args.options.retry)
                 fix_date(dates[0]);
 
         k = find_window(dates[0], &window);

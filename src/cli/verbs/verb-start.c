@@ -200,10 +200,8 @@ int verb_start(int argc, char **argv) {
                 if (k != EXIT_DONE)
                         return k;
         }
-        if (job_find_option(kind, "old")) {
-                args.old = *nodes++;
-                request_set("old", json_string(args.old));
-        }
+        if (job_find_option(kind, "old"))
+                request_set("old", json_string(*nodes++));
         if (kind->removes && !kind->adds) {
                 _cleanup_free_ char *job = find_earlier_removal(kind, argv[1]);
 

@@ -16,10 +16,6 @@
 
 #define JAVA_TIMEOUT (60 * USEC_PER_SEC)
 
-bool install_is_requested(const Work *w) {
-        return installer_dir(w);
-}
-
 /* ---- cluster.cnf ---- */
 
 /* The installer may know a host by another of its addresses than etcd will use. Stores the address by which cluster.cnf

@@ -8,9 +8,6 @@
 /* Of the first two, one is skipped: the installer is only prepared if every new node is ready. */
 extern const Step step_prepare_installer, step_install, step_install_again;
 
-/* Returns whether the job names the installer's folder. */
-bool install_is_requested(const Work *w);
-
 /* Tries all of the installer that can be tried without running it: its folder, its jar, java, cluster.cnf with the
  * job's nodes, and its ssh and sudo on every node. Changes nothing. In a probe it has no ssh agent. */
 int install_examine(Work *w, Error **reterr) _must_check_;

@@ -107,7 +107,7 @@ static const Examination examination = {
 static int examine_all(Work *w, Error **reterr) {
         int r;
 
-        if (!install_is_requested(w))
+        if (!w->request->options.installer_dir)
                 return examine_apply(w, reterr);
 
         r = install_examine(w, reterr);
