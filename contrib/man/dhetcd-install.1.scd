@@ -165,7 +165,7 @@ etcd nodes
 	*install* is refused only if the difference is certain, and never with *--expect=*. It warns instead
 	if it cannot read the member list, or if the unmatched nodes might be the unmatched members under names
 	that do not resolve or under other addresses. To find out, it asks dhetcd on those hosts for their
-	addresses.
+	addresses. It also only warns if the file lacks a member while the cluster has a learner.
 
 *grow* repeats the installer checks just before a run that may stop Deephaven. It does not run an installer
 whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is

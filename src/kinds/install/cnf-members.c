@@ -152,6 +152,18 @@ static int compare_with_members(Work *w, const Installer *i, char *const *member
         return 0;
 }
 
+static bool may_have_learner(Work *w) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+
+        if (cluster_list_members(w, &members) < 0)
+                return true;
+
+        for (size_t i = 0; i < members->n; i++)
+                if (members->items[i].learner)
+                        return true;
+        return false;
+}
+
 static int warn_of_unchecked_cnf(Work *w, const Installer *i, const char *why) {
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                    "It is unknown whether the etcd nodes in %s/" CNF_FILE
@@ -182,6 +194,10 @@ int cnf_check_before_run(Work *w, const Installer *i, Error **reterr) {
         if (fit == CNF_MAY_FIT)
                 return warn_of_unchecked_cnf(
                         w, i, PURPOSE("%s may be another address of a member", cnf.others ? cnf.others[0] : "a node"));
+
+        /* Deephaven does not document whether the installer counts a learner as a member. */
+        if (cnf.missing && may_have_learner(w))
+                return warn_of_unchecked_cnf(w, i, "a member that the file lacks may be a learner");
 
         r = cnf_explain_difference(w, i, &cnf, &why);
         if (w->request->options.expect) {

@@ -60,6 +60,12 @@ class Addresses(Refusals, NightCase):
         self.assert_refused()
         self.assertEqual(self.run_and_count_warnings("--expect=success"), 1)
 
+    def test_learner_that_the_file_lacks(self):
+        self.name_second_node("dh2")
+        self.add_foreign_learner()
+        self.assertEqual(self.run_and_count_warnings(), 1)
+        self.assertEqual(self.newest_job()["state"], "succeeded")
+
     def test_management_address_and_unknown_facts(self):
         """The lab's installer compares addresses, so only the start of its run is checked."""
         for number in (1, 2):
