@@ -12,6 +12,3 @@ int job_view_add_account(JobView *view, bool with_restricted) _must_check_;
 
 /* Returns the cause alone if the job went wrong, and otherwise NULL. The result lies in the pool or in the record. */
 const char *job_find_cause(const JobRecord *record, Pool **pool);
-
-/* Returns a sentence such as "Job ID was refused, and nothing was changed"; NULL on OOM. `etcd` may be NULL. */
-char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd);

@@ -2,6 +2,7 @@
 # Of txn, the daemon uses the snapshots and the log.
 dhetcdd_sources = files(
   'account-deephaven.c',
+  'account-headline.c',
   'dhetcdd.c',
   'history-import.c',
   'history-list.c',

@@ -84,6 +84,7 @@ else
     'summaries' : [['../../src/cli/verbs/verb-show.c', '../../src/cli/job-text.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/word-wrap.c',
       '../../src/dhetcdd/account-deephaven.c', '../../src/dhetcdd/account-rehearsal.c',
+      '../../src/dhetcdd/account-headline.c',
       '../../src/dhetcdd/account-retry.c', '../../src/dhetcdd/job.c', '../../src/dhetcdd/job-account.c',
       '../../src/dhetcdd/job-steps.c', '../../src/dhetcdd/job-view.c', '../../src/dhetcdd/v0/v0-records.c'],
       [traits, disk, txn, declare_dependency(link_args : '-Wl,--wrap=time,--wrap=clock_gettime,--wrap=getpwuid')]],

@@ -14,6 +14,7 @@
 
 #include "basic/string-util.h"
 #include "cli/cli.h"
+#include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/v0/v0-records.h"

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/event.h"
+#include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "units.h"

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "account-headline.h"
+
+#include <assert.h>
+
+#include "account-deephaven.h"
+#include "basic/string-util.h"
+#include "kinds/kinds.h"
+
+static const struct {
+        const char *verb, *consequence;
+} states[_JOB_STATE_MAX] = {
+        [JOB_QUEUED] = { "is queued" },
+        [JOB_RUNNING] = { "is running" },
+        [JOB_SUCCEEDED] = { "is done" },
+        [JOB_REFUSED] = { "was refused", "nothing was changed" },
+        [JOB_ROLLED_BACK] = { "was rolled back", "the etcd cluster is as it was before" },
+        [JOB_FAILED] = { "has failed" },
+        [JOB_STUCK] = { "is stuck" },
+        [JOB_CANCELED] = { "was canceled" },
+        [JOB_RESCUED] = { "was ended by a rescue" },
+};
+
+static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
+        if (state != JOB_ROLLED_BACK || !etcd)
+                return states[state].consequence;
+        return "the members and files were restored, but not every member is confirmed to be serving";
+}
+
+char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd) {
+        const char *consequence;
+
+        assert(state >= 0 && state < _JOB_STATE_MAX);
+
+        consequence = find_consequence(state, etcd);
+        if (consequence)
+                return format("Job %s %s, and %s", id, states[state].verb, consequence);
+        return format("Job %s %s", id, states[state].verb);
+}
+
+static char *describe_request(const JobView *view) {
+        const JobOrder *order = &view->record.order;
+        const JobKind *kind = job_kind_from_string(order->kind);
+        size_t n = strv_length(order->nodes);
+
+        if (!kind || kind->nodes_max == 0 || n == 0)
+                return strdup(order->kind ?: "?");
+        if (view->partial)
+                return strdup("partial rehearsal");
+
+        /* Units and schedules choose between "add" and "grow" by themselves. */
+        const char *verb = job_adds_members(kind) && !kind->removes ? "add" : kind->name;
+
+        if (n == 1)
+                return format("%s %s", verb, order->nodes[0]);
+        return format("%s %zu nodes", verb, n);
+}
+
+int account_add_headline(JobView *view) {
+        _cleanup_free_ char *request = describe_request(view);
+        JobState state = job_state_from_string(view->record.state);
+        const char *id = view->record.order.job;
+
+        if (state < 0 || view->host)
+                return 0;
+        if (!request)
+                return -ENOMEM;
+
+        if (view->record.order.options.missed)
+                view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
+        else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
+                view->headline =
+                        pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
+        else if (state == JOB_ROLLED_BACK && view->canceled && !view->record.revert)
+                view->headline = pool_format(&view->pool, "Job %s was canceled and rolled back (%s)", id, request);
+        else if (view->failed_step)
+                view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,
+                                             view->failed_step, request);
+        else
+                view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, states[state].verb, request);
+
+        view->warning = pool_take(&view->pool, job_describe_warning(view));
+        if (view->warning && view->headline)
+                view->headline = pool_format(&view->pool, "%s. %s", view->warning, view->headline);
+
+        view->consequence = find_consequence(state, view->etcd_trouble);
+        return view->headline ? 0 : -ENOMEM;
+}

@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The first line of a job's summary, which is also the subject of its mail. */
+
+#include "protocol/job-view.h"
+
+/* Sets the headline, the warning and the consequence of the view. */
+int account_add_headline(JobView *view) _must_check_;
+
+/* Returns a sentence such as "Job ID was refused, and nothing was changed"; NULL on OOM. `etcd` may be NULL. */
+char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd);
