@@ -279,14 +279,55 @@ remains stopped.
 An addition is refused in advance if monit supervises a member whose etcd binary cannot be identified. See THE
 INSTALLED ETCD in *dhetcd-steps*(7).
 
-# WHAT A JOB LEAVES TO DO
+# NEXT STEPS
 
-The summary of a job lists the tasks that remain for the operator. In JSON, they are in the field *left*.
-dhetcd derives them from the member list, the installed _cluster.cnf_ and the installer's _cluster.cnf_. It
-looks for the installer in the directory given to the job, in *Directory=*, in the directory last used on this
-host, or in _DH_LOCAL_DIR_.
+The summary of a job ends with a numbered list of the steps that remain for the operator. Follow it from the
+top, in a root shell, on the hosts that the steps name. The order is: restore etcd, start Deephaven, fix the
+cause, complete the change, restart processes, and clean up. If an addition can still be given up, a second
+list shows how. It replaces the steps that would complete the addition. In JSON, the lists are *next_steps* and
+*give_up_steps*. The doctor takes its commands for _cluster.cnf_ and for an unfinished installation from the
+same rules.
 
-Each task has one of these IDs:
+dhetcd derives the steps from the member list, the state of the services, the installed _cluster.cnf_ and the
+installer's _cluster.cnf_. It looks for the installer in the directory given to the job, in *Directory=*, in
+the directory last used on this host, or in _DH_LOCAL_DIR_. If one of these facts is unknown, a step asks you
+to find it out, and no step has a command that would run the installer unchecked.
+
+The steps describe the moment when the job ended. After a later job, follow the summary of that job.
+
+Each step has one of these IDs:
+
+*stop-member*
+	A member of an abandoned cluster is still running, and has to be stopped.
+
+*start-etcd*, *check-etcd*
+	A member does not serve. The second ID means that dhetcd does not know whether it is safe to start it.
+
+*start-services*
+	Services that should be running on one host are stopped.
+
+*check-services*
+	Services are failing, are still starting or could not be checked, or Deephaven was already down before
+	the job.
+
+*fix-cause*
+	The job has failed or was refused. The step contains all hints of the error. They are often
+	alternatives, and some discard data, so read their conditions. The step has no command of its own.
+
+*repeat*
+	The job has to be run again, or a schedule has to be created again.
+
+*show*
+	The job is stuck. It gets new steps when it has ended.
+
+*unschedule*
+	A pending schedule would add the nodes that you are giving up.
+
+*remove-member*
+	etcd still lists a host of an abandoned cluster as a member.
+
+*renew*
+	The second phase of a renewal remains.
 
 *nodes-lack*
 	A new node is missing files or _config.yaml_ keys that all existing members have.
@@ -298,10 +339,11 @@ Each task has one of these IDs:
 	A member is missing from _cluster.cnf_.
 
 *cnf-remove*
-	_cluster.cnf_ lists an etcd node that is not a member.
+	_cluster.cnf_ lists an etcd node that is not a member. If that host was unreachable when it left the
+	cluster, the command removes all of its roles, because the installer logs in to every node.
 
 *cnf-check*
-	_cluster.cnf_ is missing, or contains errors or names that do not resolve.
+	_cluster.cnf_ could not be compared with the members, contains errors, or needs to be regenerated.
 
 *grow*
 	An addition that needed no first installer run was rolled back, and can be repeated.
@@ -310,7 +352,8 @@ Each task has one of these IDs:
 	After *install --expect=*, the new nodes still have to be added to etcd.
 
 *replace*
-	After *install --expect=*, the new node still has to replace an unreachable member.
+	After *install --expect=*, the new node still has to replace an unreachable member. This cannot be
+	given up, because the installer fails while _cluster.cnf_ lists an unreachable host.
 
 *revoke*
 	A host has left the cluster, but its ssh key may still be accepted.

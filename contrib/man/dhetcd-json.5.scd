@@ -465,7 +465,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 	The requested nodes that were already members.
 
 *account* (array)
-	The lines of the human-readable summary:
+	The lines of the human-readable summary, without the next steps:
 
 	*label* (string or null)
 		The label of the line. Null means that it continues the previous line.
@@ -479,20 +479,33 @@ In these objects, a value is null if it is unknown or the event has not happened
 	*detail* (boolean, optional)
 		The line is omitted by *dhetcd show --brief*.
 
-*left* (array or null)
-	The tasks that remain for the operator:
+*next_steps* (array)
+	What the operator should do, in order; see NEXT STEPS in *dhetcd-install*(1). It is empty while the job
+	is running. For a job of release 1.7.0 or earlier, it includes the tasks that the job stored.
 
 	*id* (string)
-		The task ID, as listed in *dhetcd-install*(1).
+		The ID of the step.
 
 	*text* (string)
-		A description of the task.
+		A description of the step, including any condition.
 
 	*command* (string or null)
-		The command that performs it.
+		The command that performs it. It never includes *--yes*.
 
 	*host* (string, optional)
-		The host on which to run the command, if it is one particular other host.
+		The host on which to run the command, if the step applies to one particular host.
+
+	*hints* (array, optional)
+		For the step "fix-cause", the hints that *text* lists; see PROBLEMS.
+
+*give_up_steps* (array)
+	The steps that give the addition up instead of completing it, in the same format. It is empty if
+	there is nothing to give up, or if that is not possible.
+
+*left* (array or null)
+	The tasks that remain for the operator, in the same format. It has only those steps that concern
+	_cluster.cnf_, the installer, clients, restarts and former members. New programs should use
+	*next_steps*.
 
 *remains* (array)
 	What the job left behind, in the same format as *left*. The IDs are:
@@ -521,7 +534,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 	down when the window closed.
 
 *unfinished_installation* (object, optional)
-	Present if the installer has not run to completion:
+	Present if the installer has not run to completion. The commands are taken from *next_steps* and
+	*give_up_steps*; if those continue on another host, the commands end before that.
 
 	*text* (string)
 		A description of the situation.

@@ -15,6 +15,7 @@
 #include "journal-follow.h"
 #include "kinds/kinds.h"
 #include "live.h"
+#include "protocol/next-steps-text.h"
 #include "protocol/status-text.h"
 #include "systemd/host-state.h"
 #include "systemd/signal-sender.h"
@@ -151,8 +152,10 @@ static bool is_remark_on_installer(const Follow *f, const JournalLine *l) {
 static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         if (!shows_lines())
                 return false;
-        /* print_summary() has these. */
-        if (f->live && (end || is_id(l, (const EventKind[]){ EVENT_STEP_FAILED, EVENT_LEFT_TO_DO }, 2)))
+        /* The summary has these. */
+        if (is_id(l, (const EventKind[]){ EVENT_LEFT_TO_DO }, 1))
+                return false;
+        if (f->live && (end || is_id(l, (const EventKind[]){ EVENT_STEP_FAILED }, 1)))
                 return false;
         if (f->live)
                 return (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
@@ -496,10 +499,16 @@ static void print_summary(const JobView *job, const char *end) {
         }
 
         job_result(job, /* brief= */ true, ends_with_result ? print_unless_result : field_print, &layout);
-        if (ends_with_result)
+        if (ends_with_result) {
+                next_steps_print(stdout, job, layout.width);
                 say(end);
+        }
         if (!job->record.revert)
                 job_rollbacks(job, field_print, &layout);
+        if (!ends_with_result && job_has_next_steps(job)) {
+                putchar('\n');
+                next_steps_print(stdout, job, layout.width);
+        }
 }
 
 /* Prints the job's outcome if the journal's last line was not shown, or if JSON or a unit needs the outcome. */

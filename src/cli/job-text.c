@@ -97,31 +97,6 @@ char *job_change(const FileChange *change) {
 
 /* ---- all of it ---- */
 
-/* A task that repeats a command of the account would read as a further step. */
-static bool is_offered_by_account(const JobView *job, const LeftTask *task) {
-        const char *command = task->command;
-        const UnfinishedInstallation *unfinished = job->unfinished_installation;
-
-        if (!command)
-                return false;
-
-        FOREACH_ITEM (line, job, account)
-                if (streq(line->command, command) ||
-                    (streq(task->id, "grow") && streq(line->label, ACCOUNT_RETRY_LABEL)))
-                        return true;
-        return unfinished && !streq(job->record.state, "succeeded") && strstr(unfinished->give_up ?: "", command);
-}
-
-static void print_left_to_do(const JobView *job, JobField on_field, void *userdata) {
-        FOREACH_ITEM (item, job, left) {
-                const char *command = item->command;
-                _cleanup_free_ char *line = format("%s%s%s", item->text ?: "?", command ? ": " : "", command ?: "");
-
-                if (line && !is_offered_by_account(job, item))
-                        on_field(userdata, "Left to do", line, command);
-        }
-}
-
 /* The text of a success or of a refused rollback may end with a hint. */
 static const char *last_command(const JobView *job) {
         return job->next.n_items > 0 ? job->next.items[job->next.n_items - 1].command : NULL;
@@ -174,7 +149,6 @@ void job_result(const JobView *job, bool brief, JobField on_field, void *userdat
                 if (i < job->n_account && !(brief && job->account[i].detail))
                         on_field(userdata, job->account[i].label ?: "", job->account[i].text, job->account[i].command);
         }
-        print_left_to_do(job, on_field, userdata);
         if (record->own_end && record->own_end->text && !streq(record->own_end->text, record->text))
                 on_field(userdata, "Before that", record->own_end->text, NULL);
 }

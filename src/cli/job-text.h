@@ -20,7 +20,7 @@ char *job_host(const JobView *job, const char *address);
 
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata);
 
-/* The cause, the evidence, the state of the cluster and the commands. The brief form follows the job's headline. */
+/* The cause, the evidence, and the state of the cluster. The brief form follows the job's headline. */
 void job_result(const JobView *job, bool brief, JobField on_field, void *userdata);
 
 /* As job_fields(), without the request's details and the members. */

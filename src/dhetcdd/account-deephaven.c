@@ -19,45 +19,23 @@ static const struct {
 };
 #define LEADING (ELEMENTSOF(conditions) - 1)
 
-typedef struct Services {
-        ProcessNote *items;
-        size_t n_items;
-} Services;
-
 /* The note of release 1.4.0 has neither `unasked` nor `down`. */
-static Services hosts_in_doubt(const JobView *view) {
+static ProcessNotes hosts_in_doubt(const JobView *view) {
         const DeephavenNote *note = view->deephaven;
 
         if (note && note->unasked)
-                return (Services){ note->unasked, note->n_unasked };
+                return (ProcessNotes){ note->unasked, note->n_unasked };
         if (note && view->unfinished_installation)
-                return (Services){ note->unchecked, note->n_unchecked };
-        return (Services){};
+                return (ProcessNotes){ note->unchecked, note->n_unchecked };
+        return (ProcessNotes){};
 }
 
-/* Lists the services in one condition; with a `host`, only those there. Caller frees the items. */
-static Services select_services(const JobView *view, size_t condition, const char *host) {
-        const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
-        const Services all =
-                note->down ? (Services){ note->down, note->n_down } : (Services){ note->missing, note->n_missing };
-        Services some = { calloc(all.n_items + 1, sizeof(ProcessNote)) };
-
-        FOREACH_ITEM (process, &all, items) {
-                const char *of_1_4 = process->unknown ? SERVICE_UNKNOWN : SERVICE_STOPPED;
-
-                if (some.items && streq(process->condition ?: of_1_4, conditions[condition].id) &&
-                    (!host || streq(process->host, host)))
-                        some.items[some.n_items++] = *process;
-        }
-        return some;
-}
-
-static void services_done(Services *s) {
-        free(s->items);
+static ProcessNotes select_services(const JobView *view, size_t condition, const char *host) {
+        return deephaven_note_select(view->deephaven, conditions[condition].id, host);
 }
 
 /* Counts processes as the account of a success does. */
-static char *count_services(const Services *s, const char *predicate) {
+static char *count_services(const ProcessNotes *s, const char *predicate) {
         size_t others = 0;
 
         FOREACH_ITEM (service, s, items)
@@ -73,7 +51,7 @@ static char *count_services(const Services *s, const char *predicate) {
 
 static char *describe_services(const JobView *view) {
         for (size_t i = 0; i < LEADING; i++) {
-                _cleanup_(services_done) Services s = select_services(view, i, /* host= */ NULL);
+                _cleanup_(process_notes_done) ProcessNotes s = select_services(view, i, /* host= */ NULL);
 
                 if (!conditions[i].predicate && s.n_items + hosts_in_doubt(view).n_items > 0)
                         return strdup("Deephaven may not be running");
@@ -119,43 +97,33 @@ static int add_needed_restarts(JobView *view) {
 }
 
 static int add_service(JobView *view, const char *label, const ProcessNote *process) {
-        const char *command = process->command ?: DH_MONIT " summary";
-
-        return job_view_add_command(view, label, command, "%s on %s (%s). On that host, run: %s", process->name ?: "?",
-                                    process->host, process->status ?: "?", command);
+        return job_view_add_line(view, label, "%s on %s (%s)", process->name ?: "?", process->host,
+                                 process->status ?: "?");
 }
 
-static int add_services_of_host(JobView *view, size_t condition, const Services *s) {
-        _cleanup_free_ char *list = NULL, *status = NULL, *loop = NULL;
-        _cleanup_strv_ char **names = NULL, **known = NULL, **statuses = NULL;
+static int add_services_of_host(JobView *view, size_t condition, const ProcessNotes *s) {
+        _cleanup_strv_ char **names = NULL, **statuses = NULL;
+        _cleanup_free_ char *list = NULL, *status = NULL;
 
-        FOREACH_ITEM (process, s, items) {
+        FOREACH_ITEM (process, s, items)
                 if (strv_append(&names, process->name ?: "?") < 0 ||
                     strv_append_once(&statuses, process->status ?: "?") < 0)
                         return -ENOMEM;
-                if (process->name && !process->unknown && strv_append(&known, process->name) < 0)
-                        return -ENOMEM;
-        }
 
         list = strv_join(names, ", ");
         status = strv_join(statuses, "; ");
-        if (known)
-                loop = monit_command_for_each(s->items->account, condition == 0 ? "start" : "status", known);
-        return add_service(view, conditions[condition].label,
-                           &(ProcessNote){ s->items->host, list, status, loop ?: s->items->command });
+        return add_service(view, conditions[condition].label, &(ProcessNote){ s->items->host, list, status });
 }
 
 /* Each host gets one line, so that the first screen of a mail shows all hosts. */
 static int add_services(JobView *view, size_t condition) {
-        _cleanup_(services_done) Services all = select_services(view, condition, /* host= */ NULL);
+        _cleanup_(process_notes_done) ProcessNotes all = select_services(view, condition, /* host= */ NULL);
         int r = 0;
 
         FOREACH_ITEM (process, &all, items) {
-                _cleanup_(services_done) Services there = select_services(view, condition, process->host);
+                _cleanup_(process_notes_done) ProcessNotes there = select_services(view, condition, process->host);
 
-                if (there.n_items <= 1)
-                        RET_GATHER(r, add_service(view, conditions[condition].label, process));
-                else if (process->name == there.items->name)
+                if (there.n_items > 0 && process->name == there.items->name)
                         RET_GATHER(r, add_services_of_host(view, condition, &there));
         }
         return r;
@@ -168,10 +136,9 @@ static const char *reason_once(const JobView *view, const ProcessNote *host) {
 }
 
 static int add_doubt(JobView *view) {
-        const Services hosts = hosts_in_doubt(view);
+        const ProcessNotes hosts = hosts_in_doubt(view);
         _cleanup_strv_ char **names = NULL;
         _cleanup_free_ char *list = NULL;
-        const char *command;
 
         FOREACH_ITEM (host, &hosts, items)
                 if (strv_append(&names, host->host ?: "?") < 0)
@@ -180,11 +147,9 @@ static int add_doubt(JobView *view) {
                 return 0;
 
         list = strv_join(names, ", ");
-        command = hosts.items->command ?: DH_MONIT " summary";
-        return job_view_add_command(
-                view, "Deephaven", command,
-                "the installer may have stopped it on %s, where its state is unknown (%s). To check, run there: %s",
-                list ?: "?", reason_once(view, hosts.items), command);
+        return job_view_add_line(view, "Deephaven",
+                                 "the installer may have stopped it on %s, where its state is unknown (%s)",
+                                 list ?: "?", reason_once(view, hosts.items));
 }
 
 int account_add_warnings(JobView *view) {
@@ -225,9 +190,9 @@ static int add_running(JobView *view) {
         if (warning || note->n_needs_restart > 0)
                 return 0;
         if (note->recovered > 0 && !note->configuration_server_down)
-                return job_view_add_line(
-                        view, "Deephaven", "running again%s; %u of its %u running processes %s down before the job",
-                        scope, note->recovered, note->recovered + note->running, note->recovered == 1 ? "was" : "were");
+                return job_view_add_line(view, "Deephaven", "running%s (%u process%s)", scope,
+                                         note->recovered + note->running,
+                                         note->recovered + note->running == 1 ? "" : "es");
         if (streq(note->state, DEEPHAVEN_UNKNOWN))
                 return job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
         if (note->running == 0)
@@ -299,26 +264,9 @@ static int add_unchecked_hosts(JobView *view) {
 }
 
 int account_add_installation(JobView *view) {
-        const UnfinishedInstallation *unfinished = view->unfinished_installation;
-        _cleanup_free_ char *where = unfinished->host ? format("on %s: ", unfinished->host) : strdup("");
         int r;
 
-        if (!where)
-                return -ENOMEM;
-
-        r = job_view_add_line(view, "Installation", "unfinished: %s", unfinished->text);
-        if (streq(view->record.state, "succeeded"))
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "Running the installer may stop Deephaven."));
-        else
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "%s %s may stop Deephaven again:",
-                                                view->canceled ? "Run" : "Fix the cause, then run",
-                                                unfinished->give_up ? "one of these commands. Either"
-                                                                    : "this command, which"));
-        RET_GATHER(r,
-                   job_view_add_command(view, "To finish it", unfinished->finish, "%s%s", where, unfinished->finish));
-        if (unfinished->give_up)
-                RET_GATHER(r, job_view_add_command(view, "To give it up", unfinished->give_up, "%s%s", where,
-                                                   unfinished->give_up));
+        r = job_view_add_line(view, "Installation", "unfinished: %s", view->unfinished_installation->text);
         if (view->first_backup)
                 RET_GATHER(r,
                            job_view_add_line(view, "Backup", "%s contains the etcd data from before the installer ran",

@@ -5,7 +5,7 @@
 #include "account-deephaven.h"
 #include "account-headline.h"
 #include "account-rehearsal.h"
-#include "account-retry.h"
+#include "account-steps.h"
 #include "basic/advice.h"
 #include "basic/legacy-error.h"
 #include "basic/string-util.h"
@@ -76,7 +76,7 @@ static Error *add_journal_hint(const JobView *view, const Error *problem) {
         return extended;
 }
 
-static int add_problem(JobView *view, bool with_restricted) {
+static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints) {
         Error stored, *problem;
         int r;
 
@@ -90,6 +90,7 @@ static int add_problem(JobView *view, bool with_restricted) {
                         return r;
         }
 
+        *ret_has_hints = stored.n_hints > 0;
         if (stored.next.n_items == 0 && went_wrong(view) && !view->host)
                 problem = pool_take(&view->pool, add_journal_hint(view, &stored));
         else
@@ -229,33 +230,11 @@ static int add_causes(JobView *view) {
         return view->causes ? 0 : -ENOMEM;
 }
 
-static int add_hint(JobView *view, const Hint *hint) {
-        const UnfinishedInstallation *unfinished = view->unfinished_installation;
-        _cleanup_free_ char *text = hint_to_string(hint);
-
-        if (!text)
-                return -ENOMEM;
-        if (!*text || (unfinished && hint->command && streq(hint->command, unfinished->finish)))
-                return 0;
-
-        return job_view_add_command(view, "Next", hint->command, "%s", text);
-}
-
-static int add_explanation(JobView *view) {
-        int r;
-
-        r = add_causes(view);
-        FOREACH_ITEM (hint, view->record.problem, hints)
-                RET_GATHER(r, add_hint(view, hint));
-        if (has_state(view, JOB_REFUSED) || has_state(view, JOB_ROLLED_BACK))
-                RET_GATHER(r, account_add_retry(view));
-        return r;
-}
-
 int job_view_add_account(JobView *view, bool with_restricted) {
+        bool has_own_hints;
         int r;
 
-        r = add_problem(view, with_restricted);
+        r = add_problem(view, with_restricted, &has_own_hints);
         if (r < 0)
                 return r;
 
@@ -281,8 +260,9 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Left behind", task));
         if (went_wrong(view))
-                RET_GATHER(r, add_explanation(view));
+                RET_GATHER(r, add_causes(view));
         if (view->unfinished_installation)
                 RET_GATHER(r, account_add_installation(view));
+        RET_GATHER(r, account_add_steps(view, has_own_hints ? view->record.problem : NULL));
         return r;
 }

@@ -58,17 +58,6 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
         return 0;
 }
 
-/* A job may be canceled while it is already rolling back a failure. */
-static bool has_failure(const TxnRecords *records) {
-        if (!records)
-                return false;
-
-        FOREACH_ITEM (record, records, items)
-                if (record->type == TXN_RECORD_FAILED && abs(record->error) != ECANCELED)
-                        return true;
-        return false;
-}
-
 int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
@@ -100,7 +89,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->tolerance = notes.tolerance;
         ret->estimate = notes.estimate;
         ret->untested = notes.untested;
-        ret->canceled = j->cancel && !has_failure(records);
+        ret->canceled = j->cancel && !txn_records_have_failure(records);
         ret->backup = notes.backup;
         ret->first_backup = notes.first_backup;
         ret->already_members = notes.already_members;
@@ -112,6 +101,13 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->older_installer = notes.older_installer;
         ret->installer_overdue = notes.installer_overdue;
         ret->unfinished_installation = notes.unfinished_installation;
+        if (notes.steps) {
+                ret->has_stored_steps = true;
+                ret->next_steps = notes.steps->next;
+                ret->n_next_steps = notes.steps->n_next;
+                ret->give_up_steps = notes.steps->give_up;
+                ret->n_give_up_steps = notes.steps->n_give_up;
+        }
         ret->left = notes.left;
         ret->n_left = notes.n_left;
         ret->remains = notes.remains;

@@ -7,7 +7,7 @@ dhetcdd_sources = files(
   'history-import.c',
   'history-list.c',
   'account-rehearsal.c',
-  'account-retry.c',
+  'account-steps.c',
   'job-account.c',
   'job-policy.c',
   'job-queue.c',

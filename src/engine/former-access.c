@@ -100,7 +100,7 @@ static void leave_timers(Work *w, Tasks *left) {
                 return;
         if (facts.backup.nightly || (facts.nights && facts.nights->doctor_timer))
                 tasks_add_on(left, old->address, "timers",
-                             format("Disable the timers of %s, on that host", old->address),
+                             format("Disable the timers of the former member %s", old->address),
                              strdup("systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
 }
 

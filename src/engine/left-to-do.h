@@ -3,7 +3,7 @@
 
 /* What a job leaves for the operator. */
 
-#include "tasks.h"
+#include "protocol/tasks.h"
 #include "work.h"
 
 /* How the job leaves the installation. The engine fills it in by the traits, and Plan.describe_aftermath adds to it. */
@@ -20,6 +20,7 @@ bool job_has_run_installer(Work *w);
 
 bool job_has_changed_members(Work *w);
 
-/* At the end of a job: finds what is left to do about cluster.cnf, the installer and the clients. It cannot fail the
- * job. */
-void left_to_do_report(Work *w);
+Aftermath job_aftermath(Work *w);
+
+/* TxnOps.ending: finds the next steps, logs them, and stores them in the job's log. It cannot fail the job. */
+void left_to_do_report(void *world, TxnState state, const Error *why, bool complete);

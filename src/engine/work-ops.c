@@ -10,7 +10,6 @@
 #include "engine/recover/way-out.h"
 #include "engine/steps/verify.h"
 #include "hosts.h"
-#include "installation-note.h"
 #include "left-to-do.h"
 #include "notes.h"
 #include "remains.h"
@@ -187,7 +186,6 @@ static Error *missing(void *world) {
         const Plan *plan = w->plan;
         Error *text = plan->missing ? plan->missing(w) : NULL;
 
-        left_to_do_report(w);
         remains_note(w);
         if (text)
                 return text;
@@ -234,7 +232,6 @@ static Error *canceled(void *world) {
 
 static int conclude(void *world, TxnState state, Error **reterr) {
         Work *w = world;
-        int r;
 
         if (state == TXN_REFUSED)
                 return 0;
@@ -245,13 +242,7 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
                 etcd_note_trouble(w);
 
-        r = processes_conclude(w, state, reterr);
-        if (r < 0)
-                return r;
-
-        if (NOTES(w, engine_notes).deephaven_before)
-                installation_note(w, state);
-        return 0;
+        return processes_conclude(w, state, reterr);
 }
 
 static bool is_refusal(void *world) {
@@ -278,6 +269,7 @@ const TxnOps work_ops = {
         .give_up = lost_host_give_up,
         .conclude = conclude,
         .missing = missing,
+        .ending = left_to_do_report,
         .may_begin = may_begin,
         .canceled = canceled,
         .is_refusal = is_refusal,

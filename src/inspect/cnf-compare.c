@@ -182,13 +182,3 @@ int compare_cnf(const InspectedHosts *hosts, const ClusterCnf *cnf, char *const 
         s = (CnfStatus){};
         return 0;
 }
-
-char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
-        _cleanup_free_ char *words = strv_join(hosts, " ");
-
-        if (!words)
-                return NULL;
-        if (!dir)
-                return format("dhetcd cnf %s%s%s", verb, *words ? " " : "", words);
-        return format("dhetcd cnf %s --installer-dir=%s%s%s", verb, SHELL_QUOTED(dir), *words ? " " : "", words);
-}

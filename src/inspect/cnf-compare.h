@@ -6,7 +6,7 @@
 
 #include "deephaven/cnf/cnf-nodes.h"
 #include "gather.h"
-#include "protocol/job-record.h"
+#include "protocol/next-steps.h"
 
 typedef struct CnfStatus {
         CnfNodes *nodes;
@@ -55,9 +55,6 @@ static inline const char *cnf_node_address(const CnfNode *node) {
 /* Returns the folder in the settings, else the one from which a job of this host ran the installer last, else
  * DH_LOCAL_DIR of the installed cluster.cnf; or NULL. Installers of older versions are skipped. Caller frees. */
 char *find_installer_dir(void);
-
-/* "dhetcd cnf VERB --installer-dir='DIR' HOST…"; without a folder it edits the installed file. NULL on OOM. */
-char *cnf_command(const char *verb, const char *dir, char *const *hosts);
 
 /* Finds the job that was queued last among those that `matches` selects. Returns whether there is one. */
 bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const void *what, JobRecord *ret);

@@ -9,6 +9,7 @@
 #include "installation.h"
 #include "installer-folder.h"
 #include "restart-need.h"
+#include "site-facts.h"
 
 #define FIRST_RELEASE_WITH_METHOD "1.4.0"
 
@@ -76,20 +77,70 @@ static int read_installed_nodes(CnfNodes **ret) {
         return cluster_cnf_nodes(cnf, &cnf_system_resolver, ret);
 }
 
-static int inspect_installation(const InspectedHosts *hosts, View *v) {
+static int compare_edited_cnf(const InspectedHosts *hosts, const View *v, SiteFacts *site, Pool **pool) {
+        _cleanup_free_ char *path = site->dir ? format("%s/" CNF_FILE, site->dir) : NULL;
+        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+        const ViewMember *missing;
+        int r;
+
+        if (!path || !site->members || inspect_cnf(hosts, path, site->members, /* was_removed= */ NULL, NULL, &cnf) < 0)
+                return 0;
+
+        r = site_describe_cnf(&cnf, hosts, site->new_nodes, pool, &site->edited);
+        if (r < 0)
+                return r;
+
+        missing = strv_length(cnf.missing) == 1 ? view_member_at(v, cnf.missing[0]) : NULL;
+        if (missing && !member_works(missing) && !member_runs_without_status(missing))
+                site->silent = site->edited.missing;
+        return 0;
+}
+
+static int inspect_unfinished_run(const InspectedHosts *hosts, SiteFacts *site, View *v) {
         _cleanup_(installer_run_done) InstallerRun run = {};
+        int r;
+
+        if (!installation_is_unfinished(&run))
+                return 0;
+
+        r = site_add_run(site, &run, &v->pool);
+        if (r < 0)
+                return r;
+
+        r = compare_edited_cnf(hosts, v, site, &v->pool);
+        if (r < 0)
+                return r;
+
+        r = site_complete(site, &v->pool);
+        if (r < 0)
+                return r;
+
+        v->unfinished_installation = site->unfinished;
+        next_steps_done(&v->installation_steps);
+        return next_steps_find(&(Situation){ .site = site }, &v->installation_steps);
+}
+
+static int inspect_installation(const InspectedHosts *hosts, View *v) {
         _cleanup_strv_ char **members = NULL;
+        SiteFacts site = {};
         int r;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
                         return -ENOMEM;
 
-        r = inspect_installer_folder(hosts, members, v);
-        if (r < 0 || !installation_is_unfinished(&run))
+        r = site_add_former_members(&site, &v->pool);
+        if (r < 0)
                 return r;
 
-        return installation_describe(&run, hosts, members, &v->pool, &v->unfinished_installation);
+        site.members = members;
+        v->gone = site.gone;
+
+        r = inspect_installer_folder(hosts, members, v);
+        if (r < 0)
+                return r;
+
+        return inspect_unfinished_run(hosts, &site, v);
 }
 
 /* Queries these hosts of the view, and the further nodes. Without the facts of this host, there are none of those. */

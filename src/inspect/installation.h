@@ -6,7 +6,6 @@
 
 #include "cnf-compare.h"
 #include "disk/installer-run.h"
-#include "protocol/job-notes.h"
 
 /* A complete run leaves its cluster.cnf on every node. Returns true only if this host is one of these nodes, and its
  * installed file has other etcd nodes. */
@@ -14,8 +13,3 @@ bool installed_cnf_is_stale(const CnfNodes *nodes);
 
 /* Finds an unfinished run on this host: that of a job, or one by hand, which has no `job`. */
 bool installation_is_unfinished(InstallerRun *ret);
-
-/* Describes such a run, with its commands. `members` is NULL where they are unknown. Without `hosts`, the installer's
- * folder is on another host. */
-int installation_describe(const InstallerRun *run, const InspectedHosts *hosts, char *const *members, Pool **pool,
-                          UnfinishedInstallation *ret) _must_check_;

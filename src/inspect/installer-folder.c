@@ -36,18 +36,24 @@ static int inspect_setting(View *v) {
 }
 
 /* Returns the commands that edit the file and generate its scripts again, or NULL on OOM. */
-static const char *commands_to_correct(const char *dir, const CnfStatus *cnf, Pool **pool) {
-        _cleanup_free_ char *add = cnf_command("add", dir, cnf->missing),
-                            *remove = cnf_command("remove", dir, cnf->others), *jar = installer_jar_command(dir);
-        char *commands[4] = {};
-        size_t n = 0;
+static const char *commands_to_correct(const char *dir, char *const *members, const CnfStatus *cnf, View *v) {
+        _cleanup_free_ char *jar = installer_jar_command(dir);
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        const SiteFacts site = {
+                .members = members,
+                .gone = v->gone,
+                .dir = dir,
+                .jar_command = jar,
+                .scripts_outdated = true,
+                .edited = { .known = true, .missing = cnf->missing, .others = cnf->others },
+        };
 
-        if (cnf->missing || !cnf->others) /* Without hosts this command only drops the generated part. */
-                commands[n++] = add;
-        if (cnf->others)
-                commands[n++] = remove;
-        commands[n] = jar;
-        return pool_take(pool, strv_join(commands, " && "));
+        if (next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
+                return NULL;
+
+        /* There is no step if the directory has no jar. */
+        return pool_take(&v->pool,
+                         steps.next.n > 0 ? tasks_join_commands(&steps.next) : cnf_command("check", dir, NULL));
 }
 
 /* A job that has edited the file may have failed to run the jar afterwards. */
@@ -82,7 +88,7 @@ static int inspect_folder_cnf(const InspectedHosts *hosts, char *const *members,
 
         list = strv_join(cnf.others ?: cnf.missing, ", ");
         v->installer.cnf_fault = pool_format(&v->pool, "%s %s%s", path, fault, list ?: "?");
-        v->installer.cnf_commands = commands_to_correct(dir, &cnf, &v->pool);
+        v->installer.cnf_commands = commands_to_correct(dir, members, &cnf, v);
         v->installer.cnf_has_newcomers = cnf.others;
         return v->installer.cnf_fault && v->installer.cnf_commands ? 0 : -ENOMEM;
 }

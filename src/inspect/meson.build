@@ -16,6 +16,7 @@ inspect_sources = files(
   'installation.c',
   'installed-etcd.c',
   'installer-folder.c',
+  'site-facts.c',
   'rejection.c',
   'restart-need.c',
   'running-clients.c',

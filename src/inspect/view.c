@@ -63,6 +63,9 @@ void view_done(View *v) {
         view_hosts_done(v);
         strv_free(TAKE_PTR(v->awaited_running));
         free(TAKE_PTR(v->installer_dir));
+        next_steps_done(&v->installation_steps);
+        v->unfinished_installation = NULL;
+        v->gone = NULL;
         v->pool = pool_free(v->pool);
 }
 

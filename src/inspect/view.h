@@ -9,7 +9,7 @@
 #include "host-role.h"
 #include "protocol/cluster-status.h"
 #include "protocol/job-command.h"
-#include "protocol/job-notes.h"
+#include "protocol/next-steps.h"
 #include "remote/host-client.h"
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */
@@ -175,11 +175,13 @@ typedef struct View {
         char **awaited_running; /* the former members that have not been heard of, and whose peer port answers */
         ViewSchedule *schedules;
         size_t n_schedules;
-        bool schedules_skipped;                         /* a pending one was not examined to its end */
-        const ViewScratch *scratch;                     /* NULL: the new nodes run in no scratch cluster */
-        char *installer_dir;                            /* the folder of the vendor's installer; NULL: not known */
-        bool installer_cnf_is_current;                  /* the cluster.cnf in that folder already names the members */
-        UnfinishedInstallation unfinished_installation; /* of this host; without a text there is none */
+        bool schedules_skipped;              /* a pending one was not examined to its end */
+        const ViewScratch *scratch;          /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;                 /* the folder of the vendor's installer; NULL: not known */
+        bool installer_cnf_is_current;       /* the cluster.cnf in that folder already names the members */
+        const char *unfinished_installation; /* describes that of this host; NULL if there is none */
+        NextSteps installation_steps;        /* complete it, or give it up */
+        char *const *gone;                   /* as in SiteFacts */
         struct {
                 const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
                 bool denied;           /* root may not look at it, though its owner may */

@@ -79,22 +79,27 @@ static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const
         write_words(l, indent, "# ", comment + 1, command);
 }
 
-void field_print(void *layout, const char *label, const char *text, const char *command) {
+void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command) {
         _cleanup_free_ char *clean = strdup(text);
+
+        if (clean)
+                text_make_printable(clean);
+
+        if (clean && layout->width > 0 && indent > 0)
+                write_wrapped(layout, indent, clean, command);
+        else
+                fputs(clean ?: strerror(ENOMEM), layout->f);
+        fputc('\n', layout->f);
+}
+
+void field_print(void *layout, const char *label, const char *text, const char *command) {
         const FieldLayout *l = layout;
         int indent;
 
         assert(label);
 
-        if (clean)
-                text_make_printable(clean);
-
         indent = fprintf(l->f, "%*s%c ", (int) l->label_width, label, *label ? ':' : ' ');
-        if (clean && l->width > 0 && indent > 0)
-                write_wrapped(l, (size_t) indent, clean, command);
-        else
-                fputs(clean ?: strerror(ENOMEM), l->f);
-        fputc('\n', l->f);
+        field_print_text(l, indent > 0 ? (size_t) indent : 0, text, command);
 }
 
 static void print_finding_field(const FieldLayout *layout, const FindingRecord *f, const char *label, const char *text,

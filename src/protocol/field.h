@@ -22,6 +22,9 @@ typedef struct FieldLayout {
 /* `layout` is a FieldLayout. An empty label continues the field before. `command` is NULL, or occurs in the text. */
 void field_print(void *layout, const char *label, const char *text, const char *command);
 
+/* Prints only the text of a field, after the caller has printed `indent` columns of the first line. */
+void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command);
+
 /* Prints what the doctor has observed. */
 void field_print_evidence(const FieldLayout *layout, const FindingRecord *f);
 

@@ -16,7 +16,12 @@ DEFINE_RECORD(LeftTask, left_task,
         FIELD(id),
         FIELD(text),
         FIELD(command, .empty = EMPTY_NULL),
-        FIELD(host, .empty = EMPTY_OMIT));
+        FIELD(host, .empty = EMPTY_OMIT),
+        FIELD_LIST(hints, hint, .empty = EMPTY_OMIT));
+
+DEFINE_RECORD(StepsNote, steps_note,
+        FIELD_LIST(next, left_task),
+        FIELD_LIST(give_up, left_task));
 
 DEFINE_RECORD(RestartNote, restart_note,
         FIELD(host),
@@ -107,6 +112,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_RECORD(unfinished_installation, unfinished_installation, .key = "unfinished-installation"),
         FIELD(ended_by, .key = "ended-by"),
         FIELD(members),
+        FIELD_RECORD(steps, steps_note, .key = "next-steps"),
         FIELD_LIST(left, left_task),
         FIELD_LIST(remains, left_task),
         FIELD_LIST(restarts, restart_note),
@@ -128,4 +134,37 @@ char *process_notes_to_string(const ProcessNote *processes, size_t n) {
                         list = format("%s%s on %s%s", before ?: "", name, processes[i].host, last ? "" : "; ");
         }
         return list;
+}
+
+void process_notes_done(ProcessNotes *notes) {
+        free(notes->items);
+}
+
+ProcessNotes deephaven_note_select(const DeephavenNote *note, const char *condition, const char *host) {
+        ProcessNotes all = {}, some = {};
+
+        /* The note of release 1.4.0 has neither `down` nor conditions. */
+        if (note)
+                all = note->down ? (ProcessNotes){ note->down, note->n_down }
+                                 : (ProcessNotes){ note->missing, note->n_missing };
+
+        some.items = calloc(all.n_items + 1, sizeof(ProcessNote));
+        FOREACH_ITEM (process, &all, items) {
+                const char *of_1_4 = process->unknown ? SERVICE_UNKNOWN : SERVICE_STOPPED;
+
+                if (some.items && streq(process->condition ?: of_1_4, condition) &&
+                    (!host || streq(process->host, host)))
+                        some.items[some.n_items++] = *process;
+        }
+        return some;
+}
+
+bool deephaven_was_already_down(const DeephavenNote *note) {
+        if (!note || !note->configuration_server_down)
+                return false;
+
+        FOREACH_ITEM (process, note, down)
+                if (streq(process->name, "configuration_server") && !streq(process->condition, SERVICE_AS_BEFORE))
+                        return false;
+        return true;
 }

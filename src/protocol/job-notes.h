@@ -3,6 +3,7 @@
 
 /* The notes in a job's log that dhetcdd reads too. Each member of JobNotes is one note. Times are CLOCK_REALTIME. */
 
+#include "basic/problem.h"
 #include "basic/record.h"
 
 typedef struct BackupNote {
@@ -18,8 +19,17 @@ typedef struct LeftTask {
         const char *id, *text;
         const char *command; /* may be NULL */
         const char *host;    /* where to run the command; NULL if that is the job's host, or only the text says it */
+        const Hint *hints;   /* only of the task "fix-cause", whose text repeats them */
+        size_t n_hints;
 } LeftTask;
 DECLARE_RECORD_PART(LeftTask, left_task);
+
+/* The result of next_steps_find(). */
+typedef struct StepsNote {
+        const LeftTask *next, *give_up;
+        size_t n_next, n_give_up;
+} StepsNote;
+DECLARE_RECORD_PART(StepsNote, steps_note);
 
 typedef struct RestartNote {
         const char *host, *step;
@@ -98,6 +108,20 @@ typedef struct DeephavenNote {
 } DeephavenNote;
 DECLARE_RECORD_PART(DeephavenNote, deephaven_note);
 
+typedef struct ProcessNotes {
+        ProcessNote *items;
+        size_t n_items;
+} ProcessNotes;
+
+void process_notes_done(ProcessNotes *notes);
+
+/* Lists the services that are in this condition. With a `host`, lists only those on that host. `note` may be NULL. */
+ProcessNotes deephaven_note_select(const DeephavenNote *note, const char *condition, const char *host);
+
+/* Returns whether no configuration server is running, and that was already so before the job. Deephaven cannot work
+ * without one, so this is an outage, whereas any other service may be stopped on purpose. */
+bool deephaven_was_already_down(const DeephavenNote *note);
+
 #define ETCD_DOWN "down"         /* no quorum answers */
 #define ETCD_DEGRADED "degraded" /* a member that should serve does not */
 #define ETCD_UNKNOWN "unknown"
@@ -155,8 +179,9 @@ typedef struct JobNotes {
         uint64_t installer_began_usec; /* CLOCK_REALTIME: when the job first started master_install.sh */
         const char *undone_step;       /* one of JobKind.lasting_steps that the job has undone after all */
         const UnfinishedInstallation *unfinished_installation;
-        char *const *members; /* their addresses after the job */
-        const LeftTask *left; /* for the operator, in order */
+        char *const *members;   /* their addresses after the job */
+        const StepsNote *steps; /* never set up to release 1.7.0 */
+        const LeftTask *left;   /* for the operator, in order */
         size_t n_left;
         const LeftTask *remains; /* what stays behind on the hosts */
         size_t n_remains;

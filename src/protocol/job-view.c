@@ -3,6 +3,7 @@
 #include "job-view.h"
 
 #include "basic/string-util.h"
+#include "next-steps-text.h"
 
 DECLARE_RECORD_PART(JobView, foreign_job);
 DECLARE_RECORD_PART(JobView, unreadable_job);
@@ -71,6 +72,8 @@ DEFINE_RECORD(JobView, job_view,
         FIELD(consequence, .empty = EMPTY_NULL),
         FIELD(failed_step, .empty = EMPTY_NULL),
         FIELD_LIST(account, account_line),
+        FIELD_LIST(next_steps, left_task),
+        FIELD_LIST(give_up_steps, left_task),
         FIELD_LIST(left, left_task, .empty = EMPTY_NULL),
         FIELD_LIST(remains, left_task),
         FIELD_LIST(restarts, restart_note, .empty = EMPTY_NULL),
@@ -172,6 +175,7 @@ char *job_view_account_text(const JobView *view) {
                 fprintf(f, "Cause: %s\n", *cause);
         FOREACH_ITEM (line, view, account)
                 fprintf(f, "%s%c %s\n", line->label ?: "", line->label ? ':' : ' ', line->text);
+        next_steps_print(f, view, /* width= */ 0);
         if (fclose(f) != 0)
                 free(TAKE_PTR(text));
         return text;

@@ -32,8 +32,6 @@ typedef struct JobSnapshots {
 } JobSnapshots;
 DECLARE_RECORD_PART(JobSnapshots, job_snapshots);
 
-#define ACCOUNT_RETRY_LABEL "To retry"
-
 typedef struct AccountLine {
         const char *label; /* NULL: the line continues the one before */
         const char *text;
@@ -78,6 +76,9 @@ typedef struct JobView {
         const char *cluster_id;
         const JobHost *hosts;
         size_t n_hosts;
+        bool has_stored_steps; /* no field: the worker has stored the next two lists */
+        const LeftTask *next_steps, *give_up_steps;
+        size_t n_next_steps, n_give_up_steps;
         const LeftTask *left;
         size_t n_left;
         const LeftTask *remains;
@@ -103,7 +104,7 @@ json_t *job_view_to_json(const JobView *view);
 int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...)
         _printf_(4, 5) _must_check_;
 
-/* Returns the causes and the account as "LABEL: TEXT", each with its newline; NULL on OOM. */
+/* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps; NULL on OOM. */
 char *job_view_account_text(const JobView *view);
 
 /* Returns the job's text, or that of its first cause, without the warning that the headline already shows. */

@@ -627,3 +627,13 @@ const Error *txn_advice_of(const TxnRecords *records) {
 bool txn_went_back(const TxnRecords *records) {
         return txn_find_newest(records, TXN_RECORD_BACK);
 }
+
+bool txn_records_have_failure(const TxnRecords *records) {
+        if (!records)
+                return false;
+
+        FOREACH_ITEM (record, records, items)
+                if (record->type == TXN_RECORD_FAILED && abs(record->error) != ECANCELED)
+                        return true;
+        return false;
+}

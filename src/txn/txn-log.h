@@ -71,6 +71,9 @@ DEFINE_CLEANUP(TxnRecords *, txn_records_free)
 /* Reads one more record, and keeps a reference to `json`. Returns -EBADMSG if it is invalid. */
 int txn_records_add(TxnRecords *records, json_t *json) _must_check_;
 
+/* Returns whether a step has failed for another reason than a cancellation. `records` may be NULL. */
+bool txn_records_have_failure(const TxnRecords *records);
+
 typedef struct TxnLog TxnLog;
 
 /* Opens DIR/log.jsonl, made when `create` (the directory must be there), with room on the disk for the records of one

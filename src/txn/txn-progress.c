@@ -193,3 +193,7 @@ bool txn_is_open(const Txn *t, const Step *step) {
 bool txn_is_reverted(const Txn *t) {
         return t->reverted;
 }
+
+bool txn_has_failure(const Txn *t) {
+        return txn_records_have_failure(txn_log_records(t->log));
+}

@@ -94,6 +94,11 @@ static int conclude(Txn *t, TxnState state, Error **reterr) {
         return t->ops->conclude ? t->ops->conclude(t->world, state, reterr) : 0;
 }
 
+static void announce_end(Txn *t, TxnState state, const Error *why, bool complete) {
+        if (t->ops->ending)
+                t->ops->ending(t->world, state, why, complete);
+}
+
 static int end_for(Txn *t, TxnState state, const Error *why, const Error *cause, Error **reterr) {
         int r;
 
@@ -101,6 +106,7 @@ static int end_for(Txn *t, TxnState state, const Error *why, const Error *cause,
         if (r < 0)
                 return r;
 
+        announce_end(t, state, why, /* complete= */ false);
         return write_end(t, state, why, cause, reterr);
 }
 
@@ -118,11 +124,14 @@ static int end_complete(Txn *t, TxnState state, const Error *why, Error **reterr
                 return r;
 
         missing = t->ops->missing ? t->ops->missing(t->world) : NULL;
-        if (!missing)
-                return write_end(t, state, why, NULL, reterr);
+        if (missing) {
+                text = why ? error_new("%s; %s", why, missing) : NULL;
+                why = text ?: missing;
+                state = TXN_FAILED;
+        }
 
-        text = why ? error_new("%s; %s", why, missing) : NULL;
-        return write_end(t, TXN_FAILED, text ?: missing, NULL, reterr);
+        announce_end(t, state, why, /* complete= */ true);
+        return write_end(t, state, why, NULL, reterr);
 }
 
 /* Before something is tried again. -ESHUTDOWN: not by this worker, as its host shuts down and must not wait for it. */

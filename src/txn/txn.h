@@ -78,6 +78,9 @@ typedef struct TxnOps {
         /* Called before the end is written, and before missing(). An error leaves the transaction to its recovery. May
          * be NULL. */
         int (*conclude)(void *world, TxnState state, Error **reterr);
+        /* Called last before the end is written, with the final state and its reason, which may be NULL. `complete`
+         * tells that every step was done, or undone. Never fails. May be NULL. */
+        void (*ending)(void *world, TxnState state, const Error *why, bool complete);
         /* Asked before each step up to the commit, and answers like Step.check. May be NULL. */
         int (*may_begin)(void *world, const Step *step, Error **reterr);
         /* Why -ECANCELED came, as a sentence that the caller frees; NULL: as the step says. May be NULL. */
@@ -145,6 +148,9 @@ bool txn_is_back(const Txn *t);
 
 /* Returns whether the transaction had succeeded, and txn_revert() was called. */
 bool txn_is_reverted(const Txn *t);
+
+/* As txn_records_have_failure(). */
+bool txn_has_failure(const Txn *t);
 
 /* What a step must know again after a crash: a durable record in the log. `value` is stolen, also on failure. The
  * newest value of a key is recalled, borrowed; NULL where none. `error` (may be NULL) is the error whose sentence

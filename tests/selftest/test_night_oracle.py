@@ -14,7 +14,8 @@ from dhlab.host import Host  # noqa: E402
 SERVER, QUERY = night.Process("dh1", "configuration_server"), night.Process("dh2", "db_query_server")
 COMMAND = "dh_monit start db_query_server"
 QUIET = "Job 1 was rolled back\n\n  State: rolled-back\n"
-WARNING = f"Deephaven is down. Job 1 was rolled back\n\nNot running: db_query_server on 10.128.1.150: {COMMAND}\n"
+WARNING = ("Deephaven is down. Job 1 was rolled back\n\nNot running: db_query_server on 10.128.1.150\n\n"
+           f"Next steps:\n  1. Start the services that are down. On 10.128.1.150: {COMMAND}\n")
 
 
 class NightOracle(unittest.TestCase):

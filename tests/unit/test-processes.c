@@ -7,6 +7,7 @@
 #include "engine/processes/compare.h"
 #include "engine/processes/login.h"
 #include "protocol/deadlines.h"
+#include "protocol/next-steps.h"
 
 /* clang-format off */
 #define RUNS_AS(n, id) { .name = (n), .status = "OK", .running = true, .active = true, .dated = true, .pid = (id) }
@@ -28,10 +29,15 @@
 
 static char *account_of_view(JobView *view, const char *headline) {
         _cleanup_free_ char *warning = job_describe_warning(view);
+        _cleanup_(next_steps_done) NextSteps steps = {};
 
         assert_string_equal(warning ?: "", headline);
         assert_int_equal(account_add_warnings(view), 0);
         assert_int_equal(account_add_deephaven(view), 0);
+        assert_int_equal(
+                next_steps_find(&(Situation){ .etcd = view->etcd_trouble, .deephaven = view->deephaven }, &steps), 0);
+        view->next_steps = steps.next.items;
+        view->n_next_steps = steps.next.n;
         return job_view_account_text(view);
 }
 
@@ -61,9 +67,13 @@ static void test_configuration_server_comes_first(void **state) {
         _cleanup_free_ char *text =
                 account_of(&(Comparison){ before, now, 2 }, DEEPHAVEN_STOPPED, "Deephaven: 2 processes not running");
 
-        assert_string_equal(text, "Not running: configuration_server, y z on b (Not monitored). On that host, run: for "
-                                  "name in configuration_server 'y z'; do " MONIT " start \"$name\"; done\n"
-                                  "Still starting: x on a (Initializing). On that host, run: " MONIT " status x\n");
+        assert_string_equal(
+                text, "Not running: configuration_server, y z on b (Not monitored)\n"
+                      "Still starting: x on a (Initializing)\n"
+                      "Next steps:\n"
+                      "  1. Start the services that are down. On b: for name in configuration_server 'y z'; do " MONIT
+                      " start \"$name\"; done\n"
+                      "  2. Check that the services have finished starting. On a: " MONIT " status x\n");
 }
 
 static void test_many_services_share_a_line(void **state) {
@@ -74,8 +84,9 @@ static void test_many_services_share_a_line(void **state) {
                 account_of(&(Comparison){ &before, &now, 1 }, DEEPHAVEN_STOPPED, "Deephaven: 6 processes not running");
 
         assert_string_equal(text,
-                            "Not running: a, b, c, d, it's, all on h (Not monitored). On that host, run: for name in a "
-                            "b c d 'it'\\''s'; do " MONIT " start \"$name\"; done\n");
+                            "Not running: a, b, c, d, it's, all on h (Not monitored)\nNext steps:\n"
+                            "  1. Start the services that are down. On h: for name in a b c d 'it'\\''s'; do " MONIT
+                            " start \"$name\"; done\n");
 }
 
 static void test_other_services_are_counted_apart(void **state) {
@@ -192,7 +203,8 @@ static void test_unknown_leads_after_an_installer(void **state) {
 
         assert_non_null(strstr(without, "Not checked: the processes on q (no login)"));
         assert_string_equal(with, "Deephaven: the installer may have stopped it on q, where its state is unknown (no "
-                                  "login). To check, run there: /usr/illumon/latest/bin/dh_monit summary\n");
+                                  "login)\nNext steps:\n  1. Check whether the installer has stopped Deephaven, and "
+                                  "start what is down. On q: /usr/illumon/latest/bin/dh_monit summary\n");
 }
 
 static void test_monit_is_down_after_the_installer(void **state) {
@@ -239,12 +251,13 @@ static void test_note_of_release_1_4(void **state) {
 }
 
 static void test_etcd_leads(void **state) {
-        ProcessNote member = { .host = "a", .name = "etcd", .status = "stopped", .command = "start it" };
+        ProcessNote member = { .host = "a", .name = "etcd", .status = "stopped", .command = START_ETCD_COMMAND };
         _cleanup_(job_view_done) JobView down = { .etcd_trouble = &(EtcdTrouble){ ETCD_DOWN, &member, 1 } };
         _cleanup_(job_view_done) JobView degraded = { .etcd_trouble = &(EtcdTrouble){ ETCD_DEGRADED, &member, 1 } };
         _cleanup_free_ char *text = account_of_view(&down, "Deephaven's etcd is down");
 
-        assert_string_equal(text, "Not running: etcd on a (stopped). On that host, run: start it\n");
+        assert_string_equal(
+                text, "Not running: etcd on a (stopped)\nNext steps:\n  1. Start etcd. On a: " START_ETCD_COMMAND "\n");
         free(account_of_view(&degraded, "Deephaven's etcd has a member down"));
 }
 

@@ -37,7 +37,7 @@
         ENTRY(1, "abandon", 1000, "'hosts':[" MEMBER(A) ",{'address':'" B "','abandoned':true,'left_by':'00000001'}]")
 /* clang-format on */
 
-typedef struct Situation {
+typedef struct Scenario {
         const char *history[ENTRIES_MAX];
         const char *host;      /* of the process */
         unsigned began, files; /* the true times of its start and of the host's client files; 0: unknown */
@@ -46,9 +46,9 @@ typedef struct Situation {
         bool source_silent;    /* The host of the jobs does not answer. */
         bool stopped, program, reinstalled, generates;
         const char *job; /* that is ending */
-} Situation;
+} Scenario;
 
-static void read_history(const Situation *s, View *v) {
+static void read_history(const Scenario *s, View *v) {
         _cleanup_(history_done) History history = {};
 
         for (size_t i = 0; i < ENTRIES_MAX && s->history[i]; i++) {
@@ -69,12 +69,12 @@ static void read_history(const Situation *s, View *v) {
         assert_int_equal(view_follow_history(v, &history), 0);
 }
 
-static uint64_t local_time(const Situation *s, unsigned seconds) {
+static uint64_t local_time(const Scenario *s, unsigned seconds) {
         return seconds > 0 ? (uint64_t) ((int64_t) seconds + s->skew) * USEC_PER_SEC : 0;
 }
 
 /* The first node has the process. There is room for one more process, and one more node. */
-static DeephavenFacts *make_view(const Situation *s, View *v) {
+static DeephavenFacts *make_view(const Scenario *s, View *v) {
         DeephavenFacts *nodes = pool_calloc(&v->pool, 3, sizeof(DeephavenFacts));
         DeephavenProcess *process = pool_calloc(&v->pool, 2, sizeof(DeephavenProcess));
 
@@ -111,7 +111,7 @@ static DeephavenFacts *make_view(const Situation *s, View *v) {
 typedef struct Row {
         const char *what;
         unsigned certain, only_possible;
-        Situation situation;
+        Scenario situation;
 } Row;
 
 static void check_rows(const Row *rows, size_t n, unsigned considered) {
@@ -272,13 +272,13 @@ static char *describe_report(const View *v, bool changed_members) {
 
 #define ALARM "Deephaven needs a restart\n"
 #define RESTART_ON(host, why)                                                                                          \
-        "restart: Restart the Deephaven processes on " host ": db_dis started before " why                             \
-        ". Run on that host [" DH_MONIT " restart all]"
+        "restart: Restart the Deephaven processes on " host ": db_dis started before " why " [" DH_MONIT " restart "   \
+        "all]"
 
 static void test_summary(void **state) {
         /* clang-format off */
         static const struct {
-                Situation situation;
+                Scenario situation;
                 bool changed_members;
                 const char *text;
         } rows[] = {
@@ -295,7 +295,7 @@ static void test_summary(void **state) {
                   "db_dis on " A " []" },
                 { { { FIRST_PHASE, SECOND_PHASE }, OUTSIDE, 1100, 1, .job = "00000002" }, false,
                   ALARM "clients: The client files on " OUTSIDE " lack the new CA. Copy " DH_PACKAGE
-                  " from a member to the same path on that host, and run there [" UNPACK_CLIENT_FILES "]\n"
+                  " from a member to the same path on that host, and unpack it [" UNPACK_CLIENT_FILES "]\n"
                   RESTART_ON(OUTSIDE, "the host had the new CA, and cannot reconnect to etcd") },
                 { { { ADDITION }, A, 900, 990, .job = "00000001" }, true,
                   "restart: Some processes started before a member was added. Restart them at your next maintenance, "
@@ -317,7 +317,7 @@ static void test_summary(void **state) {
 
 static void test_unknowns_raise_no_alarm(void **state) {
         _cleanup_(view_done) View v = {};
-        DeephavenFacts *nodes = make_view(&(Situation){ { RESTORE }, A, 900, 1, .job = "00000001" }, &v);
+        DeephavenFacts *nodes = make_view(&(Scenario){ { RESTORE }, A, 900, 1, .job = "00000001" }, &v);
         _cleanup_free_ char *text = NULL;
 
         nodes->processes->name = "sshd";
@@ -332,7 +332,7 @@ static void test_unknowns_raise_no_alarm(void **state) {
 static void test_later_job_repeats_unchecked_hosts(void **state) {
         for (unsigned began = 900; began <= 1100; began += 200) {
                 _cleanup_(view_done) View v = {};
-                DeephavenFacts *nodes = make_view(&(Situation){ { RESTORE }, A, began, 1, .job = "00000002" }, &v);
+                DeephavenFacts *nodes = make_view(&(Scenario){ { RESTORE }, A, began, 1, .job = "00000002" }, &v);
                 _cleanup_free_ char *text = NULL;
 
                 nodes[v.n_further_nodes++] = (DeephavenFacts){ .host = OUTSIDE, .outside = true };

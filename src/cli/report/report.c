@@ -8,6 +8,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
+#include "protocol/next-steps-text.h"
 #include "cli/table.h"
 
 static const char head[] =
@@ -61,6 +62,21 @@ static void write_field(void *userdata, const char *name, const char *value, con
         fputs("</tr>\n", f);
 }
 
+static void write_tasks(FILE *f, const char *heading, const LeftTask *tasks, size_t n) {
+        if (n == 0)
+                return;
+
+        fputs("<tr>", f);
+        element(f, "th", heading);
+        fputs("<td><ol>\n", f);
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_free_ char *text = task_to_string(tasks + i);
+
+                element(f, "li", text ?: "?");
+        }
+        fputs("</ol></td></tr>\n", f);
+}
+
 static bool is_class(const char *state) {
         return state && strspn(state, "abcdefghijklmnopqrstuvwxyz-") == strlen(state);
 }
@@ -74,6 +90,8 @@ static void write_job_section(FILE *f, const JobView *job) {
         html_escape(f, state ?: "?");
         fputs("</span></h1>\n<table>\n", f);
         job_fields(job, write_field, f);
+        write_tasks(f, NEXT_STEPS_HEADING, job->next_steps, job->n_next_steps);
+        write_tasks(f, GIVE_UP_HEADING, job->give_up_steps, job->n_give_up_steps);
         fputs("</table>\n", f);
 }
 

@@ -10,11 +10,20 @@
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
+#include "protocol/next-steps-text.h"
 
 static void print_field(void *userdata, const char *name, const char *value, const char *command) {
         FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);
 
         field_print(&layout, name, value, command);
+}
+
+static void print_next_steps(const JobView *job) {
+        if (!job_has_next_steps(job))
+                return;
+
+        putchar('\n');
+        next_steps_print(stdout, job, field_layout(stdout, JOB_LABEL_WIDTH).width);
 }
 
 static const Column columns[] = {
@@ -120,7 +129,8 @@ static void print_changes(const JobView *job, const json_t *changes) {
 }
 
 static bool asks_for_commands(const JobView *job) {
-        if (!streq(job->record.state, "succeeded") || job->n_left > 0 || job->n_remains > 0 || job->next.n_items > 0)
+        if (!streq(job->record.state, "succeeded") || job_has_next_steps(job) || job->n_remains > 0 ||
+            job->next.n_items > 0)
                 return true;
         return job->etcd_trouble || (job->deephaven && job->deephaven->n_down + job->deephaven->n_unchecked > 0);
 }
@@ -145,6 +155,7 @@ static void print_brief(const char *id, const JobView *job) {
         job_brief_fields(job, print_field, NULL);
         if (args.legend)
                 printf("%14s: dhetcd show %s\n", "Details", id);
+        print_next_steps(job);
 }
 
 int verb_show(int argc, char **argv) {
@@ -176,6 +187,7 @@ int verb_show(int argc, char **argv) {
 
         print_state(argv[1], &job);
         job_fields(&job, print_field, NULL);
+        print_next_steps(&job);
         print_job_steps(&job);
         print_snapshots(&job);
         print_changes(&job, changes);

@@ -7,13 +7,12 @@
 
 #include "basic/advice.h"
 #include "basic/event.h"
-#include "deephaven/downgrade.h"
 #include "dhetcdd/job-policy.h"
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
+#include "disk/job-outcome.h"
 #include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
-#include "protocol/job-command.h"
 #include "protocol/status-text.h"
 #include "request.h"
 #include "systemd/timer-state.h"
@@ -102,17 +101,18 @@ static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since
         return strdup("that time has passed, and a schedule without --until is not started late");
 }
 
-static Advice *advise_addition(const Schedule *schedule) {
-        JobCommand command = { schedule_kind(&schedule->options), schedule->options, schedule->nodes };
-        const char *dir = schedule->options.installer_dir, *purpose = "Schedule it again, or add the nodes now";
+/* Programs find the command among the hints, so the error repeats the job's only next step. */
+static Advice *advise_addition(const Job *j) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const JobRecord record = job_to_record(j);
+        JobOutcome job = { .kind = j->kind, .order = &record.order, .state = JOB_REFUSED };
 
-        if (schedule->options.retry)
-                purpose = "The schedule will run again at its next time. To add the nodes now";
-        if (dir && downgrade_check_version(dir, schedule->options.announced_version, NULL) < 0) {
-                purpose = "Deephaven was upgraded in the meantime. To add the nodes with the current installer";
-                command.options.installer_dir = "DIR";
-        }
-        return advise_job(/* host= */ NULL, purpose, &command);
+        if (job_outcome_complete(&job, &pool) < 0 || next_steps_find(&(Situation){ &job }, &steps) < 0 ||
+            steps.next.n == 0)
+                return NULL;
+
+        return advise(steps.next.items->text, "%s", steps.next.items->command);
 }
 
 static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, const char *unit, const char *cause,
@@ -127,15 +127,15 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         if (!nodes || !cause)
                 return -ENOMEM;
 
-        text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(schedule));
-        if (!text)
-                return -ENOMEM;
-
         r = make_job(schedule, due, &j, reterr);
         if (r < 0)
                 return r;
 
         if (job_options_set(&j->options, "missed", json_true()) < 0)
+                return -ENOMEM;
+
+        text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(j));
+        if (!text)
                 return -ENOMEM;
 
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .job = j->id, .node = schedule->nodes[0] },

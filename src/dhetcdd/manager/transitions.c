@@ -7,6 +7,7 @@
 #include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
+#include "protocol/next-steps-text.h"
 #include "units.h"
 
 static const struct {
@@ -30,7 +31,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
         view->record.problem = j->problem;
         view->record.text = j->problem->text;
         view->record.text_prefix = j->text_prefix;
-        if (job_view_add_account(view, /* with_restricted= */ true) < 0 || (view->n_account == 0 && !view->causes))
+        if (job_view_add_account(view, /* with_restricted= */ true) < 0 ||
+            (view->n_account == 0 && !view->causes && !job_has_next_steps(view)))
                 return;
 
         text = job_view_account_text(view);

@@ -8,7 +8,6 @@
 #include "inspect/running-clients.h"
 
 #define MEMBER_REASONS (RESTART_ADDITION | RESTART_NO_MEMBER)
-#define HOST_TASKS_MAX (TASKS_MAX - 20U) /* leaves room for the tasks on other subjects */
 
 /* What the job has to do with the need for restarts. */
 typedef struct Responsibility {
@@ -50,18 +49,18 @@ static int add_host_task(const View *v, const DeephavenFacts *node, RestartReaso
         int r;
 
         r = restart_group_find(v, node, reason, &group);
-        if (r <= 0 || tasks->n >= HOST_TASKS_MAX)
+        if (r <= 0)
                 return r;
 
         if (group.stale_by && with_files)
                 tasks_add_on(tasks, node->host, "clients",
                              format("The client files on %s lack the new CA. Copy " DH_PACKAGE
-                                    " from a member to the same path on that host, and run there",
+                                    " from a member to the same path on that host, and unpack it",
                                     node->host),
                              strdup(UNPACK_CLIENT_FILES));
         tasks_add_on(tasks, node->host, "restart",
-                     format("Restart the Deephaven processes on %s: %s started before %s. Run on that host", node->host,
-                            group.list, restart_reason_text(reason)),
+                     format("Restart the Deephaven processes on %s: %s started before %s", node->host, group.list,
+                            restart_reason_text(reason)),
                      TAKE_PTR(group.command));
         return 0;
 }
@@ -190,16 +189,34 @@ static char *describe_unchecked(const char *hosts, Responsibility own) {
         return format("Restart the Deephaven processes on %s, which could not be checked, %s", hosts, purpose);
 }
 
+/* "restart all" would also restart an etcd that monit supervises, so it is offered only where there is no member. */
+static void add_blind_restart(const DeephavenFacts *node, const char *admin, Responsibility own, Tasks *tasks) {
+        tasks_add_on(
+                tasks, node->host, "restart",
+                format("Restart the Deephaven processes on %s, which could not be checked, %s. If monit there also "
+                       "has other services, or ones that are stopped on purpose, replace \"all\" with the name of "
+                       "each running Deephaven process",
+                       node->host, purpose_of_restart(own.reasons)),
+                monit_command(admin, "restart all", /* name= */ NULL));
+}
+
 static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
+        bool is_urgent = !own.only_continued && (own.reasons & ~(unsigned) MEMBER_REASONS);
+        const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
         _cleanup_free_ char *list = NULL, *text = NULL;
         _cleanup_strv_ char **hosts = NULL;
-        const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
+
+        for (size_t i = 0; view_node(v, i); i++)
+                admin = admin ?: view_node(v, i)->admin;
 
         for (size_t i = 0; view_node(v, i); i++) {
                 const DeephavenFacts *node = view_node(v, i);
 
-                admin = admin ?: node->admin;
-                if (!node->answered && strv_append_once(&hosts, node->host) < 0)
+                if (node->answered)
+                        continue;
+                if (is_urgent && admin && node->outside && !view_member_at(v, node->host))
+                        add_blind_restart(node, admin, own, tasks);
+                else if (strv_append_once(&hosts, node->host) < 0)
                         return -ENOMEM;
         }
         if (!hosts && view_node(v, 0))
@@ -210,8 +227,11 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
         if (!text)
                 return -ENOMEM;
 
-        if (admin)
-                tasks_add(tasks, id, format("%s. To list them, run there", text),
+        if (admin && strv_length(hosts) == 1)
+                tasks_add_on(tasks, hosts[0], id, format("%s. List them first", text),
+                             monit_command(admin, "status", /* name= */ NULL));
+        else if (admin)
+                tasks_add(tasks, id, format("%s. To list them, run on each of those hosts", text),
                           monit_command(admin, "status", /* name= */ NULL));
         else
                 tasks_add(tasks, id, TAKE_PTR(text), NULL);
@@ -395,5 +415,5 @@ void restarts_add_tasks(const Work *w, Tasks *left) {
         const EngineNotes notes = NOTES(w, engine_notes);
 
         FOREACH_ITEM (task, &notes, restart_tasks)
-                tasks_add_on(left, task->host, task->id, copy_or_null(task->text), copy_or_null(task->command));
+                tasks_add_copy(left, task);
 }

@@ -4,8 +4,9 @@
 /* What the summary of a job reports about the processes that need a restart. */
 
 #include "compare.h"
-#include "engine/tasks.h"
+#include "engine/work.h"
 #include "inspect/view.h"
+#include "protocol/tasks.h"
 
 #define UNPACK_CLIENT_FILES "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
 

@@ -7,6 +7,7 @@
 #include "engine/gather.h"
 #include "engine/left-to-do.h"
 #include "engine/notes.h"
+#include "protocol/next-steps.h"
 #include "systemd/host-state.h"
 
 /* A member that the job has found dead, or has gone on without, is no news. */
@@ -36,7 +37,7 @@ static const char *ask_cluster(Work *w, View *v) {
 void etcd_note_trouble(Work *w) {
         const EtcdTrouble *earlier = NOTES(w, job_notes).etcd_trouble; /* says why the job has not started a member */
         uint64_t deadline = now_boot() + (w->plan->decides_without_etcd ? 0 : ROLLBACK_VERIFY_TIMEOUT);
-        const char *command = job_has_run_installer(w) ? "systemctl start " DH_ETCD_UNIT : "dhetcd doctor";
+        const char *command = job_has_run_installer(w) ? START_ETCD_COMMAND : "dhetcd doctor";
         _cleanup_(view_done) View v = {};
         EtcdTrouble trouble = {};
 

@@ -25,7 +25,7 @@ static bool an_installation_is_unfinished(const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (h->deephaven.unfinished_by)
                         return true;
-        return v->unfinished_installation.text;
+        return v->unfinished_installation;
 }
 
 /* A site may keep some processes stopped, while the others on that host run. */
@@ -102,7 +102,7 @@ void check_installer_cnf(Examiner *e, const ViewHost *h) {
         const View *v = e->view;
         Finding *f;
 
-        if (!h->this_host || !v->installer.cnf_fault || v->unfinished_installation.text || a_job_may_be_at_work(v))
+        if (!h->this_host || !v->installer.cnf_fault || v->unfinished_installation || a_job_may_be_at_work(v))
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", v->installer.cnf_fault);
@@ -110,8 +110,26 @@ void check_installer_cnf(Examiner *e, const ViewHost *h) {
                         v->installer.cnf_has_newcomers ? advise_text("unless the nodes are added first") : NULL);
 }
 
+/* The finding has the commands for one host. The next run of the doctor shows those that follow. */
+static void report_own_installation(Examiner *e, const ViewHost *h) {
+        const NextSteps *steps = &e->view->installation_steps;
+        _cleanup_free_ char *finish = tasks_join_commands(&steps->next),
+                            *give_up = tasks_join_commands(&steps->give_up);
+        Finding *f = finding_add(e, h->address, NULL, "%s", e->view->unfinished_installation);
+        const LeftTask *first = steps->next.items;
+        bool has_condition = finish && (streq(first->id, "replace") || streq(first->id, "cnf-check"));
+
+        if (!finish)
+                return;
+
+        finding_command(
+                f, first->host, "%s", finish,
+                advise_text("%s", has_condition ? first->text : "the installer may stop Deephaven"),
+                give_up ? advise_on(first->host ? h->address : NULL, "Or, to give the new nodes up", "%s", give_up)
+                        : NULL);
+}
+
 void check_installation(Examiner *e, const ViewHost *h) {
-        const UnfinishedInstallation *own = &e->view->unfinished_installation;
         const JobFacts *overdue = find_overdue_job(h);
         Finding *f;
 
@@ -131,13 +149,6 @@ void check_installation(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address, "dhetcd doctor",
                                 advise_text("shows how to finish it, or to give it up"));
         }
-        if (!h->this_host || !own->text)
-                return;
-
-        f = finding_add(e, h->address, NULL, "%s", own->text);
-        if (own->give_up)
-                finding_command(f, NULL, "%s", own->finish, advise_text("the installer may stop Deephaven"),
-                                advise("Or, to give the new nodes up", "%s", own->give_up));
-        else
-                finding_command(f, own->host, "%s", own->finish, advise_text("the installer may stop Deephaven"));
+        if (h->this_host && e->view->unfinished_installation)
+                report_own_installation(e, h);
 }

@@ -90,19 +90,25 @@ static bool is_member(const View *v, const CnfEtcdNode *node) {
         return false;
 }
 
-/* Returns "dhetcd cnf VERB …; ", or "" without addresses. */
-static char *edit_command(const char *verb, const char *dir, char *const *addresses) {
-        _cleanup_free_ char *list = strv_join(addresses, " ");
+/* Returns the commands that correct the installer's cluster.cnf, and install it. */
+static char *commands_to_update(const View *v, char *const *strangers, char *const *missing) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        const SiteFacts site = {
+                .members = (char *const[]){ NULL }, /* They are known, but only the differences matter. */
+                .gone = v->gone,
+                .dir = v->installer_dir,
+                .edited.known = v->installer_cnf_is_current,
+                .installed = { .known = true, .missing = missing, .others = strangers },
+        };
 
-        if (!addresses)
-                return strdup("");
-        return list ? format("dhetcd cnf %s --installer-dir=%s %s; ", verb, dir, list) : NULL;
+        if (next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
+                return NULL;
+        return tasks_join_commands(&steps.next);
 }
 
 /* The installer fails until both kinds of fault are corrected, so each finding has the whole command. */
 static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, char *const *missing) {
-        const char *dir = shell_word(e->view->installer_dir, "INSTALLER-FOLDER");
-        _cleanup_free_ char *add = edit_command("add", dir, missing), *remove = edit_command("remove", dir, strangers);
+        _cleanup_free_ char *command = NULL;
         const struct {
                 const char *verb, *what;
                 char *const *addresses;
@@ -111,7 +117,11 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
                 { "add", "does not list these members as etcd nodes", missing },
         };
 
-        if (!add || !remove) {
+        if (!strangers && !missing)
+                return;
+
+        command = commands_to_update(e->view, strangers, missing);
+        if (!command) {
                 e->out_of_memory = true;
                 return;
         }
@@ -123,10 +133,7 @@ static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, c
                         continue;
                 list = strv_join(faults[i].addresses, " ");
                 f = finding_add(e, h->address, faults[i].verb, "%s %s: %s", CNF_INSTALLED, faults[i].what, list ?: "?");
-                if (e->view->installer_cnf_is_current)
-                        finding_command(f, NULL, "dhetcd install --installer-dir=%s", dir);
-                else
-                        finding_command(f, NULL, "%s%sdhetcd install --installer-dir=%s", add, remove, dir);
+                finding_command(f, NULL, "%s", command);
         }
 }
 

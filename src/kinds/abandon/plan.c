@@ -18,8 +18,6 @@
 #include "inspect/checks/check.h"
 #include "remote/history-calls.h"
 
-#define STOP_TASKS_MAX 13U
-
 typedef struct AbandonNotes {
         const char *keeper; /* a host of the side that stays */
         char *const *going;
@@ -528,18 +526,16 @@ static void list_tasks(Work *w, Tasks *left) {
         const AbandonNotes notes = NOTES(w, abandon_notes);
 
         STRV_FOREACH (address, notes.by_hand)
-                if (left->n < STOP_TASKS_MAX)
-                        tasks_add(left, "stop-member",
-                                  format("The etcd of %s was not stopped, since its dhetcd is older than 1.2.0. Run on "
-                                         "%s: " STOP_FOR_GOOD,
-                                         *address, *address),
-                                  NULL);
+                tasks_add_on(
+                        left, *address, "stop-member",
+                        format("Stop etcd on %s, which the job could not do because its dhetcd is older than 1.2.0",
+                               *address),
+                        strdup(STOP_FOR_GOOD));
         restarts_add_tasks(w, left);
         STRV_FOREACH (address, notes.listed)
-                if (left->n < TASKS_MAX)
-                        tasks_add_on(left, notes.keeper, "remove-member",
-                                     format("etcd still lists %s as a member. Run on %s", *address, notes.keeper),
-                                     format("dhetcd remove %s", *address));
+                tasks_add_on(left, notes.keeper, "remove-member",
+                             format("Remove %s, which etcd still lists as a member", *address),
+                             format("dhetcd remove %s", *address));
 }
 
 static const char *fate_of_silent(const AbandonNotes *notes) {

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "engine/hosts.h"
+#include "inspect/site-facts.h"
 #include "outcome.h"
 #include "state.h"
 
@@ -11,45 +12,64 @@
 
 /* ---- describing a difference ---- */
 
-static int explain_missing(Work *w, const Installer *i, const CnfStatus *s, Error **reterr) {
-        _cleanup_free_ char *hosts = strv_join_and(s->missing), *add = cnf_command("add", i->dir, s->missing),
-                            *remove = cnf_command("remove", i->dir, s->removed);
-
-        if (!hosts || !add || !remove)
-                return -ENOMEM;
-
-        if (!w->request->kind->adds && cnf_replaces_dead_member(w, s))
-                return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " lacks the member %s, which does not answer", i->dir,
-                            hosts,
-                            advise("If the new node is to take its place, replace it first", "dhetcd replace %s %s",
-                                   s->missing[0], s->others[0]));
-        return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " lacks these members: %s", i->dir, hosts,
-                    s->removed ? advise("To add them, and drop the removed members, run", "%s && %s", add, remove)
-                               : advise("To correct the file, run", "%s", add));
-}
-
-int cnf_explain_difference(Work *w, const Installer *i, const CnfStatus *s, Error **reterr) {
-        char *const *strangers = s->removed ?: s->others;
-        _cleanup_free_ char *hosts = NULL, *command = NULL;
+char *cnf_describe_difference(const Installer *i, const CnfStatus *s) {
+        _cleanup_free_ char *hosts = strv_join_and(s->missing ?: s->removed ?: s->others);
+        const char *fault = "lists etcd nodes that are not members";
 
         if (s->missing)
-                return explain_missing(w, i, s, reterr);
+                fault = "lacks these members";
+        else if (s->removed)
+                fault = "still lists these removed members";
 
-        hosts = strv_join_and(strangers);
-        command = cnf_command("remove", i->dir, strangers);
-        if (!hosts || !command)
+        return hosts ? format("%s/" CNF_FILE " %s: %s", i->dir, fault, hosts) : NULL;
+}
+
+/* Returns the steps that come before the installer as one hint, since hints are read as alternatives. */
+static Advice *advise_correction(Work *w, const Installer *i, char *const *members, const CnfStatus *s) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        _cleanup_(tasks_done) Tasks first = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_free_ char *command = NULL;
+        SiteFacts site = {
+                .members = members,
+                .silent = !w->request->kind->adds && cnf_replaces_dead_member(w, s) ? s->missing : NULL,
+                .dir = i->dir,
+                .edited = { .known = true, .missing = s->missing, .removed = s->removed, .others = s->others },
+        };
+
+        if (site_add_former_members(&site, &pool) < 0 || site_complete(&site, &pool) < 0 ||
+            next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
+                return NULL;
+
+        FOREACH_TASK (task, &steps.next)
+                if (!streq(task->id, "installer"))
+                        tasks_add_copy(&first, task);
+
+        command = tasks_join_commands(&first);
+        if (!command)
+                return NULL;
+
+        return advise_on(first.items->host, first.n == 1 ? first.items->text : "To make the file list the members, run",
+                         "%s", command);
+}
+
+static Advice *advise_addition(const Work *w, const CnfStatus *s) {
+        if (!s->others || s->missing)
+                return NULL;
+        if (w->request->kind->adds)
+                return advise_text("To add them as well, name them in the command");
+
+        return advise_job(/* host= */ NULL, "To add them instead, which may stop Deephaven",
+                          &(JobCommand){ "grow", w->request->options, s->others });
+}
+
+static int explain_difference(Work *w, const Installer *i, char *const *members, const CnfStatus *s, Error **reterr) {
+        _cleanup_free_ char *text = cnf_describe_difference(i, s);
+
+        if (!text)
                 return -ENOMEM;
 
-        if (s->removed)
-                return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " still lists these removed members: %s", i->dir, hosts,
-                            advise("To correct the file, run", "%s", command));
-
-        return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " lists etcd nodes that are not members: %s", i->dir, hosts,
-                    advise("If they are not meant to be members, run", "%s", command),
-                    w->request->kind->adds
-                            ? advise_text("To add them as well, name them in the command")
-                            : advise_job(/* host= */ NULL, "To add them instead, which may stop Deephaven",
-                                         &(JobCommand){ "grow", w->request->options, strangers }));
+        return fail(reterr, -EUCLEAN, "%s", text, advise_correction(w, i, members, s), advise_addition(w, s));
 }
 
 /* ---- an addition ---- */
@@ -80,8 +100,9 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
         if (!lacking && !cnf.removed && !cnf.others)
                 return 0;
 
-        r = cnf_explain_difference(
-                w, i, &(CnfStatus){ .missing = lacking, .removed = cnf.removed, .others = cnf.others }, reterr);
+        r = explain_difference(w, i, members,
+                               &(CnfStatus){ .missing = lacking, .removed = cnf.removed, .others = cnf.others },
+                               reterr);
         return fail_prefix(reterr, r, "the last installer run " CANNOT_PASS);
 }
 
@@ -199,7 +220,7 @@ int cnf_check_before_run(Work *w, const Installer *i, Error **reterr) {
         if (cnf.missing && may_have_learner(w))
                 return warn_of_unchecked_cnf(w, i, "a member that the file lacks may be a learner");
 
-        r = cnf_explain_difference(w, i, &cnf, &why);
+        r = explain_difference(w, i, members, &cnf, &why);
         if (w->request->options.expect) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                            "The installer runs because of --expect=success, but probably " CANNOT_PASS ": %s",

@@ -525,8 +525,6 @@ static int install_apply(void *world, Error **reterr) {
                 return fail_prefix(reterr, -ECANCELED, "the installer was not started");
         if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
-        if (w->steps.n == 1) /* this step is the whole job */
-                left_to_do_report(w);
         if (w->request->kind->adds)
                 return await_cluster(w);
         return 0;

@@ -5,8 +5,8 @@
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "inspect/hazards.h"
+#include "protocol/next-steps.h"
 
-#define START "systemctl start " DH_ETCD_UNIT
 #define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
 
 /* Returns whether the configuration, the data and the unit's program are those of the same member. */
@@ -45,16 +45,15 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
                 return (Obstacle){
                         NOT_STARTED
                         "its configuration or its data has changed, so starting it could create a separate cluster",
-                        "cat " DH_ETCD_CONFIG " # if that and its data-dir are right: " START
+                        "cat " DH_ETCD_CONFIG
                 };
         if (!member_works(member) || host_survey(host->client, /* job= */ NULL, &request, &installed, NULL) < 0 ||
             !installed.etcd.version || !version_same_minor(member->status.version, installed.etcd.version))
                 return (Obstacle){ NOT_STARTED "its binary is not known to be the same minor version of etcd, and "
                                                "another version may convert its data irreversibly",
-                                   "systemctl cat " DH_ETCD_UNIT
-                                   " # if its program has the version that you want: " START };
+                                   "systemctl cat " DH_ETCD_UNIT };
         if (work_is_interrupted(w) || (work_is_stopped(w) && end->status < 0))
-                return (Obstacle){ NOT_STARTED "the job was canceled", START };
+                return (Obstacle){ NOT_STARTED "the job was canceled", START_ETCD_COMMAND };
 
         work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, NULL,
                    "Starting " DH_ETCD_UNIT " on %s, which was running before the installer ran", host->address);

@@ -77,6 +77,7 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(cnf_status_done) CnfStatus status = {};
         _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ char *difference = NULL;
         bool members_known, differs;
         int r;
 
@@ -106,7 +107,11 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
                 return fail(reterr, -EREMOTEIO, "%s", failure, advise_output(w),
                             advise("If the error is about etcd, run", "dhetcd doctor"));
 
-        r = cnf_explain_difference(w, i, &status, &why);
-        return fail(reterr, -EREMOTEIO, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure,
-                    CAUSE(why, r));
+        /* The job's next steps have the commands that correct the file. */
+        difference = cnf_describe_difference(i, &status);
+        if (!difference)
+                return -ENOMEM;
+
+        return fail(reterr, -EREMOTEIO, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, difference,
+                    advise_output(w));
 }

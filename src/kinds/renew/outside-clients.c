@@ -7,30 +7,62 @@
 #include "engine/processes/restarts.h"
 #include "renew.h"
 
-int outside_hosts(const Work *w, char **ret) {
+#define UNKNOWN_HOSTS "any other host (" CNF_INSTALLED " cannot be read here)"
+
+/* Returns 0 if cluster.cnf cannot be read, and 1 if the list is complete. */
+static int list_outside_hosts(const Work *w, char ***ret) {
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        _cleanup_strv_ char **names = NULL;
         int r;
 
         r = cnf_status_read(w, CNF_INSTALLED, /* members= */ NULL, &cnf);
         if (r == -ENOMEM)
                 return r;
-        if (r < 0 || !cnf.nodes || cnf.nodes->n == 0) {
-                *ret = strdup("any other host (" CNF_INSTALLED " cannot be read here)");
-                return *ret ? 0 : -ENOMEM;
-        }
+        if (r < 0 || !cnf.nodes || cnf.nodes->n == 0)
+                return 0;
 
         for (const CnfNode *node = cnf.nodes->items; node < cnf.nodes->items + cnf.nodes->n; node++) {
                 if (cnf_node_is_in_job(w, node))
                         continue;
 
-                r = strv_append(&names, cnf_node_label(node) ?: "a node without a valid name");
+                r = strv_append(ret, cnf_node_label(node) ?: "a node without a valid name");
                 if (r < 0)
                         return r;
         }
+        return 1;
+}
 
-        *ret = names ? strv_join(names, ", ") : NULL;
-        return names && !*ret ? -ENOMEM : 0;
+int outside_hosts(const Work *w, char **ret) {
+        _cleanup_strv_ char **names = NULL;
+        int r;
+
+        r = list_outside_hosts(w, &names);
+        if (r < 0)
+                return r;
+        if (r > 0 && !names) {
+                *ret = NULL;
+                return 0;
+        }
+
+        *ret = r > 0 ? strv_join(names, ", ") : strdup(UNKNOWN_HOSTS);
+        return *ret ? 0 : -ENOMEM;
+}
+
+static void add_client_task(const char *host, const char *need, Tasks *left) {
+        tasks_add_on(left, host, "clients",
+                     format("The clients on %s %s. Copy this host's " DH_PACKAGE
+                            " to the same path there, and unpack it%s",
+                            host ?: UNKNOWN_HOSTS, need, host ? "" : " on each of those hosts"),
+                     strdup(UNPACK_CLIENT_FILES));
+}
+
+static void add_client_tasks(const Work *w, const char *need, Tasks *left) {
+        _cleanup_strv_ char **hosts = NULL;
+
+        if (list_outside_hosts(w, &hosts) <= 0)
+                return add_client_task(/* host= */ NULL, need, left);
+
+        STRV_FOREACH (host, hosts)
+                add_client_task(*host, need, left);
 }
 
 static bool members_verify_clients(const Work *w) {
@@ -46,21 +78,15 @@ static bool members_verify_clients(const Work *w) {
 }
 
 void renewal_list_tasks(Work *w, Tasks *left) {
-        _cleanup_free_ char *outside = NULL;
         bool pauses = NOTES(w, renew_notes).pauses;
         bool new_ca = NOTES(w, renew_notes).new_ca || w->taken_over_from; /* a takeover lacks the notes */
         bool learns = new_ca && (pauses || !w->request->options.resumes || NOTES(w, renew_notes).relearns);
         bool certificates = members_verify_clients(w);
 
-        (void) (outside_hosts(w, &outside) < 0);
-        if (outside && (learns || (certificates && !w->request->options.resumes)))
-                tasks_add(left, "clients",
-                          format("The clients on %s %s. Copy this host's " DH_PACKAGE
-                                 " to the same path on each of them, and run there",
-                                 outside,
-                                 learns && !pauses ? "cannot connect until they have the new files"
-                                                   : "need the new files"),
-                          strdup(UNPACK_CLIENT_FILES));
+        if (learns || (certificates && !w->request->options.resumes))
+                add_client_tasks(
+                        w, learns && !pauses ? "cannot connect until they have the new files" : "need the new files",
+                        left);
 
         restarts_add_tasks(w, left);
         if (certificates && !pauses)
@@ -69,6 +95,6 @@ void renewal_list_tasks(Work *w, Tasks *left) {
                                  "expire, so that they load the new ones"),
                           NULL);
         if (pauses)
-                tasks_add(left, "renew", strdup("Then give the members their new certificates, on this host"),
+                tasks_add(left, "renew", strdup("Give the members their new certificates"),
                           strdup("dhetcd renew --continue"));
 }

@@ -138,9 +138,11 @@ def check_first_lines(lab: "Lab", account: Account, text: str, what: str) -> Non
     for process, command in account.missing.items():
         if not any(process.name in line for line in lines_about(lab, text, process.host)):
             raise LabError(f"the first lines of {what} do not name {process}: {first}")
-        lines = "\n".join(lines_about(lab, text, process.host))
-        if command not in lines and "for name in " not in lines and "dh_monit summary" not in lines:
-            raise LabError(f"the first lines of {what} lack the command '{command}': {first}")
+        steps = "\n".join(line for line in text.partition("\nNext steps:\n")[2].splitlines()
+                          if lab.host(process.host).address in line)
+        is_overdue = "\n     Installer: the job waits" in text  # Nothing is to be started while the installer runs.
+        if not is_overdue and not any(words in steps for words in (command, "for name in ", "dh_monit summary")):
+            raise LabError(f"the next steps of {what} lack the command '{command}': {text}")
 
 
 def check_mail(lab: "Lab", account: Account, mail: str) -> None:

@@ -64,7 +64,7 @@ class Account(LabCase):
             "show": self.sh(f"dhetcd show {job}"),
             "mail": layout.unwrap(self.delivered(job, "mail")),
             "webhook": "\n".join([posted["text"], *posted.get("causes", []), *lines,
-                                  *(task["text"] for task in posted["left"] or [])]),
+                                  *(task["text"] for task in posted["next_steps"])]),
             "report": html.unescape(report),
         }
         if unit:

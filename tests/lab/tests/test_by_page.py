@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Nothing less than the vendor's page: on one installation, a node is added by dhetcd, rolled back, and added by
-tests/bench/by-page. Each difference between the two results is in the manual, or in the job's "Left to do"."""
+tests/bench/by-page. Each difference between the two results is in the manual, or in the job's next steps."""
 
 import json
 import re
@@ -109,7 +109,7 @@ class ByPage(LabCase):
                 for host in self.lab.hosts for line in host.exec(["bash", "-c", INVENTORY]).stdout.splitlines()}
 
     def compare(self, doctor=True):
-        """Returns what dhetcd made, and the names in its "Left to do"."""
+        """Returns what dhetcd made, and the names in its next steps."""
         self.add(address(2))
         job = self.newest_job()["job"]
         left = [name for task in json.loads(self.succeeds("show", "--json=short", job))["left"]

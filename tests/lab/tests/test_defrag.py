@@ -140,7 +140,7 @@ class DefragAlone(DefragCase):
 
             said, job = self.defrag(expect=FAILED)
             self.assertEqual(job["state"], "failed")
-            self.assertRegex(said, r"Cause: the alarm NOSPACE stays(.*\n)+Next: .*dhetcd defrag --compact")
+            self.assertRegex(said, r"Cause: the alarm NOSPACE stays(.*\n)+ +1\. Fix the cause.*dhetcd defrag --compact")
             self.assert_nothing_left()
 
             said, _ = self.defrag("--compact")

@@ -33,7 +33,7 @@ class Hints(LabCase):
         return self.command(done.stderr)
 
     def command(self, text):
-        found = COMMAND.findall(re.sub(r"(?m)^To retry: .*", "", text))
+        found = COMMAND.findall(re.sub(r"(?m)^ +\d+\. Repeat the job.*", "", text))
         self.assertTrue(found, text)
         return found[-1]
 

@@ -172,7 +172,7 @@ class Install(InstallerCase):
         self.cnf("add", f"--installer-dir={DIR}", address(2), address(3))
         said = self.install("--expect=etcd-setup-check")
         self.assertIn("failed, as expected", said)
-        self.assertRegex(said, f"Left to do: .*: dhetcd add {address(2)} {address(3)}\n.*Left to do: .*: dhetcd install")
+        self.assertRegex(said, f": dhetcd add {address(2)} {address(3)}\n.*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
         said = self.ends("failed", "are not members", f"{address(2)} {address(3)}", argv=("--expect=success",))
         self.assertIn("FAILED: etcd_configure.sh.setup_check", said)

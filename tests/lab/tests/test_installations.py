@@ -29,7 +29,7 @@ class InstallationCase(RealHostCase):
 
     def follow_advice(self):
         said = self.add(address(2), expect=ROLLED_BACK)
-        self.everywhere(re.search(r"Next: Every node needs this change. Run(?: on \S+)?: (.*)", said)[1])
+        self.everywhere(re.search(r"Every node needs this change. Run(?: on \S+)?: (.*)", said)[1])
 
     def allow_writes(self, paths):
         self.lab.all(lambda host: host.write(CONF, f"[scripts]\nWritePaths={paths}\n"))

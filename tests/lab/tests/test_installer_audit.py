@@ -45,7 +45,7 @@ class InstallerAudit(Units, SiteCase):
         self.wait("the scheduled run", lambda: "scheduled-for" in self.newest_job()["options"])
         job = self.ended()
         self.assertIn("would downgrade", job["cause"])
-        self.assertNotIn(DIR, json.dumps(job["account"]))
+        self.assertNotIn(DIR, json.dumps([job["account"], job["next_steps"]]))
         self.assertEqual(self.lab.installer_runs(), 0)
 
         self.said("cnf", "add", AT, NEW[0])
@@ -63,7 +63,7 @@ class InstallerAudit(Units, SiteCase):
             self.assertNotRegex(text, f"({job}|State).*succeeded")
 
         self.lab.fix("dh1")
-        self.assertIn("Deephaven: running again", self.said("install", AT))
+        self.assertGreater(self.ends("install", AT)["deephaven"]["recovered"], 0)
         self.assertEqual(self.lab.missing_processes(), [])
 
     def test_rollback(self):

@@ -55,7 +55,7 @@ class InstallerSurprises(SiteCase):
         self.typed(f"sed -i '1i # checked' {CNF}")
         changed = self.lab.read("dh1", CNF)
         self.said("cancel", job)
-        self.assertIn("manual run of the installer will fail", self.ended()["left"][-1]["text"])
+        self.assertEqual([step["id"] for step in self.ended()["give_up_steps"]], ["cnf-remove", "cnf-check"])
         self.assertEqual(self.lab.read("dh1", CNF), changed)
 
         self.assertNotIn("installation-unfinished", self.finding_ids())

@@ -22,7 +22,7 @@ class MailedCommands(SiteCase):
         self.lab.write("dh1", by_hand.MAILBOX, "")
         self.assertIn(f"State: {job['state']}", self.said(*details.split()[1:]))
 
-        commands = re.findall(r"(?m)(?:\bon\s+([\d.]+))?:\n {18}(\S.*)$", mail)
+        commands = re.findall(r"(?m)(?:\b[Oo]n\s+([\d.]+))?:\n(?: {7}| {18})(\S.*)$", mail)
         self.assertEqual(len(commands), len(expected), mail)
         for (host, command), beginning in zip(commands, expected):
             self.assertTrue(command.startswith(beginning), mail)

@@ -102,13 +102,13 @@ class Pages(PagesCase):
         self.assertIn("passed", self.type("adding-nodes", "Managing schedules"))
         self.type("adding-nodes", "3. Join the nodes to etcd", 1)
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
-        self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir=/opt/deephaven/installer"])
+        self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir='/opt/deephaven/installer'"])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
         self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
         said = self.type("adding-nodes", "Finding out what changed", JOB=self.newest_job()["job"])
         self.type("adding-nodes", "4. Complete the installation")
         said += self.type("getting-started", "6. Check the result")
-        for words in ("Writes paused: at most", "Left to do: Run the installer", "it tolerates 1 failure",
+        for words in ("Writes paused: at most", "Run the installer", "it tolerates 1 failure",
                       "No problems found"):
             self.assertIn(words, said)
         self.lab.check_clients("dh1", "dh2", "dh3", complete=True)

@@ -81,8 +81,10 @@ class ProcessesCase(NightCase):
                       lambda host=host: "pending" not in self.lab.dh_monit(host, "summary").stdout)
 
     def restart_as_advised(self, job: dict) -> None:
+        """Restarts the processes on the hosts that dhetcd can check."""
         self.restart_with({self.lab.host(task["host"]).name: task["command"]
-                           for task in job["left"] if task["id"] == "restart" and task.get("host")})
+                           for task in job["left"] if task["id"] == "restart" and task.get("host")
+                           and self.lab.host(task["host"]).name not in {*self.off, "dh4"}})
 
     def update_client_files(self, job: dict, *hosts: str) -> None:
         command = next(task["command"] for task in job["left"] if task["id"] == "clients")
@@ -119,8 +121,7 @@ class Renewals(ProcessesCase):
 
         job = self.change("renew", "--yes")
         self.assertEqual(self.lost, set())
-        self.assertEqual([job["left"][0]["id"], job["left"][1]["id"], job["left"][-1]["id"]],
-                         ["clients", "restart", "renew"])
+        self.assertEqual(list(dict.fromkeys(task["id"] for task in job["left"])), ["clients", "restart", "renew"])
         self.assertEqual(self.named_by_doctor("note"), reachable)
         self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
         prompt = self.prompt("dhetcd renew --continue")

@@ -251,7 +251,7 @@ class RenewShapes(Renewing, OwnLabCase):
         self.assertEqual(self.dhetcd("restore", "--yes", self.newest_job()["job"]).returncode, 0)
         self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/cacert"), trusted)
         started = self.etcd_started("dh1")
-        self.assertNotIn("Left to do: Restart", self.renew("--continue")[0])
+        self.assertNotIn("restart", [step["id"] for step in self.renew("--continue")[1]["next_steps"]])
         self.assertEqual(self.etcd_started("dh1"), started)
 
     def test_a_host_has_lost_the_first_phase(self):

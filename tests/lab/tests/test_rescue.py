@@ -199,7 +199,7 @@ class Rescue(RescueCase):
         event.done()
         stuck = self.newest_job()
         self.assertIn("etcd is down: 1 of 2", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{address(2)}"))
-        for text, separator in ((output, "\nNext: "), (stuck["text"], ". ")):
+        for text, separator in ((output, "\n     "), (stuck["text"], ". ")):
             self.assertIn("The quorum is lost: 1 of 2 members answer", text)
             self.assertIn(f"Bring {address(2)} back{separator}Boot the host if it is off, "
                           f"then run on {address(2)}: systemctl start dh-etcd", text)

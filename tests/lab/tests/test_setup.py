@@ -455,7 +455,7 @@ class KeyOnAWaitingNode(SetupCase):
     def test_left_to_do(self):
         self.sh("dh1", "cp -p /etc/dhetcd/ssh/id_ed25519 /root/.ssh; dhetcd setup --yes dh3")
         said = self.sh("dh1", "dhetcd remove --yes dh2 2>&1").stdout
-        advice = re.search(rf"Left to do: .* which {address(3)} may still accept: (.*)", said)
+        advice = re.search(rf"which {address(3)} may still accept: (.*)", said)
         self.assertTrue(advice, said)
         self.assertEqual([self.logs_in("dh2", n) for n in (1, 3)], [False, True])
         self.sh("dh1", f"{advice[1]} --yes")

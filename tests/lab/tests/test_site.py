@@ -116,12 +116,12 @@ class LeftToDo(SiteCase):
         finally:
             self.sh("dh1", f"cp -a /root/generator {script}")
         self.assertEqual(self.newest_job()["state"], "rolled-back", said)
-        self.assertNotIn("Left to do", said)
+        self.assertFalse(self.newest("show")["left"], said)
         self.assertIn("MARK café", self.ends("report", self.newest_job()["job"]))
 
     def test_2_remove_add_rollback(self):
         self.ends("cnf", "remove", f"--installer-dir={DIR}", "dh4")  # it stays a query node
-        self.assertNotIn("Left to do", self.ends("install", f"--installer-dir={DIR}"))
+        self.assertNotIn("Next steps", self.ends("install", f"--installer-dir={DIR}"))
 
         said = self.ends("remove", "--yes", address(3))
         self.assertNotIn("incomplete", said)
@@ -137,7 +137,7 @@ class LeftToDo(SiteCase):
         said = self.add(address(4))
         job = self.newest_job()["job"]
         self.do_what_is_left(said, "cnf-add", "installer", "clients", "restart")
-        self.assertNotIn("Left to do", self.add(address(4)))
+        self.assertNotIn("Next steps", self.add(address(4)))
 
         said = self.ends("rollback", "--yes", job)
         self.assertIn(f"dhetcd cnf remove --installer-dir='{DIR}' {address(4)}\n", said)

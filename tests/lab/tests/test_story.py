@@ -72,7 +72,7 @@ class Story(LabCase):
         job = self.newest_job()["job"]
         self.assertIn(f"{job}: rolled-back: ", status)
         self.assertIn(f"{NODE}: the script enable_dh_etcd_systemd.sh failed (exit-code, status 3)\"\n", status)
-        self.assertRegex(status, f"Next: To read the script's output.*: journalctl DHETCD_JOB={job}")
+        self.assertRegex(status, f"To read the script's output.*: journalctl DHETCD_JOB={job}")
         self.assertNotIn("word", self.newest_job()["text"])  # which everybody may read, and no script's words
         self.check(job, 1200, earlier=701)
         self.lab.exec("dh1", ["systemctl", "reset-failed", unit])

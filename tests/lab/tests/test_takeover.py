@@ -413,7 +413,7 @@ class TakeoverOfMany(TakeoverCase):
         done = self.dhetcd("recover", "--takeover", job, host="dh2")
         self.assertEqual(done.returncode, STUCK, done.stdout + done.stderr)
         self.assertRegex(done.stdout + done.stderr, f"Cause: .*{address(1)} does not answer")
-        self.assertIn("Next: Bring that member back, or remove it", done.stdout + done.stderr)
+        self.assertIn("Bring that member back, or remove it", done.stdout + done.stderr)
         self.assertEqual(self.lab.etcdctl("dh2", "get", "anything").returncode, 0, "the cluster goes on meanwhile")
         self.boot()
         self.assertEqual(self.dhetcd("recover", job, host="dh2").returncode, ROLLED_BACK)

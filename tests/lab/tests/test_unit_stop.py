@@ -70,7 +70,7 @@ class WithoutInstaller(Stops, NightCase):
     def assert_refused_for(self, other):
         self.assertNotEqual(self.start(NEW[0], other), 0)
         self.assertRegex(self.status(NEW[0]), f"refused: dhetcd-add@{other}.service")
-        self.assertNotIn("To retry", [line.get("label") for line in self.shown()["account"]])
+        self.assertNotIn("repeat", [step["id"] for step in self.shown()["next_steps"]])
 
     def test_all_or_nothing(self):
         before = states(self.lab), members(self.lab)

@@ -51,7 +51,7 @@ class SiteCase(NightCase):
         self.lab.exec("dh1", ["sh", "-c", f"tee {DIR}/Installer-*.jar >{SCRIPT}"], input=text)
 
     def type_printed_commands(self, mail):
-        for host, command in re.findall(r"(?m)^ *Not running: .* on (\S+) \(.*On that host, run: (.*)$", mail):
+        for host, command in re.findall(r"(?m)^ +\d+\. Start the services that are down\. On (\S+): (.*)$", mail):
             self.typed(command, host=self.lab.host(host).name)
 
 
@@ -254,7 +254,8 @@ class EtcdUnderMonit(SiteCase):
         verdict = self.judge(job)
         self.assertTrue(verdict.subject.startswith("Deephaven's etcd is down"), verdict.subject)
         self.assertRegex(verdict.mail, "its configuration or its data has changed, so starting it could create")
-        self.assertRegex(job["etcd_trouble"]["members"][0]["command"], "^cat .* # if .*: systemctl start dh-etcd")
+        self.assertEqual((job["next_steps"][0]["id"], job["next_steps"][0]["command"].split()[0]),
+                         ("check-etcd", "cat"))
         self.assertEqual(self.own_calls("start"), [])
 
 

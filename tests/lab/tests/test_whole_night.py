@@ -284,9 +284,8 @@ class ProcessesAtNight(NightCase):
         self.assertEqual((steps["install"], steps["backup"], steps["unpack"]), ("done", "done", "undone"))
 
         self.wait("the mail", lambda: "Current state of the cluster" in self.mailed("dh1"))
-        self.assertRegex(self.mailed("dh1"),
-                         r"(?s)root shell.*Next: .*Fix the cause, then run one.*To finish it.*To give it up")
-        self.assertNotIn("Left to do", self.mailed("dh1"))
+        self.assertEqual([[step["id"] for step in job[key]] for key in ("next_steps", "give_up_steps")],
+                         [["fix-cause", "repeat"], ["cnf-remove", "installer"]])
         self.assertEqual([task["id"] for task in job["left"]], ["cnf-remove"])
 
         self.assertIn("installation-unfinished", self.finding_ids())

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The parts of next_steps_find(). Nothing else calls them. */
+
+#include "next-steps.h"
+
+/* next-steps-services.c */
+void steps_restore_etcd(const EtcdTrouble *etcd, Tasks *tasks);
+void steps_start_deephaven(const Situation *s, Tasks *tasks);
+
+/* next-steps-site.c: completes the change of the members or of cluster.cnf, or gives it up. `job` may be NULL. */
+void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up);
+
+/* Returns the command that runs the installer to completion. Caller frees. */
+char *steps_installer_command(const SiteFacts *site);
+
+/* next-steps-repeat.c */
+bool steps_may_repeat(const JobOutcome *job);
+void steps_repeat_job(const JobOutcome *job, const char *id, Tasks *tasks);

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* The step that repeats a job, in the way in which that job was requested. */
+
+#include <fnmatch.h>
+
+#include "basic/string-util.h"
+#include "job-command.h"
+#include "next-steps-parts.h"
+
+static const char *requesting_unit(const JobOrder *order) {
+        return order->requested_by ? order->requested_by->unit : NULL;
+}
+
+bool steps_may_repeat(const JobOutcome *job) {
+        const JobOptions *options = &job->order->options;
+
+        if (!job->kind || !job_adds_members(job->kind) || job->canceled || job->reverted || options->incomplete)
+                return false;
+        if (job->state == JOB_ROLLED_BACK)
+                return true;
+
+        /* A person whose command was refused has just typed it, and the hints may show a corrected one. */
+        return job->state == JOB_REFUSED && (options->scheduled_for || requesting_unit(job->order));
+}
+
+static char *command_to_repeat(const JobOutcome *job) {
+        const JobOrder *order = job->order;
+        JobCommand command = { order->kind, order->options, order->nodes };
+        bool by_unit = order->options.timer || fnmatch("dhetcd-add@*", requesting_unit(order) ?: "", 0) == 0;
+        _cleanup_free_ char *units = NULL;
+
+        if (job->installer_outdated)
+                command.options.installer_dir = "DIR";
+        if (order->options.scheduled_for && !order->options.retry) {
+                command.verb = "schedule";
+                command.on = job->retry_time ?: "DATE";
+        }
+        if (order->options.scheduled_for || !by_unit || job->installer_outdated)
+                return job_command(&command);
+
+        units = strv_join(order->nodes, " dhetcd-add@");
+        return units ? format("systemctl start dhetcd-add@%s", units) : NULL;
+}
+
+static const char *describe_repetition(const JobOutcome *job) {
+        const JobOptions *options = &job->order->options;
+
+        if (options->retry)
+                return "The schedule will run again at its next time. To add the nodes now instead, repeat the job";
+        if (options->scheduled_for)
+                return "Schedule the job again";
+        return job->canceled ? "To add the nodes after all, repeat the job" : "Repeat the job";
+}
+
+void steps_repeat_job(const JobOutcome *job, const char *id, Tasks *tasks) {
+        const JobOptions *options = &job->order->options;
+        const char *installer = "", *risk = "";
+
+        if (job->installer_outdated)
+                installer = ", with the directory of the current installer in place of DIR";
+        if (options->installer_dir)
+                risk = options->scheduled_for && !options->retry ? ". It may stop Deephaven when it runs"
+                                                                 : ". This may stop Deephaven";
+
+        tasks_add(tasks, id, format("%s%s%s", describe_repetition(job), installer, risk), command_to_repeat(job));
+}

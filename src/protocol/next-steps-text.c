@@ -1,0 +1,61 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "next-steps-text.h"
+
+#include "basic/string-util.h"
+#include "field.h"
+#include "next-steps.h"
+
+char *task_to_string(const LeftTask *task) {
+        const char *text = task->text ?: "?";
+
+        if (task->command && task->host)
+                return format("%s. On %s: %s", text, task->host, task->command);
+        if (task->command)
+                return format("%s: %s", text, task->command);
+        return strdup(text);
+}
+
+static void print_hints(const FieldLayout *layout, size_t indent, const LeftTask *task) {
+        FOREACH_ITEM (hint, task, hints) {
+                _cleanup_free_ char *text = hint_to_string(hint), *line = NULL;
+                bool first = hint == task->hints;
+
+                if (!first)
+                        fprintf(layout->f, "%*s", (int) indent, "");
+                line = format("%s%s", first ? TASK_FIX_CAUSE_TITLE ". " : "", text ?: "?");
+                field_print_text(layout, indent, line ?: "?", hint->command);
+        }
+}
+
+static void print_list(const FieldLayout *layout, const char *heading, const LeftTask *tasks, size_t n) {
+        if (n == 0)
+                return;
+
+        fprintf(layout->f, "%s:\n", heading);
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_free_ char *text = task_to_string(tasks + i);
+                int indent = fprintf(layout->f, "%3zu. ", i + 1);
+
+                if (indent < 0)
+                        return;
+                if (tasks[i].n_hints > 0)
+                        print_hints(layout, (size_t) indent, tasks + i);
+                else
+                        field_print_text(layout, (size_t) indent, text ?: "?", tasks[i].command);
+        }
+}
+
+bool job_has_next_steps(const JobView *job) {
+        return job->n_next_steps > 0 || job->n_left > 0;
+}
+
+void next_steps_print(FILE *f, const JobView *job, size_t width) {
+        const FieldLayout layout = { .f = f, .width = width };
+
+        if (job->n_next_steps > 0)
+                print_list(&layout, NEXT_STEPS_HEADING, job->next_steps, job->n_next_steps);
+        else /* The reply of a dhetcdd up to 1.7.0 has only this list. */
+                print_list(&layout, NEXT_STEPS_HEADING, job->left, job->n_left);
+        print_list(&layout, GIVE_UP_HEADING, job->give_up_steps, job->n_give_up_steps);
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The numbered lists of steps at the end of a job's summary. */
+
+#include <stdio.h>
+
+#include "job-view.h"
+
+#define NEXT_STEPS_HEADING "Next steps"
+#define GIVE_UP_HEADING "To give up the addition instead"
+
+/* Prints nothing if the job has no steps. `width` is that of a FieldLayout. */
+void next_steps_print(FILE *f, const JobView *job, size_t width);
+
+bool job_has_next_steps(const JobView *job);
+
+/* Returns a step as one line, with its host and its command. Caller frees; NULL on OOM. */
+char *task_to_string(const LeftTask *task);

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "next-steps.h"
+
+#include <assert.h>
+
+#include "basic/string-util.h"
+#include "next-steps-parts.h"
+
+void next_steps_done(NextSteps *steps) {
+        tasks_done(&steps->next);
+        tasks_done(&steps->give_up);
+        tasks_done(&steps->left);
+        steps->pool = pool_free(steps->pool);
+}
+
+static void add_all(Tasks *to, const Tasks *from) {
+        FOREACH_TASK (task, from)
+                tasks_add_copy(to, task);
+        to->out_of_memory = to->out_of_memory || from->out_of_memory;
+}
+
+/* A member that has to be stopped may be serving clients from another cluster, so that comes before all else. */
+static void add_further_tasks(const Situation *s, bool urgent, Tasks *tasks) {
+        if (!s->tasks)
+                return;
+
+        FOREACH_TASK (task, s->tasks)
+                if (streq(task->id, "stop-member") == urgent)
+                        tasks_add_copy(tasks, task);
+}
+
+/* ---- the cause ---- */
+
+static bool went_wrong(const JobOutcome *job) {
+        return job->state == JOB_REFUSED || job->state == JOB_FAILED || job->state == JOB_STUCK ||
+               (job->state == JOB_ROLLED_BACK && !job->reverted);
+}
+
+/* Selects the hints that no later step repeats. A failure without any hint gets the command that shows its log. */
+static int select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, LeftTask *task) {
+        const Error *problem = job->problem ?: PLAIN("");
+        Hint *hints = pool_calloc(pool, problem->n_hints + 1, sizeof(Hint));
+
+        if (!hints)
+                return -ENOMEM;
+
+        task->hints = hints;
+        FOREACH_ITEM (hint, problem, hints)
+                if ((hint->command || *hint->text) && !tasks_have_command(later, hint->command))
+                        hints[task->n_hints++] = *hint;
+
+        if (task->n_hints > 0 || job->canceled)
+                return 0;
+
+        hints[task->n_hints++] =
+                (Hint){ "For the full log, run", pool_format(pool, "journalctl DHETCD_JOB=%s", job->order->job) };
+        return hints->command ? 0 : -ENOMEM;
+}
+
+/* Hints are often alternatives, and some discard data. They stay together with their conditions, and the step has no
+ * command of its own that a program could run blindly. */
+static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps) {
+        LeftTask task = { .id = TASK_FIX_CAUSE, .text = TASK_FIX_CAUSE_TITLE };
+        int r;
+
+        if (!job || !went_wrong(job) || job->order->options.missed)
+                return 0;
+
+        r = select_hints(job, later, &steps->pool, &task);
+        if (r < 0 || task.n_hints == 0)
+                return r;
+
+        FOREACH_ITEM (hint, &task, hints) {
+                _cleanup_free_ char *text = hint_to_string(hint);
+
+                task.text = text ? pool_format(&steps->pool, "%s. %s", task.text, text) : NULL;
+                if (!task.text)
+                        return -ENOMEM;
+        }
+
+        tasks_add_copy(&steps->next, &task);
+        return 0;
+}
+
+/* ---- the fields that are older than the lists ---- */
+
+static bool is_left_task(const char *id) {
+        char *const others[] = { "start-etcd",   "check-etcd", "start-services", "check-services",
+                                 TASK_FIX_CAUSE, "repeat",     "show",           NULL };
+
+        return !strv_contains(others, id);
+}
+
+static void list_left(NextSteps *steps) {
+        FOREACH_TASK (task, &steps->next)
+                if (is_left_task(task->id))
+                        tasks_add_copy(&steps->left, task);
+
+        if (tasks_have_id(&steps->next, "add"))
+                return;
+
+        FOREACH_TASK (task, &steps->give_up)
+                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check")) &&
+                    !tasks_have_command(&steps->next, task->command))
+                        tasks_add_on(&steps->left, task->host, task->id,
+                                     format("Only if you give up the addition: %s", task->text),
+                                     copy_or_null(task->command));
+}
+
+static int describe_unfinished(const SiteFacts *site, const Tasks *change, NextSteps *steps) {
+        UnfinishedInstallation *unfinished = &steps->unfinished;
+        bool is_known = change->n > 0 && !streq(change->items->id, "cnf-check");
+
+        unfinished->text = site->unfinished;
+        unfinished->host = pool_strdup(&steps->pool, is_known ? change->items->host : site->dir_host);
+        unfinished->finish =
+                pool_take(&steps->pool, is_known ? tasks_join_commands(change) : steps_installer_command(site));
+
+        /* The field has one host for both commands. */
+        if (steps->give_up.n > 0 && streq(steps->give_up.items->host, unfinished->host))
+                unfinished->give_up = pool_take(&steps->pool, tasks_join_commands(&steps->give_up));
+        return unfinished->finish ? 0 : -ENOMEM;
+}
+
+/* ---- the order ---- */
+
+/* Nothing can be completed before the job itself has ended, and etcd may not serve until then. */
+static int list_for_stuck_job(const Situation *s, NextSteps *steps) {
+        int r;
+
+        r = fix_cause(s->job, &(Tasks){}, steps);
+        if (r < 0)
+                return r;
+
+        steps_start_deephaven(s, &steps->next);
+        tasks_add(&steps->next, "show", strdup("When the job has ended, follow the steps in its new summary"),
+                  format("dhetcd show --brief %s", s->job->order->job));
+        tasks_done(&steps->give_up);
+        return 0;
+}
+
+static bool repeats_job(const Tasks *tasks) {
+        return tasks_have_id(tasks, "repeat") || tasks_have_id(tasks, "grow") || tasks_have_id(tasks, "add") ||
+               tasks_have_id(tasks, "replace");
+}
+
+static int list_in_order(const Situation *s, const Tasks *change, NextSteps *steps) {
+        _cleanup_(tasks_done) Tasks later = {};
+        int r;
+
+        add_all(&later, change);
+        if (s->job && steps_may_repeat(s->job) && !repeats_job(change) && !(s->tasks && repeats_job(s->tasks)))
+                steps_repeat_job(s->job, "repeat", &later);
+        add_further_tasks(s, /* urgent= */ false, &later);
+
+        add_further_tasks(s, /* urgent= */ true, &steps->next);
+        steps_restore_etcd(s->etcd, &steps->next);
+        steps_start_deephaven(s, &steps->next);
+
+        r = fix_cause(s->job, &later, steps);
+        if (r < 0)
+                return r;
+
+        add_all(&steps->next, &later);
+        return 0;
+}
+
+static int find_steps(const Situation *s, NextSteps *steps) {
+        _cleanup_(tasks_done) Tasks change = {};
+        int r;
+
+        if (s->site)
+                steps_complete_change(s->site, s->job, &change, &steps->give_up);
+        if (s->site && s->site->unfinished) {
+                r = describe_unfinished(s->site, &change, steps);
+                if (r < 0)
+                        return r;
+        }
+
+        if (s->job && s->job->state == JOB_STUCK)
+                r = list_for_stuck_job(s, steps);
+        else
+                r = list_in_order(s, &change, steps);
+        if (r < 0)
+                return r;
+
+        list_left(steps);
+        return steps->next.out_of_memory || steps->give_up.out_of_memory || steps->left.out_of_memory ? -ENOMEM : 0;
+}
+
+int next_steps_find(const Situation *s, NextSteps *ret) {
+        int r;
+
+        assert(s);
+        assert(ret);
+
+        *ret = (NextSteps){};
+        r = find_steps(s, ret);
+        if (r < 0)
+                next_steps_done(ret);
+        return r;
+}

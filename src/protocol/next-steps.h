@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Decides what the operator should do next. The summary of a job, its mail, the doctor and the refusals about
+ * cluster.cnf all take their commands from next_steps_find(), so they cannot disagree. dhetcd-install(1) lists the IDs
+ * of the tasks. */
+
+#include "basic/names.h"
+#include "job-kind.h"
+#include "job-record.h"
+#include "tasks.h"
+
+#define TASK_FIX_CAUSE "fix-cause"
+#define TASK_FIX_CAUSE_TITLE "Fix the cause"
+#define START_ETCD_COMMAND "systemctl start " DH_ETCD_UNIT
+
+/* How a cluster.cnf differs from the member list. The lists are those of CnfStatus. */
+typedef struct CnfDifference {
+        bool known; /* the file was read */
+        bool has_errors;
+        bool uncertain; /* `missing` and `others` may be the same hosts with different addresses */
+        char *const *missing, *const *unresolved, *const *removed, *const *others;
+} CnfDifference;
+
+/* The cluster and the Deephaven installation. */
+typedef struct SiteFacts {
+        char *const *members;    /* NULL if the member list is unknown */
+        char *const *silent;     /* members that are known not to answer */
+        char *const *gone;       /* former members that were unreachable when they left, and have not returned */
+        const char *member_host; /* a member that can run etcd jobs; NULL if this host can */
+
+        const char *dir;         /* the installer's directory; NULL if it is unknown */
+        const char *dir_host;    /* the host that has this directory, if that is known to be another one */
+        const char *jar_command; /* regenerates the installer's scripts; may be NULL */
+        bool scripts_outdated;   /* that command has not run since cluster.cnf was edited */
+        CnfDifference edited;    /* the cluster.cnf in the installer's directory */
+        CnfDifference installed; /* the one with which the installer last ran to completion */
+
+        const char *unfinished; /* describes an installation that was started and not completed, or NULL */
+        char *const *new_nodes; /* those that the installation was to add with "grow"; may be NULL */
+        JobOptions options;     /* of the job that started the installation, or else of this job */
+        char *const *schedules; /* the first nodes of the pending schedules that would add a new node */
+
+        bool members_changed;  /* the job has changed the members, and the installer has not completed since */
+        bool awaits_nodes;     /* the job was the first installer run, which has failed as expected */
+        bool edited_by_job;    /* the job has added its nodes to cluster.cnf, and was rolled back */
+        char *const *outdated; /* the hosts whose client files only the installer updates */
+} SiteFacts;
+
+/* A job that has ended. */
+typedef struct JobOutcome {
+        const JobKind *kind; /* may be NULL */
+        const JobOrder *order;
+        JobState state;
+        const Error *problem; /* may be NULL */
+        bool canceled;        /* a request to cancel has ended it, rather than a failure */
+        bool reverted;        /* "dhetcd rollback" was run for it */
+
+        const char *retry_time;  /* for a scheduled job: the time to suggest for a new schedule */
+        bool installer_outdated; /* Deephaven is now newer than the job's installer */
+} JobOutcome;
+
+/* Every member may be NULL or empty. */
+typedef struct Situation {
+        const JobOutcome *job;
+        const SiteFacts *site;
+        const EtcdTrouble *etcd;
+        const DeephavenNote *deephaven;
+        const Tasks *tasks; /* further tasks that the job has found, such as restarts */
+} Situation;
+
+typedef struct NextSteps {
+        Pool *pool;
+        Tasks next;
+        Tasks give_up;                     /* the alternative to completing an addition; empty if there is none */
+        Tasks left;                        /* the tasks of both lists that the field "left" of a job reports */
+        UnfinishedInstallation unfinished; /* only with SiteFacts.unfinished */
+} NextSteps;
+
+void next_steps_done(NextSteps *steps);
+
+/* Reads no file and makes no call. The result borrows from the situation. */
+int next_steps_find(const Situation *s, NextSteps *ret) _must_check_;
+
+/* Returns "dhetcd cnf VERB --installer-dir='DIR' HOST…", which without a directory edits the installed file. Caller
+ * frees; NULL on OOM. */
+char *cnf_command(const char *verb, const char *dir, char *const *hosts);

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "tasks.h"
+
+#include "basic/string-util.h"
+
+void tasks_done(Tasks *tasks) {
+        pool_free(tasks->pool);
+        free(tasks->items);
+        *tasks = (Tasks){};
+}
+
+static void append(Tasks *tasks, LeftTask task, char *text, char *command) {
+        LeftTask *items = reallocarray(tasks->items, tasks->n + 1, sizeof(LeftTask));
+        bool has_host = task.host;
+
+        tasks->items = items ?: tasks->items;
+        task.host = pool_text(&tasks->pool, task.host);
+        task.text = pool_take(&tasks->pool, text);
+        task.command = pool_take(&tasks->pool, command);
+        if (!items || !task.text || (command && !task.command) || (has_host && !task.host)) {
+                tasks->out_of_memory = true;
+                return;
+        }
+
+        tasks->items[tasks->n++] = task;
+}
+
+void tasks_add_on(Tasks *tasks, const char *host, const char *id, char *text, char *command) {
+        append(tasks, (LeftTask){ .id = id, .host = host }, text, command);
+}
+
+void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
+        tasks_add_on(tasks, /* host= */ NULL, id, text, command);
+}
+
+void tasks_add_copy(Tasks *tasks, const LeftTask *task) {
+        append(tasks, *task, strdup(task->text ?: "?"), copy_or_null(task->command));
+}
+
+bool tasks_have_id(const Tasks *tasks, const char *id) {
+        FOREACH_TASK (task, tasks)
+                if (streq(task->id, id))
+                        return true;
+        return false;
+}
+
+bool tasks_have_command(const Tasks *tasks, const char *command) {
+        FOREACH_TASK (task, tasks)
+                if (task->command && streq(task->command, command))
+                        return true;
+        return false;
+}
+
+char *tasks_join_commands(const Tasks *tasks) {
+        _cleanup_strv_ char **commands = NULL;
+
+        FOREACH_TASK (task, tasks) {
+                if (!task->command || !streq(task->host, tasks->items[0].host))
+                        break;
+                if (strv_append(&commands, task->command) < 0)
+                        return NULL;
+        }
+        return commands ? strv_join(commands, " && ") : NULL;
+}

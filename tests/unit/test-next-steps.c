@@ -1,0 +1,269 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "test-util.h"
+
+#include "basic/advice.h"
+#include "basic/string-util.h"
+#include "kinds/kinds.h"
+#include "protocol/next-steps-text.h"
+#include "protocol/next-steps.h"
+
+/* clang-format off */
+#define LIST(...) ((char *const[]){ __VA_ARGS__, NULL })
+#define SITE(...) (&(SiteFacts){ .dir = "/i", __VA_ARGS__ })
+#define CNF(...) { .known = true, __VA_ARGS__ }
+#define FITS { .known = true }
+#define ORDER(name, ...) .order = &(JobOrder){ .job = "0badcafe", .kind = (name), __VA_ARGS__ }
+#define GROW(...) ORDER("grow", .nodes = LIST("b", "c"), .options = { .installer_dir = "/i", __VA_ARGS__ })
+#define JOB(...) (&(JobOutcome){ __VA_ARGS__ })
+#define DOWN(...) (&(DeephavenNote){ .down = (ProcessNote[]){ __VA_ARGS__ },                                           \
+                                     .n_down = sizeof((ProcessNote[]){ __VA_ARGS__ }) / sizeof(ProcessNote) })
+#define STOPPED(at, service) { (at), (service), .command = "start " service, .condition = SERVICE_STOPPED }
+#define HINTS(...) (&(Error){ .text = "it failed", .hints = (Hint[]){ __VA_ARGS__ },                                   \
+                              .n_hints = sizeof((Hint[]){ __VA_ARGS__ }) / sizeof(Hint) })
+#define TASKS(...) (&(Tasks){ .items = (LeftTask[]){ __VA_ARGS__ },                                                    \
+                              .n = sizeof((LeftTask[]){ __VA_ARGS__ }) / sizeof(LeftTask) })
+
+#define AT " --installer-dir='/i'"
+#define INSTALL "installer: dhetcd install" AT "\n"
+#define FIX "fix-cause\n"
+
+/* Each expected step is "ID[@HOST][: COMMAND]". */
+static const struct {
+        const char *name;
+        Situation situation;
+        const char *next, *give_up;
+} cases[] = {
+        { "nothing is known" },
+        { "an addition with the installer has succeeded", { JOB(GROW(), .state = JOB_SUCCEEDED) } },
+        { "an addition without the installer has succeeded",
+          { JOB(ORDER("add", .nodes = LIST("b")), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a", "b"), .members_changed = true, .outdated = LIST("q"),
+                 .edited = CNF(.missing = LIST("b")), .installed = CNF(.missing = LIST("b"))),
+            .tasks = TASKS({ "restart", "Restart" }) },
+          "cnf-add: dhetcd cnf add" AT " b\n" INSTALL "clients\nrestart\n" },
+
+        { "a typed command was refused", { JOB(GROW(), .state = JOB_REFUSED) }, FIX },
+        { "a unit was refused",
+          { JOB(ORDER("add", .nodes = LIST("b", "c"), .requested_by = &(Requester){ .unit = "dhetcd-add@c.service" }),
+                .state = JOB_REFUSED) },
+          FIX "repeat: systemctl start dhetcd-add@b dhetcd-add@c\n" },
+        { "a schedule was rolled back",
+          { JOB(GROW(.scheduled_for = "x", .until = "05:00"), .state = JOB_ROLLED_BACK, .retry_time = "Sat") },
+          FIX "repeat: dhetcd schedule" AT " --on=Sat --until=05:00 b c\n" },
+        { "a schedule was missed",
+          { JOB(GROW(.scheduled_for = "x", .missed = true), .state = JOB_REFUSED, .retry_time = "Sat") },
+          "repeat: dhetcd schedule" AT " --on=Sat b c\n" },
+        { "a recurring schedule was missed",
+          { JOB(GROW(.scheduled_for = "x", .missed = true, .retry = true), .state = JOB_REFUSED) },
+          "repeat: dhetcd grow" AT " b c\n" },
+        { "the installer of a schedule is outdated",
+          { JOB(GROW(.scheduled_for = "x"), .state = JOB_REFUSED, .retry_time = "Sat", .installer_outdated = true) },
+          FIX "repeat: dhetcd schedule --installer-dir='DIR' --on=Sat b c\n" },
+        { "a job was canceled", { JOB(GROW(), .state = JOB_ROLLED_BACK, .canceled = true) } },
+
+        { "an addition failed before the installer, and cluster.cnf was restored",
+          { JOB(GROW(), .state = JOB_ROLLED_BACK),
+            SITE(.members = LIST("a"), .edited_by_job = true, .edited = FITS, .installed = FITS,
+                 .jar_command = "jar") },
+          FIX "grow: dhetcd grow" AT " b c\n" },
+        { "an addition failed before the installer, and cluster.cnf was not restored",
+          { JOB(GROW(), .state = JOB_ROLLED_BACK),
+            SITE(.members = LIST("a"), .edited_by_job = true, .edited = CNF(.others = LIST("b", "c")),
+                 .installed = FITS, .jar_command = "jar") },
+          FIX "grow: dhetcd grow" AT " b c\n",
+          "cnf-remove: dhetcd cnf remove" AT " b c\ncnf-check: jar\n" },
+        { "an addition failed between the installer runs",
+          { JOB(GROW(), .state = JOB_ROLLED_BACK),
+            SITE(.members = LIST("a"), .unfinished = "x", .new_nodes = LIST("b", "c"), .options.no_ssh_check = true,
+                 .schedules = LIST("b"), .edited = CNF(.others = LIST("b", "c")), .installed = FITS),
+            .deephaven = DOWN(STOPPED("a", "configuration_server"), STOPPED("q", "db_tdcp")) },
+          "start-services@a: start configuration_server\nstart-services@q: start db_tdcp\n" FIX
+          "repeat: dhetcd grow" AT " --no-ssh-check b c\n",
+          "unschedule: dhetcd unschedule b\ncnf-remove: dhetcd cnf remove" AT " b c\n"
+          "installer: dhetcd install" AT " --no-ssh-check\n" },
+        { "the last installer run failed",
+          { JOB(GROW(), .state = JOB_FAILED),
+            SITE(.members = LIST("a", "b", "c"), .unfinished = "x", .new_nodes = LIST("b", "c"), .edited = FITS,
+                 .installed = CNF(.missing = LIST("b", "c"))) },
+          FIX INSTALL },
+        { "the installer has stopped etcd",
+          { JOB(GROW(), .state = JOB_FAILED), SITE(.unfinished = "x", .new_nodes = LIST("b", "c")),
+            &(EtcdTrouble){ ETCD_DOWN, (ProcessNote[]){ { "a", .command = START_ETCD_COMMAND },
+                                                        { "z", .command = "cat config" } }, 2 },
+            DOWN(STOPPED("a", "x")) },
+          "start-etcd@a: " START_ETCD_COMMAND "\ncheck-etcd@z: cat config\nstart-services@a: start x\n" FIX
+          "repeat: dhetcd grow" AT " b c\n" },
+        { "a job is stuck",
+          { JOB(GROW(), .state = JOB_STUCK), SITE(.unfinished = "x", .new_nodes = LIST("b", "c")),
+            .deephaven = DOWN(STOPPED("a", "x")) },
+          FIX "start-services@a: start x\nshow: dhetcd show --brief 0badcafe\n" },
+        { "a successful addition was rolled back",
+          { JOB(GROW(), .state = JOB_ROLLED_BACK, .reverted = true),
+            SITE(.members = LIST("a"), .members_changed = true, .edited = CNF(.removed = LIST("b", "c")),
+                 .installed = CNF(.removed = LIST("b", "c"))) },
+          "cnf-remove: dhetcd cnf remove" AT " b c\n" INSTALL },
+
+        { "the first run of a manual addition",
+          { JOB(ORDER("install"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a"), .unfinished = "x", .awaits_nodes = true, .options.expect = "etcd-setup-check",
+                 .edited = CNF(.others = LIST("b"))) },
+          "add: dhetcd add b\n" INSTALL, "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
+        { "the addition after that run has failed",
+          { JOB(ORDER("add", .nodes = LIST("b"), .options.move_data_aside = true), .state = JOB_ROLLED_BACK),
+            SITE(.members = LIST("a"), .unfinished = "x", .edited = CNF(.others = LIST("b"))) },
+          FIX "add: dhetcd add --move-data-aside b\n" INSTALL, "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
+        { "the first run has failed on an installation host",
+          { JOB(ORDER("install"), .state = JOB_FAILED),
+            SITE(.members = LIST("a"), .member_host = "a", .unfinished = "x", .options.expect = "etcd-setup-check",
+                 .edited = CNF(.others = LIST("b"))) },
+          FIX "repeat: dhetcd install" AT " --expect=etcd-setup-check\nadd@a: dhetcd add b\n" INSTALL,
+          "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
+        { "the first run of a replacement",
+          { JOB(ORDER("install"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a", "b", "c"), .silent = LIST("c"), .unfinished = "x", .awaits_nodes = true,
+                 .edited = CNF(.missing = LIST("c"), .others = LIST("d"))) },
+          "replace: dhetcd replace c d\n" INSTALL },
+        { "cluster.cnf lacks a member that answers",
+          { .site = SITE(.members = LIST("a", "b", "c"), .unfinished = "x",
+                         .edited = CNF(.missing = LIST("c"), .others = LIST("d"))) },
+          "cnf-add: dhetcd cnf add" AT " c\nrepeat: dhetcd grow" AT " d\n",
+          "cnf-add: dhetcd cnf add" AT " c\ncnf-remove: dhetcd cnf remove" AT " d\n" INSTALL },
+        { "a rescue has left a lost host and a running one",
+          { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a"), .gone = LIST("c"), .members_changed = true,
+                 .edited = CNF(.others = LIST("b", "c")), .installed = CNF(.others = LIST("b", "c"))),
+            .tasks = TASKS({ "revoke", "Revoke", "revoke" }, { "stop-member", "Stop", "stop", "b" }) },
+          "stop-member@b: stop\ncnf-remove: dhetcd cnf remove" AT " b\n"
+          "cnf-remove: dhetcd cnf remove --all-roles" AT " c\n" INSTALL "revoke: revoke\n" },
+
+        /* An unknown fact leads to a question, and to no command that may stop Deephaven. */
+        { "the members are unknown", { JOB(ORDER("install"), .state = JOB_FAILED), SITE(.unfinished = "x") },
+          FIX "cnf-check: dhetcd cluster\ninstaller\n" },
+        { "no cluster.cnf can be read", { .site = SITE(.members = LIST("a"), .members_changed = true) },
+          "cnf-check: dhetcd cnf show" AT "\ninstaller\n" },
+        { "cluster.cnf has errors",
+          { .site = SITE(.members = LIST("a"), .unfinished = "x", .edited = CNF(.has_errors = true)) },
+          "cnf-check: dhetcd cnf check" AT "\ninstaller\n" },
+        { "a name does not resolve",
+          { .site = SITE(.members = LIST("a"), .unfinished = "x",
+                         .edited = CNF(.missing = LIST("a"), .unresolved = LIST("name"))) },
+          "cnf-check: dhetcd cnf show" AT "\ninstaller\n" },
+        { "a node may be another address of a member",
+          { .site = SITE(.members = LIST("a"), .unfinished = "x",
+                         .edited = CNF(.uncertain = true, .missing = LIST("a"), .others = LIST("m"))) },
+          "cnf-check: dhetcd cnf show" AT "\ninstaller\n" },
+        { "a host did not answer after the installer",
+          { .deephaven = &(DeephavenNote){ .unasked = &(ProcessNote){ "q", .command = "summary" }, .n_unasked = 1 } },
+          "check-services@q: summary\n" },
+        { "Deephaven was down before the job", { .deephaven = &(DeephavenNote){ .configuration_server_down = true } },
+          "check-services: dhetcd doctor\n" },
+};
+/* clang-format on */
+
+static void find(Situation situation, NextSteps *ret) {
+        static JobOutcome job;
+
+        if (situation.job) {
+                job = *situation.job;
+                job.kind = job_kind_from_string(job.order->kind);
+                situation.job = &job;
+        }
+        assert_int_equal(next_steps_find(&situation, ret), 0);
+}
+
+static void assert_tasks(const char *name, const Tasks *tasks, const char *expected) {
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        FILE *f = open_memstream(&text, &size);
+
+        assert_non_null(f);
+        FOREACH_TASK (task, tasks)
+                fprintf(f, "%s%s%s%s%s\n", task->id, task->host ? "@" : "", task->host ?: "", task->command ? ": " : "",
+                        task->command ?: "");
+        assert_int_equal(fclose(f), 0);
+
+        if (!streq(text, expected ?: ""))
+                fail_msg("%s: expected\n%s\nbut got\n%s", name, expected ?: "", text);
+}
+
+static void test_steps(void **state) {
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(next_steps_done) NextSteps steps = {};
+
+                find(cases[i].situation, &steps);
+                assert_tasks(cases[i].name, &steps.next, cases[i].next);
+                assert_tasks(cases[i].name, &steps.give_up, cases[i].give_up);
+        }
+}
+
+static void test_older_fields_agree_with_the_lists(void **state) {
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                const SiteFacts *site = cases[i].situation.site;
+                _cleanup_(next_steps_done) NextSteps steps = {};
+
+                find(cases[i].situation, &steps);
+                assert_int_equal(!!steps.unfinished.finish, site && site->unfinished);
+                FOREACH_TASK (task, &steps.left)
+                        assert_true(!task->command || tasks_have_command(&steps.next, task->command) ||
+                                    tasks_have_command(&steps.give_up, task->command));
+        }
+}
+
+static void test_finish_of_a_replacement(void **state) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+
+        find((Situation){ .site = SITE(.members = LIST("a", "c"), .silent = LIST("c"), .unfinished = "x",
+                                       .edited = CNF(.missing = LIST("c"), .others = LIST("d"))) },
+             &steps);
+        assert_string_equal(steps.unfinished.finish, "dhetcd replace c d && dhetcd install" AT);
+        assert_null(steps.unfinished.give_up);
+}
+
+static void test_hints_stay_in_one_step(void **state) {
+        const Error *problem = HINTS({ "If the data is needed, run", "save", "b" }, { "Otherwise delete it" },
+                                     { "Then run", "dhetcd install" AT });
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        _cleanup_free_ char *text = NULL;
+        size_t size;
+        FILE *f;
+
+        find((Situation){ JOB(GROW(), .state = JOB_FAILED, .problem = problem),
+                          SITE(.members = LIST("a"), .unfinished = "x", .edited = FITS) },
+             &steps);
+        assert_tasks("hints", &steps.next, FIX INSTALL);
+        assert_string_equal(steps.next.items->text,
+                            "Fix the cause. If the data is needed, run on b: save. Otherwise delete it");
+
+        f = open_memstream(&text, &size);
+        next_steps_print(f, &(JobView){ .next_steps = steps.next.items, .n_next_steps = steps.next.n }, 78);
+        assert_int_equal(fclose(f), 0);
+        assert_string_equal(text, "Next steps:\n"
+                                  "  1. Fix the cause. If the data is needed, run on b:\n"
+                                  "       save\n"
+                                  "     Otherwise delete it\n"
+                                  "  2. Run the installer. This may stop Deephaven:\n"
+                                  "       dhetcd install" AT "\n");
+}
+
+static void test_number_of_steps_is_not_limited(void **state) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        _cleanup_(tasks_done) Tasks tasks = {};
+
+        for (unsigned i = 0; i < 500; i++)
+                tasks_add(&tasks, "restart", format("Restart %u", i), NULL);
+        find((Situation){ .tasks = &tasks }, &steps);
+        assert_int_equal(steps.next.n, 500);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_steps),
+                cmocka_unit_test(test_older_fields_agree_with_the_lists),
+                cmocka_unit_test(test_finish_of_a_replacement),
+                cmocka_unit_test(test_hints_stay_in_one_step),
+                cmocka_unit_test(test_number_of_steps_is_not_limited),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}
