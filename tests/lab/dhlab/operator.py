@@ -10,6 +10,7 @@ import shlex
 import time
 import typing
 
+from .cluster import PACKAGE
 from .errors import LabError
 from .host import Host
 
@@ -101,6 +102,30 @@ class Operator:
         if answer.state in ("stuck", "failed") and all(one.text == "the full log" for one in answer.next):
             raise BadAdvice(f"a job is {answer.state} without a next command: {answer.text}", at.name)
         return answer
+
+    def paste(self, host: Host, command: str) -> None:
+        """Pastes a command unchanged into a root shell on a terminal, and confirms if it asks. It has to succeed."""
+        terminal = ["env", "SYSTEMD_PAGER=cat", "PAGER=cat", "TERM=dumb", "script", "-qec", command, "/dev/null"]
+        done = host.exec(terminal, input="yes\n", check=False, timeout=self.timeout)
+        self.log(f"{host.name}# {command} -> {done.returncode}")
+        if done.returncode != 0:
+            raise BadAdvice(f"'{command}' has failed: {done.stdout}", host.name)
+
+    def follow_steps(self, host: str, steps: list[dict], repair: typing.Callable[[], None]) -> None:
+        """Works through a list of next steps from the top. `host` ran the job, and `repair` fixes its cause."""
+        for step in steps:
+            at = self.lab.host(step.get("host") or host)
+            if step["id"] == "fix-cause":
+                for hint in step["hints"]:
+                    if hint.get("command", "").startswith("journalctl "):
+                        self.paste(self.lab.host(hint.get("host") or host), hint["command"])
+                repair()
+            elif step["id"].startswith("restart") and not at.init_pid():
+                self.log(f"{at.name} is off, so it has no processes to restart")
+            elif step["command"]:
+                if step["id"] == "clients":
+                    at.exec(["tee", PACKAGE], input=self.lab.host(host).path(PACKAGE).read_bytes(), text=False)
+                self.paste(at, step["command"])
 
     def read(self, answer: Answer, value: typing.Any) -> None:
         records = [r for r in (value if isinstance(value, list) else [value]) if isinstance(r, dict)]

@@ -1,0 +1,201 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""An operator who follows a job's next steps from the top, and otherwise only repairs the fault, ends up with a
+working Deephaven. The same holds for the steps that give an addition up."""
+
+import unittest
+
+from support import REFUSED, ROLLED_BACK, address
+from dhlab import night
+from dhlab.operator import Operator
+from test_install import CNF, INSTALLED
+from test_missed import miss_schedule
+from test_processes_keep_etcd import ProcessesCase
+from test_vendor_night import NEW, PASSIVE
+from test_whole_night import AT
+
+FAILED = REFUSED  # the same exit status
+LIST_ETCD_NODES = r"""
+. "$1"
+for n in $(seq "$DH_NODE_COUNT"); do
+    role=DH_NODE_${n}_ROLE_ETCD name=DH_NODE_${n}_FQDN
+    [ "${!role-}" != true ] || getent ahosts "${!name}" | sed -n '1s/ .*//p'
+done
+"""
+
+
+class StepsCase(ProcessesCase):
+    def setUp(self):
+        super().setUp()
+        self.lab.wait_processes()
+        self.operator = Operator(self.lab)
+        self.warnings = self.problems()
+
+    def problems(self):
+        return {(f["id"], f["severity"]) for f in self.findings() if f["severity"] != "note"}
+
+    def follow(self, job, voters, key="next_steps", expected=()):
+        """Follows one list, and checks the outcome. `expected` are findings that belong to the new number of voters."""
+        mail = night.read_mail(self.lab, "dh1", night.read_account(self.lab, "dh1", job["job"]))
+        for step in job[key]:
+            self.assertIn(step["command"] or "", mail)
+
+        self.operator.follow_steps("dh1", job[key], repair=self.repair)
+        self.assert_deephaven_works()
+
+        members = {member["peerURLs"][0] for member in self.lab.members(status=False)["members"]}
+        self.assertEqual(len(members), voters)
+        for path in (CNF, INSTALLED):
+            nodes = self.lab.exec("dh1", ["bash", "-ec", LIST_ETCD_NODES, "-", path]).stdout.split()
+            self.assertEqual({f"https://{node}:2380" for node in nodes}, members, path)
+
+        new = {(name, severity) for name, severity in self.problems() - self.warnings if name not in expected}
+        self.assertEqual(new, set(), self.findings())
+
+    def give_up(self, job):
+        """The installer has to work for this too, whereas the fault may also stay."""
+        self.lab.fix("dh1", "master_install")
+        self.follow(job, voters=1, key="give_up_steps")
+
+    def repair(self):
+        for host in self.lab.hosts:
+            if host.name not in self.off:
+                self.lab.fix(host.name)
+
+    def assert_deephaven_works(self):
+        def settled():
+            running = [host.name for host in self.lab.hosts if host.name not in self.off]
+            return not any("pending" in self.lab.dh_monit(host, "summary").stdout for host in running)
+
+        self.wait("monit has nothing left to do", settled, 120)
+        wanted = {one for one in night.daemons(self.lab) if one.host not in self.off}
+        self.assertEqual(night.not_up(self.lab, wanted, night.START_SECONDS), set())
+        self.assertEqual(self.cut_off(), set())
+
+    def fail_in(self, host, script, mode="fail", expect=ROLLED_BACK):
+        self.lab.break_script(host, script, mode)
+        return self.ends("grow", AT, *NEW, expect=expect)
+
+    def ids(self, job, key="next_steps"):
+        return [step["id"] for step in job[key]]
+
+
+class FailedAddition(StepsCase):
+    seconds = 240
+
+    def test_between_the_runs_finished(self):
+        """After an upgrade the job starts no service, so the steps have to."""
+        self.lab.set_switch("dh1", installer="upgrades")
+        job = self.fail_in("dh3", "enable_dh_etcd_systemd")
+        self.assertEqual(self.ids(job), ["start-services"] * 4 + ["fix-cause", "repeat"])
+        self.assertEqual(job["next_steps"][0]["host"], address(1))
+
+        self.operator.follow_steps("dh1", job["next_steps"][:4], repair=self.repair)
+        self.assert_deephaven_works()
+        self.follow(job, voters=3)
+
+    def test_between_the_runs_given_up_then_before_the_installer(self):
+        self.said("schedule", "--no-check", "--on=2098-01-01", AT, *NEW)
+        job = self.fail_in("dh3", "enable_dh_etcd_systemd")
+        self.assertEqual(self.ids(job, "give_up_steps"), ["unschedule", "cnf-remove", "installer"])
+        self.give_up(job)
+        self.assertNotIn(NEW[0], self.said("schedule"))
+
+        # The first run has left etcd on the nodes, so the next job fails before any run of the installer.
+        runs = self.lab.installer_runs()
+        job = self.fail_in("dh3", "enable_dh_etcd_systemd")
+        self.assertEqual((self.ids(job), self.lab.installer_runs()), (["fix-cause", "grow"], runs))
+        self.give_up(job)
+        self.follow(job, voters=3)
+
+    def test_in_the_first_run(self):
+        job = self.fail_in("dh1", "master_install", "half-fail")
+        self.assertIn("unfinished_installation", job)
+        self.give_up(job)
+        self.follow(self.fail_in("dh1", "master_install", "half-fail"), voters=3)
+
+    def test_in_the_last_run_then_rolled_back(self):
+        self.lab.make_ready()
+        job = self.fail_in("dh1", "master_install", "half-fail", expect=FAILED)
+        self.assertEqual((self.ids(job)[-2:], job["give_up_steps"]), (["fix-cause", "installer"], []))
+        self.follow(job, voters=3)
+
+        self.said("rollback", "--yes", job["job"])
+        self.follow(self.job_view(job), voters=1)
+
+    def job_view(self, job):
+        return self.operator.type("dh1", f"dhetcd show {job['job']}").json
+
+
+class StoppedAddition(StepsCase):
+    seconds = 200
+
+    def test_cancel(self):
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "hang")
+        started = self.said("grow", AT, "--no-block", *NEW).split()[0]
+        self.wait("a learner is added", self.has_learner, 400)
+        self.said("cancel", started)
+        job = self.ended()
+        self.repair()
+        self.assertNotIn("fix-cause", self.ids(job))
+        self.assertIn(PASSIVE.name, job["next_steps"][0]["command"])
+        self.follow(job, voters=3)
+
+    def test_missed_schedule(self):
+        miss_schedule(self, AT, *NEW)
+        job = self.shown()
+        self.assertEqual([step["command"] for step in job["next_steps"]], [entry["command"] for entry in job["next"]])
+        self.lab.dh_monit("dh1", "start", PASSIVE.name)  # The power cut has stopped it.
+        self.follow(job, voters=1)
+        self.assertEqual(self.lab.installer_runs(), 0)
+        self.assertEqual(self.dhetcd("unschedule", NEW[0]).returncode, 0)
+
+
+class Maintenance(StepsCase):
+    seconds = 300
+
+    def setUp(self):
+        super().setUp()
+        self.lab.make_ready()
+        self.grown = self.ends("grow", AT, *NEW)
+
+    def test_restore_and_renewal(self):
+        before = self.pids_of_clients()
+        self.follow(self.ends("restore", "--yes", self.ends("backup")["job"]), voters=3)
+        self.assertEqual([one for one, pid in self.pids_of_clients().items() if before[one] == pid], [])
+
+        job = self.ends("renew", "--yes", "--first-phase")
+        self.assertEqual((self.ids(job)[0], self.ids(job)[-1]), ("clients", "renew"))
+        self.follow(job, voters=3)
+
+    def test_rollback_of_a_success(self):
+        self.said("rollback", "--yes", self.grown["job"])
+        self.follow(self.shown(), voters=1)
+
+    def test_removal_and_rescue(self):
+        self.follow(self.ends("remove", "--yes", address(3)), voters=2)
+
+        self.off = {"dh2"}
+        self.lab.cut_power("dh2")
+        self.follow(self.ends("rescue", "--yes-i-lose-quorum"), voters=1)
+
+
+class Replacement(StepsCase):
+    seconds = 150
+    lab_options = {"hosts": 4, "members": 3, "keys": 30, "switches": {"monit": "unit", "installer": "stops"}}
+
+    def test_dead_member(self):
+        self.off = {"dh3"}
+        self.lab.cut_power("dh3")
+        self.typed(f"cat {INSTALLED} >{CNF}; dhetcd cnf add {AT} {address(4)}; "
+                   f"dhetcd cnf remove --all-roles {AT} {address(3)}")
+        job = self.ends("install", AT, "--expect=etcd-setup-check")
+        print(self.dhetcd("show", "--brief", job["job"]).stdout)
+        self.assertEqual((self.ids(job)[-2:], job["give_up_steps"]), (["replace", "installer"], []))
+
+        finding = next(f for f in self.findings() if f["id"] == "installation-unfinished")
+        self.assertEqual(finding["next"][0]["command"], job["unfinished_installation"]["finish"])
+        self.follow(job, voters=3)
+
+
+if __name__ == "__main__":
+    unittest.main()
