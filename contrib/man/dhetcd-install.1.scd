@@ -223,8 +223,9 @@ service of any type is expected to run if monit monitors it at either time. Whil
 unfinished, the services that were expected to run before it are included too.
 
 If such a service is not OK after the job, this is reported first in the summary and in the mail subject,
-unless the service was already failing. It does not affect the job state or the exit status. Downtime is
-counted from the start of the installer.
+unless the service was already failing. If no configuration server is OK, the subject starts with "Deephaven
+is down" even if that was so before the job, because an installer on another host may have stopped it. None of
+this affects the job state or the exit status. Downtime is counted from the start of the installer.
 
 While monit is starting services, the job waits for up to 20 minutes. It stops waiting after 5 minutes without
 progress, or after 150 seconds for a service that is failing. After an installer run, it checks again 20

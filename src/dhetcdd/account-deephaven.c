@@ -60,7 +60,7 @@ static char *describe_services(const JobView *view) {
                 if (s.n_items > 1)
                         return count_services(&s, conditions[i].predicate);
         }
-        return NULL;
+        return deephaven_was_already_down(view->deephaven) ? strdup("Deephaven is down") : NULL;
 }
 
 static char *describe_outage(const JobView *view) {
@@ -166,6 +166,10 @@ int account_add_warnings(JobView *view) {
                                                 view->deephaven->n_started > 0 ? "every service" : "them",
                                                 view->deephaven->not_started));
         RET_GATHER(r, add_doubt(view));
+        if (deephaven_was_already_down(view->deephaven))
+                RET_GATHER(r,
+                           job_view_add_line(view, "Deephaven",
+                                             "down since before the job; monit reports no configuration_server as OK"));
 
         const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
 
@@ -189,7 +193,7 @@ static int add_running(JobView *view) {
 
         if (warning || note->n_needs_restart > 0)
                 return 0;
-        if (note->recovered > 0 && !note->configuration_server_down)
+        if (note->recovered > 0)
                 return job_view_add_line(view, "Deephaven", "running%s (%u process%s)", scope,
                                          note->recovered + note->running,
                                          note->recovered + note->running == 1 ? "" : "es");
@@ -197,8 +201,7 @@ static int add_running(JobView *view) {
                 return job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
         if (note->running == 0)
                 return job_view_add_line(view, "Deephaven",
-                                         "monit listed none of its processes as running before the job%s",
-                                         note->configuration_server_down ? ", and it is still stopped" : "");
+                                         "monit listed none of its processes as running before the job");
         if (note->running == 1)
                 return job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
 

@@ -89,6 +89,19 @@ static void test_many_services_share_a_line(void **state) {
                             " start \"$name\"; done\n");
 }
 
+/* An installer on another host may have stopped it. Any other service may be stopped on purpose. */
+static void test_outage_from_before_the_job_leads(void **state) {
+        const DeephavenFacts down = HOST("a", STOPPED("configuration_server"), RUNS("sshd"));
+        const DeephavenFacts broken = HOST("a", BROKEN("configuration_server"));
+        const DeephavenFacts intended = HOST("a", RUNS("configuration_server"), STOPPED("db_acl_write_server"));
+        const DeephavenFacts standby[] = { down, HOST("b", RUNS("configuration_server")) };
+
+        free(account_of(&(Comparison){ &down, &down, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven is down"));
+        free(account_of(&(Comparison){ &broken, &broken, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven is down"));
+        free(account_of(&(Comparison){ &intended, &intended, 1 }, DEEPHAVEN_AS_BEFORE, ""));
+        free(account_of(&(Comparison){ standby, standby, 2 }, DEEPHAVEN_AS_BEFORE, ""));
+}
+
 static void test_other_services_are_counted_apart(void **state) {
         DeephavenFacts before = HOST("h", RUNS("port"), RUNS("a"), RUNS("b"));
         const DeephavenFacts now = HOST("h", STOPPED("port"), STOPPED("a"), STOPPED("b"));
@@ -446,6 +459,7 @@ int main(void) {
                 cmocka_unit_test(test_as_before),
                 cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_many_services_share_a_line),
+                cmocka_unit_test(test_outage_from_before_the_job_leads),
                 cmocka_unit_test(test_other_services_are_counted_apart),
                 cmocka_unit_test(test_wanted_means_monitored),
                 cmocka_unit_test(test_waiting_is_no_news_without_installer),
