@@ -6,7 +6,7 @@
 #include "next-steps.h"
 
 /* next-steps-services.c */
-void steps_restore_etcd(const EtcdTrouble *etcd, Tasks *tasks);
+void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *tasks);
 void steps_start_deephaven(const Situation *s, Tasks *tasks);
 
 /* next-steps-site.c: completes the change of the members or of cluster.cnf, or gives it up. `job` may be NULL. */

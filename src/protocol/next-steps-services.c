@@ -7,18 +7,23 @@
 #include "deephaven-facts.h"
 #include "next-steps-parts.h"
 
-void steps_restore_etcd(const EtcdTrouble *etcd, Tasks *tasks) {
+static void restore_member(const ProcessNote *member, Tasks *tasks) {
+        if (streq(member->command, START_ETCD_COMMAND))
+                return tasks_add_on(tasks, member->host, "start-etcd", strdup("Start etcd"), strdup(member->command));
+
+        tasks_add_on(tasks, member->host, "check-etcd",
+                     strdup("Find out why etcd does not serve. Run \"" START_ETCD_COMMAND
+                            "\" only if its configuration, data directory and version are right"),
+                     strdup(member->command ?: "dhetcd doctor"));
+}
+
+void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *tasks) {
         if (!etcd)
                 return;
 
         FOREACH_ITEM (member, etcd, members)
-                if (streq(member->command, START_ETCD_COMMAND))
-                        tasks_add_on(tasks, member->host, "start-etcd", strdup("Start etcd"), strdup(member->command));
-                else
-                        tasks_add_on(tasks, member->host, "check-etcd",
-                                     strdup("Find out why etcd does not serve. Run \"" START_ETCD_COMMAND
-                                            "\" only if its configuration, data directory and version are right"),
-                                     strdup(member->command ?: "dhetcd doctor"));
+                if (!strv_contains(replaced, member->host))
+                        restore_member(member, tasks);
 
         if (etcd->n_members == 0 && streq(etcd->state, ETCD_DOWN))
                 tasks_add(tasks, "check-etcd", strdup("Find out why etcd has no quorum"), strdup("dhetcd doctor"));

@@ -216,9 +216,8 @@ static void complete_replacement(const SiteFacts *site, const CnfDifference *cnf
         complete_first_run(site, tasks);
         tasks_add_on(
                 tasks, site->member_host, "replace",
-                format("cluster.cnf lacks the member %s, which does not answer. If that member is to stay, bring it "
-                       "back, and run \"%s\" and \"dhetcd add %s\". Otherwise replace it, which cannot be rolled "
-                       "back",
+                format("Replace %s, which does not answer and is no longer in cluster.cnf. This cannot be rolled back. "
+                       "To keep it instead, bring it back, and run \"%s\" and \"dhetcd add %s\". To replace it",
                        old, keep ?: "dhetcd cnf add", new),
                 job_command(&command));
         run_installer(site, tasks);

@@ -155,7 +155,7 @@ static int list_in_order(const Situation *s, const Tasks *change, NextSteps *ste
         add_further_tasks(s, /* urgent= */ false, &later);
 
         add_further_tasks(s, /* urgent= */ true, &steps->next);
-        steps_restore_etcd(s->etcd, &steps->next);
+        steps_restore_etcd(s->etcd, tasks_have_id(change, "replace") ? s->site->silent : NULL, &steps->next);
         steps_start_deephaven(s, &steps->next);
 
         r = fix_cause(s->job, &later, steps);

@@ -271,9 +271,9 @@ static char *describe_report(const View *v, bool changed_members) {
 }
 
 #define ALARM "Deephaven needs a restart\n"
+#define RESTART_ALL " [" DH_MONIT " restart all]"
 #define RESTART_ON(host, why)                                                                                          \
-        "restart: Restart the Deephaven processes on " host ": db_dis started before " why " [" DH_MONIT " restart "   \
-        "all]"
+        "restart: Restart the Deephaven processes on " host ": db_dis started before " why RESTART_ALL
 
 static void test_summary(void **state) {
         /* clang-format off */

@@ -36,6 +36,7 @@ class StepsCase(ProcessesCase):
     def follow(self, job, voters, key="next_steps", expected=()):
         """Follows one list, and checks the outcome. `expected` are findings that belong to the new number of voters."""
         mail = night.read_mail(self.lab, "dh1", night.read_account(self.lab, "dh1", job["job"]))
+        self.operator.log(mail)
         for step in job[key]:
             self.assertIn(step["command"] or "", mail)
 
@@ -189,7 +190,6 @@ class Replacement(StepsCase):
         self.typed(f"cat {INSTALLED} >{CNF}; dhetcd cnf add {AT} {address(4)}; "
                    f"dhetcd cnf remove --all-roles {AT} {address(3)}")
         job = self.ends("install", AT, "--expect=etcd-setup-check")
-        print(self.dhetcd("show", "--brief", job["job"]).stdout)
         self.assertEqual((self.ids(job)[-2:], job["give_up_steps"]), (["replace", "installer"], []))
 
         finding = next(f for f in self.findings() if f["id"] == "installation-unfinished")
