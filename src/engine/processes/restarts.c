@@ -205,6 +205,7 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
         const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
         _cleanup_free_ char *list = NULL, *text = NULL;
         _cleanup_strv_ char **hosts = NULL;
+        bool some_are_silent = false;
 
         for (size_t i = 0; view_node(v, i); i++)
                 admin = admin ?: view_node(v, i)->admin;
@@ -214,6 +215,7 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
 
                 if (node->answered)
                         continue;
+                some_are_silent = some_are_silent || !node->outside;
                 if (is_urgent && admin && node->outside && !view_member_at(v, node->host))
                         add_blind_restart(node, admin, own, tasks);
                 else if (strv_append_once(&hosts, node->host) < 0)
@@ -227,11 +229,11 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
         if (!text)
                 return -ENOMEM;
 
-        if (admin && strv_length(hosts) == 1)
+        if (admin && !some_are_silent && strv_length(hosts) == 1)
                 tasks_add_on(tasks, hosts[0], id, format("%s. List them first", text),
                              monit_command(admin, "status", /* name= */ NULL));
         else if (admin)
-                tasks_add(tasks, id, format("%s. To list them, run on each of those hosts", text),
+                tasks_add(tasks, id, format("%s. To list them, run on each such host that is up", text),
                           monit_command(admin, "status", /* name= */ NULL));
         else
                 tasks_add(tasks, id, TAKE_PTR(text), NULL);

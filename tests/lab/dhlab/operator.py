@@ -120,8 +120,6 @@ class Operator:
                     if hint.get("command", "").startswith("journalctl "):
                         self.paste(self.lab.host(hint.get("host") or host), hint["command"])
                 repair()
-            elif step["id"].startswith("restart") and not at.init_pid():
-                self.log(f"{at.name} is off, so it has no processes to restart")
             elif step["command"]:
                 if step["id"] == "clients":
                     at.exec(["tee", PACKAGE], input=self.lab.host(host).path(PACKAGE).read_bytes(), text=False)
