@@ -527,7 +527,9 @@ static int install_apply(void *world, Error **reterr) {
                 return r;
         if (w->request->kind->adds)
                 return await_cluster(w);
-        return 0;
+        if (NOTES(w, install_notes).complete)
+                return note_summary(w, reterr, "the installer has completed the installation");
+        return note_summary(w, reterr, "the first installer run failed as expected, and installed the new nodes");
 }
 
 static void install_again_foresee(void *world, StepForecast *f) {
