@@ -110,8 +110,8 @@ static int note_steps(Work *w, const NextSteps *steps) {
                 _cleanup_free_ char *text = task_to_string(task);
 
                 log_event(EVENT_LEFT_TO_DO, LOG_NOTICE,
-                          &(EventContext){ .job = w->job, .job_units = w->request->units }, "Left to do: %s",
-                          text ?: task->text);
+                          &(EventContext){ .job = w->job, .job_units = w->request->units },
+                          "Left to do after job %s: %s", w->job, text ?: task->text);
         }
 
         /* A rollback replaces the lists of the job's first end. */
