@@ -314,7 +314,8 @@ directories per host, and up to 16 endpoints per directory.
 
 *journal-volatile* (warning)
 	The journal of a host is kept only in memory, so a reboot erases the audit trail. *dhetcd rehearse*
-	and *dhetcd schedule* also warn about this, for the host on which you run them.
+	and *dhetcd schedule* also warn about this, for the host on which you run them. The fix makes the
+	journal persistent, and sets the permissions that let the group *systemd-journal* read it.
 
 ## Schedules
 

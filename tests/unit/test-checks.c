@@ -291,7 +291,7 @@ static const struct {
         { "journal-volatile",
           "10.0.0.2",
           "lost at the next boot",
-          "Storage=persistent",
+          "journalctl --flush && systemd-tmpfiles --create --prefix=/var/log/journal",
           false,
           { { F "nights", "{'journal_lost':'runtime'}" } } },
         { "other-etcd",

@@ -364,8 +364,11 @@ void check_journal_persistent(Examiner *e, const ViewHost *h) {
         f = finding_add(e, h->address, NULL,
                         "journald does not write to /var/log/journal, so the account of who changed the cluster is "
                         "lost at the next boot");
+
+        /* journald creates its directory without the group and the ACLs that let operators read the journal. */
         finding_command(f, h->address,
                         "mkdir -p " JOURNALD_DROP_INS
                         " && printf '[Journal]\\nStorage=persistent\\n' >" JOURNALD_DROP_INS
-                        "/zz-persistent.conf && systemctl restart systemd-journald && journalctl --flush");
+                        "/zz-persistent.conf && systemctl restart systemd-journald && journalctl --flush && "
+                        "systemd-tmpfiles --create --prefix=/var/log/journal");
 }

@@ -118,8 +118,10 @@ class Missed(LabCase):
     def test_5_journal_in_memory(self):
         self.sh("mkdir -p /etc/systemd/journald.conf.d; cd /etc/systemd/journald.conf.d; "
                 "printf '[Journal]\\nStorage=volatile\\n' >zy.conf; systemctl restart systemd-journald")
+        self.sh("rm -r /var/log/journal; useradd -G systemd-journal reader")
         self.sh(self.findings()["journal-volatile"])
         self.assertEqual(self.findings(), {})
+        self.sh("runuser -u reader -- test -r /var/log/journal/$(cat /etc/machine-id)/system.journal")
 
     def test_6_boots_within_the_window(self):
         self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/slow.conf", "[Service]\nExecStartPre=sleep 12\n")
