@@ -106,6 +106,7 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 
 *--role=*_ROLE_[=_false_][,...]
 	With *cnf add*, set additional roles. For example, *--role=QUERY* writes _DH_NODE_n_ROLE_QUERY=true_.
+	This also applies to a host that is already listed. Its other roles are preserved.
 
 *--host-key=*_KEY_
 	With *cnf add*, write the new host to _DH_NODE_n_KEY_. This is for files in which no node has a

@@ -164,6 +164,13 @@ static void test_existing_node(void **state) {
                "DH_NODE_2_IP=10.0.0.2\nDH_NODE_2_ROLE_ETCD=\"true\" # not yet\n"
                "DH_NODE_3_IP=10.0.0.3\nDH_NODE_2_ROLE_QUERY=true\nDH_NODE_3_ROLE_QUERY=true\n"
                "DH_NODE_3_ROLE_ETCD=true\n");
+        /* Roles are added or changed, also for a host that is already an etcd node. */
+        expect(three, "10.0.0.1 10.0.0.2", "MERGE=true QUERY=false", NULL,
+               "DH_NODE_1_IP=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\n"
+               "DH_NODE_1_ROLE_MERGE=true\nDH_NODE_1_ROLE_QUERY=false\n"
+               "DH_NODE_2_IP=10.0.0.2\nDH_NODE_2_ROLE_ETCD=\"true\" # not yet\n"
+               "DH_NODE_3_IP=10.0.0.3\nDH_NODE_2_ROLE_QUERY=false\nDH_NODE_2_ROLE_MERGE=true\n"
+               "DH_NODE_3_ROLE_QUERY=true");
         /* the last line, without an end, is the one that is changed, and more comes after it */
         expect("DH_NODE_1_IP=10.0.0.1\nDH_NODE_1_ROLE_ETCD=true\nDH_NODE_2_IP=10.0.0.2\nDH_NODE_2_ROLE_ETCD=false",
                "10.0.0.2 10.0.0.3", "", NULL,

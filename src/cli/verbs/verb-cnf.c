@@ -105,7 +105,7 @@ static int write_with_backup(const CnfFile *f, const char *text, size_t size, ch
         return EXIT_DONE;
 }
 
-/* Roles of the new nodes, from each --role=A,B=false. */
+/* Roles of the named nodes, from each --role=A,B=false. */
 static int append_role(const char *text, size_t size, char ***roles) {
         _cleanup_free_ char *word = strndup(text, size), *role = NULL;
         _cleanup_free_ Error *why = NULL;
@@ -343,6 +343,14 @@ static int check_cnf_file(const CnfFile *f) {
         return wrong ? EXIT_FAILED : EXIT_DONE;
 }
 
+static void warn_of_unused_options(const char *action) {
+        if ((args.roles || args.host_key) && !streq(action, "add"))
+                say_error("warning: --%s= is ignored, because it applies only to \"cnf add\"",
+                          args.roles ? "role" : "host-key");
+        if (args.all_roles && !streq(action, "remove"))
+                say_error("warning: --all-roles is ignored, because it applies only to \"cnf remove\"");
+}
+
 int verb_cnf(int argc, char **argv) {
         _cleanup_free_ char *path = NULL;
         _cleanup_(cnf_file_done) CnfFile f = {};
@@ -357,6 +365,8 @@ int verb_cnf(int argc, char **argv) {
                 fprintf(stderr, "dhetcd: --file= and --installer-dir= exclude each other\n");
                 return EXIT_USAGE;
         }
+        warn_of_unused_options(argv[1]);
+
         path = choose_path(args.installer_dir);
         if (!path)
                 return client_fail(-ENOMEM);

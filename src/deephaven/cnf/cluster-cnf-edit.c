@@ -323,8 +323,31 @@ static int add_named(ClusterCnf **c, unsigned number, const NewHost *h, const Cn
         return set_value(c, number, "INSTALLER_ROUTE", h->address, reterr);
 }
 
+/* Sets ROLE_ETCD and the given roles. The node's other roles stay as they are. */
+static int set_roles(ClusterCnf **c, unsigned number, char *const *roles, Error **reterr) {
+        int r;
+
+        r = set_value(c, number, "ROLE_ETCD", "true", reterr);
+        if (r < 0)
+                return r;
+
+        STRV_FOREACH (role, roles) {
+                size_t length = strcspn(*role, "=");
+                _cleanup_free_ char *suffix = format("ROLE_%.*s", (int) length, *role);
+
+                assert((*role)[length] == '=');
+                if (!suffix)
+                        return -ENOMEM;
+
+                r = set_value(c, number, suffix, *role + length + 1, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
 /* A node of the file becomes an etcd node in its own place. One whose name does not resolve learns its address. */
-static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, Error **reterr) {
+static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, char *const *roles, Error **reterr) {
         bool learns = h->address && node->unresolved && !node->route;
         int r;
 
@@ -336,7 +359,7 @@ static int extend_node(ClusterCnf **c, const CnfNode *node, const NewHost *h, Er
                 if (r < 0)
                         return r;
         }
-        return set_value(c, node->number, "ROLE_ETCD", "true", reterr);
+        return set_roles(c, node->number, roles, reterr);
 }
 
 static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Error **reterr) {
@@ -366,7 +389,7 @@ static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Erro
                         return r;
         }
         if (node)
-                return extend_node(c, node, &h, reterr);
+                return extend_node(c, node, &h, a->roles, reterr);
 
         if (number > CNF_NODES_MAX)
                 return fail(reterr, -EINVAL, "more than %u nodes", CNF_NODES_MAX);
@@ -378,21 +401,7 @@ static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Erro
         if (r < 0)
                 return r;
 
-        r = set_value(c, number, "ROLE_ETCD", "true", reterr);
-        if (r < 0)
-                return r;
-        STRV_FOREACH (role, a->roles) {
-                size_t length = strcspn(*role, "=");
-                _cleanup_free_ char *suffix = format("ROLE_%.*s", (int) length, *role);
-
-                assert((*role)[length] == '=');
-                if (!suffix)
-                        return -ENOMEM;
-                r = set_value(c, number, suffix, *role + length + 1, reterr);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        return set_roles(c, number, a->roles, reterr);
 }
 
 int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, Error **reterr) {

@@ -86,7 +86,7 @@ typedef struct CnfResolver CnfResolver;
 
 typedef struct CnfAddition {
         char *const *hosts;          /* NAME, ADDRESS or NAME=ADDRESS; none: only the generated part is dropped */
-        char *const *roles;          /* "QUERY=true"; of the new nodes, besides ETCD=true */
+        char *const *roles;          /* "QUERY=true"; of each host, besides ETCD=true */
         const char *host_key;        /* a key that gets the host too; NULL: as the nodes that are there */
         const CnfResolver *resolver; /* NULL: nothing is looked up */
 } CnfAddition;
