@@ -111,11 +111,11 @@ yourself.
 
 *SyncTimeoutSec=*
 	How long a new node may take to receive its data and catch up. This also limits the duration of a
-	backup. Default: 1800.
+	backup. Set it on the job's host, not on the new node. Default: 1800.
 
 *StepTimeoutSec=*
 	How long any other step may take on one host. This also limits how long a starting node may go without
-	receiving data. Default: 120.
+	receiving data. Set it on the job's host, not on the node that is slow. Default: 120.
 
 *WaitTimeoutSec=*
 	How long a job may wait in the queue. Default: 86400.

@@ -18,10 +18,20 @@ static bool may_advise(const Error *sent, const char *sender, const Hint *hint) 
         return strncmp(hint->command, "dhetcd ", strlen("dhetcd ")) == 0 && !strpbrk(hint->command, ";&|<>$`\\()\n");
 }
 
+static bool is_for_job_host(const Hint *hint) {
+        if (hint->command)
+                return false;
+
+        return streq(hint->text, HINT_SLOW_SCRIPT) || streq(hint->text, HINT_SLOW_LINK) ||
+               streq(hint->text, HINT_LONG_TRANSFER);
+}
+
 /* Makes sure that the reader can see which host a hint is about. Only a command can be meant for another host. */
 static Hint attribute_hint(Hint hint, const char *sender, bool legacy) {
         if (!sender)
                 return hint;
+        if (is_for_job_host(&hint))
+                return (Hint){ .text = hint.text };
 
         if (!hint.host || !*hint.host || !hint.command)
                 hint.host = sender;

@@ -176,6 +176,11 @@ static void test_remote_hints_name_their_host(void **state) {
                 bool legacy;
         } rows[] = {
                 { { .text = "Reboot", .host = "h2" }, "[full]<h1: Reboot>" },
+                { { .text = HINT_SLOW_SCRIPT }, "[full]<" HINT_SLOW_SCRIPT ">" },
+                { { .text = HINT_SLOW_LINK, .host = "h2" }, "[full]<" HINT_SLOW_LINK ">" },
+                { { .text = HINT_LONG_TRANSFER }, "[full]<" HINT_LONG_TRANSFER ">" },
+                { { .text = HINT_SLOW_LINK ", and reboot" }, "[full]<h1: " HINT_SLOW_LINK ", and reboot>" },
+                { { .text = HINT_SLOW_LINK, .command = "df" }, "[full]<" HINT_SLOW_LINK " on h1: df>" },
                 { { .text = "Run", .command = "df", .verbatim = true }, "[full]<Run on h1: df>" },
                 { { .text = "see (on h1): df", .command = "df", .verbatim = true }, "[full]<see (on h1): df>", true },
                 { { .text = "or: df", .command = "df", .verbatim = true }, "[full]<or: df>", true },

@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "basic/advice.h"
+#include "basic/remote-error.h"
 #include "basic/string-util.h"
 #include "dialog.h"
 #include "systemd/journal.h"
@@ -160,9 +161,7 @@ static Error *advise_on_output(const Config *config, const char *unit, const cha
                                                  "give it, add the line "
                                                  "\"Environment=NAME=VALUE\" " IN_SETTINGS));
         if (streq(result, "timeout"))
-                return error_new(
-                        "", advise_text("If the script needs more time, raise StepTimeoutSec= in the section [job] of "
-                                        "/etc/dhetcd/dhetcd.conf on the job's host"));
+                return error_new("", advise_text(HINT_SLOW_SCRIPT));
         return NULL;
 }
 

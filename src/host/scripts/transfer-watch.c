@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/remote-error.h"
 #include "basic/string-util.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
@@ -167,11 +168,9 @@ int transfer_wait(TransferWatch *w, Error **reterr) {
         span_to_string(w->stall_timeout, span);
         if (w->stalled)
                 return fail(reterr, -EREMOTEIO, "etcd has stored no data for %s", span,
-                            advise("For details, run", "journalctl -u %s", DH_ETCD_UNIT),
-                            advise_text("On a very slow link, raise StepTimeoutSec= in the section [job] of "
-                                        "/etc/dhetcd/dhetcd.conf"));
+                            advise("For details, run", "journalctl -u %s", DH_ETCD_UNIT), advise_text(HINT_SLOW_LINK));
         if (r == -ETIMEDOUT)
                 return fail(reterr, -EREMOTEIO, "timed out while etcd was receiving its data",
-                            advise_text("Raise SyncTimeoutSec= in the section [job] of /etc/dhetcd/dhetcd.conf"));
+                            advise_text(HINT_LONG_TRANSFER));
         return fail(reterr, -EREMOTEIO, "%s", CAUSE(why, r));
 }
