@@ -32,6 +32,24 @@ static uint64_t parse_utc(const char *text) {
         return usec > 0 && (*end == '\0' || *end == '\n') ? usec : 0;
 }
 
+/* Reads "2026-11-28 02:00:00" as a local time. Returns 0 for anything else, and for a time that does not exist. */
+static uint64_t parse_local(const char *text) {
+        struct tm given = { .tm_isdst = -1 }, normalized;
+        const char *end = strptime(text, "%Y-%m-%d %H:%M:%S", &given);
+        time_t at;
+
+        if (!end || *end != '\0')
+                return 0;
+
+        normalized = given;
+        at = mktime(&normalized);
+        if (at <= 0 || normalized.tm_mday != given.tm_mday || normalized.tm_hour != given.tm_hour ||
+            normalized.tm_min != given.tm_min)
+                return 0;
+
+        return (uint64_t) at * USEC_PER_SEC;
+}
+
 const char *calendar_fix(uint64_t usec, char ret[static CALENDAR_FIXED_SIZE]) {
         time_t seconds = (time_t) (usec / USEC_PER_SEC);
         struct tm tm;
@@ -103,12 +121,23 @@ int calendar_next(const char *event, uint64_t *ret) {
 int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) {
         _cleanup_free_ char *iterations = format("--iterations=%zu", n);
         _cleanup_free_ char *base = format("--base-time=@%llu", (unsigned long long) (after / USEC_PER_SEC));
+        int r;
 
         ret[0] = parse_utc(event);
         if (ret[0] > 0)
                 return ret[0] > after;
         if (!iterations || !base)
                 return -ENOMEM;
-        return ask_systemd((const char *const[]){ "systemd-analyze", iterations, base, "calendar", "--", event, NULL },
-                           ret, n);
+
+        r = ask_systemd((const char *const[]){ "systemd-analyze", iterations, base, "calendar", "--", event, NULL },
+                        ret, n);
+        if (r >= 0)
+                return r;
+
+        /* Before version 244, systemd-analyze has no --base-time=. */
+        ret[0] = parse_local(event);
+        if (ret[0] == 0)
+                return r;
+
+        return ret[0] > after;
 }

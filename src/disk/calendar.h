@@ -19,7 +19,7 @@ bool calendar_is_fixed(const char *event);
 int calendar_next(const char *event, uint64_t *ret) _must_check_;
 
 /* Likewise the first `n` dates that come after `after`; returns how many there are. Before systemd 244 it returns
- * -EINVAL for every event but a fixed date. */
+ * -EINVAL for every event but a full date in UTC or in local time. */
 int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) _must_check_;
 
 /* Parses up to n dates from the output of systemd-analyze calendar. Returns their number. */

@@ -94,6 +94,16 @@ static void test_fixed_date(void **state) {
         assert_int_equal(date, 1795831200 * SEC);
         assert_int_equal(calendar_dates("2026-11-28 02:00:00 UTC", 1795831200 * SEC, &date, 1), 0);
         assert_int_equal(calendar_dates("2026-11-28 02:00:00 UTC x", 0, &date, 1), -ENOENT);
+
+        assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00", 1795827599 * SEC, &date, 1), 1);
+        assert_int_equal(date, 1795827600 * SEC);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00", 1795827600 * SEC, &date, 1), 0);
+        assert_int_equal(calendar_dates("2026-07-01 02:00:00", 0, &date, 1), 1);
+        assert_int_equal(date, 1782864000 * SEC);
+        assert_int_equal(calendar_dates("2026-03-29 02:30:00", 0, &date, 1), -ENOENT);
+        assert_int_equal(calendar_dates("2026-02-31 02:00:00", 0, &date, 1), -ENOENT);
+        assert_int_equal(calendar_dates("2026-11-28 02:00:00 Asia/Tokyo", 0, &date, 1), -ENOENT);
 }
 
 int main(void) {
