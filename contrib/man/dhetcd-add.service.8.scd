@@ -121,6 +121,7 @@ need a window, use *dhetcd schedule* instead; see SCHEDULES.
 
 *dhetcd schedule* and *dhetcd doctor* warn about a timer that will not fire. They also warn
 if *RandomizedDelaySec=* would split several timers into separate jobs. dhetcd never changes your drop-ins.
+A timer that has had its last run is no longer listed, even after a reboot.
 
 ## Recurring timers
 

@@ -240,6 +240,9 @@ _/var/lib/dhetcd/host/JOB/outcome.json_
 _/var/lib/dhetcd/host/stopped-units.json_
 	The dependent units that were stopped with etcd, and have to be started again.
 
+_/var/lib/dhetcd/timers/NODE_
+	An empty file whose modification time is the last run of _dhetcd-add@NODE.timer_.
+
 _/var/lib/dhetcd/displaced/JOB/STEP_
 	Files that a rollback removed or replaced; see *WritePaths=* in *dhetcd.conf*(5). If a step ran a
 	script twice, the second run uses _STEP.2_. Only *dhetcd prune-data* deletes these files.

@@ -10,6 +10,7 @@
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "disk/timer-stamp.h"
 #include "timer-state.h"
 #include "timer-trigger.h"
 
@@ -74,6 +75,19 @@ static const char *find_fault(const TimerState *state, const TimerSettings *sett
         return TIMER_EXPIRED;
 }
 
+static bool has_had_last_run(const char *node, const TimerState *state, const TimerSettings *settings) {
+        uint64_t requested = timer_stamp_read(node);
+
+        /* The extra second allows for a file system's clock, which lags behind the timer's. */
+        if (requested > 0 && trigger_was_last(settings, requested + USEC_PER_SEC))
+                return true;
+        if (state->elapsed_usec == 0)
+                return false;
+
+        return trigger_judge(state, settings, trigger_matches_calendar(state, settings), state->elapsed_usec) ==
+               TRIGGER_DUE;
+}
+
 /* The list has room for the entry. */
 static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         _cleanup_free_ char *node = node_name_of_unit(timer);
@@ -102,9 +116,7 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
 
         /* A timer that has had its last run is no longer a schedule. */
         fault = find_fault(&state, &settings);
-        if (streq(fault, TIMER_EXPIRED) && state.elapsed_usec > 0 &&
-            trigger_judge(&state, &settings, trigger_matches_calendar(&state, &settings), state.elapsed_usec) !=
-                    TRIGGER_NOT_DUE)
+        if (streq(fault, TIMER_EXPIRED) && has_had_last_run(node, &state, &settings))
                 return 0;
 
         if (other && !other->timer && state.next_usec > 0)

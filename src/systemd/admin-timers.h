@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* An admin's timer is a dhetcd-add@NODE.timer that has got its date from "systemctl edit". dhetcd stores nothing about
- * it, and asks systemd. A stored schedule that names the node takes precedence, even a damaged one. */
+/* An admin's timer is a dhetcd-add@NODE.timer that has got its date from "systemctl edit". dhetcd stores only when it
+ * last ran, and asks systemd for the rest. A stored schedule that names the node takes precedence, even a damaged one. */
 
 #include <systemd/sd-bus.h>
 

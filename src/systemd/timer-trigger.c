@@ -35,6 +35,21 @@ int trigger_matches_calendar(const TimerState *state, const TimerSettings *setti
         return result;
 }
 
+bool trigger_was_last(const TimerSettings *settings, uint64_t request_usec) {
+        uint64_t earliest = earliest_on_time(settings, subtract(request_usec, SERVICE_DELAY_MAX));
+        bool matches = false;
+
+        FOREACH_ITEM (entry, settings, entries) {
+                uint64_t date;
+
+                if (entry->relative || calendar_dates(entry->text, request_usec, &date, 1) > 0)
+                        return false;
+                if (calendar_dates(entry->text, earliest, &date, 1) != 0)
+                        matches = true;
+        }
+        return matches;
+}
+
 /* systemd replaces a calendar time from before the boot with the time of the boot. If the clock steps forward soon
  * after a boot, a time that has long passed therefore looks recent. The boot time is hardly ever a whole second. */
 static bool may_be_scheduled_time(const TimerEntry *entry, int calendar_match) {

@@ -17,5 +17,9 @@ typedef enum TriggerVerdict {
  * It runs systemd-analyze, which can answer only from systemd 244 on. */
 int trigger_matches_calendar(const TimerState *state, const TimerSettings *settings) _must_check_;
 
+/* Returns true if a job that the timer requested at `request_usec` was the run for its last calendar time. An
+ * expression that systemd-analyze cannot evaluate is assumed to match. */
+bool trigger_was_last(const TimerSettings *settings, uint64_t request_usec);
+
 /* A pure function for a timer that is running. `calendar_match` is the result of trigger_matches_calendar(). */
 TriggerVerdict trigger_judge(const TimerState *state, const TimerSettings *settings, int calendar_match, uint64_t now);

@@ -103,11 +103,33 @@ static void test_calendar_match(void **state) {
         assert_int_equal(trigger_matches_calendar(&fired, &(TimerSettings){ .entries = entries, .n_entries = 3 }), 1);
 }
 
+static void test_last_run(void **state) {
+        static const struct {
+                const char *times[2];
+                bool expected;
+        } cases[] = {
+                { { "2027-01-15 08:00:00 UTC" }, true },
+                { { "2027-01-15 07:56:00 UTC" }, true },  /* The service waited for the network. */
+                { { "2020-01-01 00:00:00 UTC" }, false }, /* The timer was edited after its run. */
+                { { "2027-01-16 08:00:00 UTC" }, false },
+                { { "2027-01-08 08:00:00 UTC", "2027-01-15 08:00:00 UTC" }, true },
+                { { "2027-01-15 08:00:00 UTC", "2027-01-22 08:00:00 UTC" }, false },
+                { { "cannot be evaluated" }, true },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                TimerEntry entries[] = { { cases[i].times[0] }, { cases[i].times[1] } };
+                const TimerSettings settings = { .entries = entries, .n_entries = cases[i].times[1] ? 2 : 1 };
+
+                assert_int_equal(trigger_was_last(&settings, fired.elapsed_usec), cases[i].expected);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_calendar),       cmocka_unit_test(test_clock_step_after_boot),
                 cmocka_unit_test(test_after_reload),   cmocka_unit_test(test_relative_and_calendar),
-                cmocka_unit_test(test_calendar_match),
+                cmocka_unit_test(test_calendar_match), cmocka_unit_test(test_last_run),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,10 +5,12 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/event.h"
+#include "basic/node-name.h"
 #include "caller.h"
 #include "dhetcdd/host/history-methods.h"
 #include "dhetcdd/job-policy.h"
 #include "dhetcdd/v0/v0-records.h"
+#include "disk/timer-stamp.h"
 #include "kinds/kinds.h"
 #include "reply.h"
 #include "takeover.h"
@@ -72,6 +74,14 @@ static Job *find_job_to_follow(const Manager *m, const JobRequest *q) {
         return strv_contains(j->nodes, q->nodes[0]) ? j : NULL;
 }
 
+/* Without the stamp, the timer is merely listed as expired after the next boot. */
+static void stamp_timer(const Caller *caller) {
+        _cleanup_free_ char *node = node_name_of_unit(caller->requester.unit ?: "");
+
+        if (node)
+                (void) (timer_stamp_write(node) < 0);
+}
+
 static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Job **ret, Error **reterr) {
         _cleanup_(caller_done) Caller caller = {};
         int r;
@@ -85,6 +95,9 @@ static int accept_request(Manager *m, sd_bus_message *message, JobRequest *q, Jo
         r = job_request_window(&q->options, reterr);
         if (r < 0)
                 return r;
+
+        if (q->options.timer)
+                stamp_timer(&caller);
 
         *ret = find_job_to_follow(m, q);
         if (*ret)
