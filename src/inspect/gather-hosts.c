@@ -78,6 +78,7 @@ static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
 static int query_host(const Query *query) {
         const InspectedHost *h = query->asked;
         ViewHost *host = query->host;
+        uint64_t sent = now_real();
         int r;
 
         if (host_facts_known(&host->facts) || host->error)
@@ -95,7 +96,7 @@ static int query_host(const Query *query) {
                 return host->error ? 0 : -ENOMEM;
         }
 
-        host->clock_skew = host->facts.time_usec - (int64_t) now_real();
+        host->clock_skew = call_clock_skew((CallTimes){ sent, now_real() }, host->facts.time_usec);
         r = host_facts_copy(&host->facts, h->facts);
         if (r < 0)
                 return r;

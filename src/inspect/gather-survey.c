@@ -240,7 +240,9 @@ static int survey_host(const Survey *s) {
 
         survey_answer_done(&host->survey);
         free(TAKE_PTR(host->survey_error));
+        host->survey_times.sent = now_boot();
         r = ask_host(s, host, &host->survey, &host->survey_error);
+        host->survey_times.answered = now_boot();
         if (r == -ECANCELED || r == -ENOMEM)
                 return r;
         if (r < 0) {

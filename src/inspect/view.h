@@ -5,6 +5,7 @@
  * is gathered part by part (gather.h), and judged by the table of checks. A fact is a value, absent, or unknown; then
  * the reason stands beside it. */
 
+#include "call-times.h"
 #include "etcd/etcd-client.h"
 #include "host-role.h"
 #include "protocol/cluster-status.h"
@@ -129,12 +130,13 @@ typedef struct ViewHost {
         HostFacts facts; /* without an answer: `error` */
         Error *error;
         int error_code;
-        int64_t clock_skew;             /* microseconds that its clock is ahead of this host's */
+        int64_t clock_skew;             /* microseconds that its clock is certainly ahead of this host's */
         char cannot_reach[ADDRESS_MAX]; /* a host that answers this one, but not that one; "": none is known */
         HostAdmin admin;                /* without a name: not asked, or `admin_error` */
         Error *admin_error;
         SurveyAnswer survey; /* empty: not asked, or `survey_error` */
         Error *survey_error;
+        CallTimes survey_times;   /* CLOCK_BOOTTIME */
         DeephavenFacts deephaven; /* empty: not asked */
         char **journal;    /* of its etcd after the survey; only where another host's connection to it has failed */
         Error *undo_error; /* why it gave no facts for `after_undo` */

@@ -152,6 +152,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
                 .error = read_error(entry, "error"),
                 .changed = json_is_true(json_object_get(entry, "changed")),
                 .clock_skew = json_get_integer(entry, "skew", 0) * (int64_t) USEC_PER_SEC,
+                .survey_times.answered = (uint64_t) json_get_integer(entry, "survey_seconds", 8) * USEC_PER_SEC,
                 .admin = { copy_or_null(json_get_string(admin, "user")), (uint32_t) json_get_integer(admin, "uid", 0),
                            (uint32_t) json_get_integer(admin, "gid", 0) },
                 .admin_error = read_error(entry, "admin_error"),

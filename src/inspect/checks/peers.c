@@ -20,6 +20,14 @@ static const ViewHost *host_of_peer(const View *v, const PeerResult *peer, uint1
         return address_from_url(peer->url, address, ret_port) >= 0 ? view_host(v, address) : NULL;
 }
 
+/* Returns true if the attempt was refused, and the new node's listener may not have been running at that time. */
+static bool may_have_missed_listener(const View *v, const ViewHost *from, const ViewHost *to, const PeerResult *peer) {
+        if (!peer->refused || !has_not_started(v, to) || !to->survey.listened)
+                return false;
+
+        return !surveys_overlap(to->survey_times, from->survey_times);
+}
+
 /* Returns the host that `from` cannot reach by this attempt, if either of them is a new node; else NULL. */
 static const ViewHost *find_blocked(const View *v, const ViewHost *from, const PeerResult *peer, uint16_t *ret_port) {
         const ViewHost *to = host_of_peer(v, peer, ret_port);
@@ -28,6 +36,8 @@ static const ViewHost *find_blocked(const View *v, const ViewHost *from, const P
                 return NULL;
         /* Without a listener there, a refusal says nothing. The gate tries the running etcd. */
         if (peer->refused && has_not_started(v, to) && !to->survey.listened)
+                return NULL;
+        if (may_have_missed_listener(v, from, to, peer))
                 return NULL;
         return to;
 }
@@ -59,6 +69,27 @@ void check_new_node_paths(Examiner *e, const ViewHost *h) {
                         port, h->address, peer->error,
                         advise_text("Open port %u in the firewalls between %s and %s", port, h->address, to->address),
                         firewall_advise(to->address, to->facts.firewall, port));
+        }
+}
+
+bool view_may_have_missed_listener(const View *v, const ViewHost *from) {
+        uint16_t port;
+
+        FOREACH_ITEM (peer, &from->survey, peers)
+                if (may_have_missed_listener(v, from, host_of_peer(v, peer, &port), peer))
+                        return true;
+        return false;
+}
+
+void check_new_node_paths_unknown(Examiner *e, const ViewHost *h) {
+        FOREACH_ITEM (peer, &h->survey, peers) {
+                uint16_t port;
+                const ViewHost *to = host_of_peer(e->view, peer, &port);
+
+                if (may_have_missed_listener(e->view, h, to, peer))
+                        add_unchecked(
+                                e, to->address, PURPOSE("the connection from %s to port %u", h->address, port),
+                                PLAIN("it was refused, but the test listener may not have been running at that time"));
         }
 }
 

@@ -45,7 +45,7 @@ MemberCheck check_data_damaged, check_data_directory_unknown, check_dead_learner
         check_phantom_voter, check_voter_silent, check_voter_behind;
 
 /* peers.c */
-HostCheck check_new_node_paths, check_peers;
+HostCheck check_new_node_paths, check_new_node_paths_unknown, check_peers;
 
 /* access.c */
 void check_keys_of_former_members(Examiner *e, const ViewHost *h);

@@ -285,6 +285,8 @@ const Check checks[] = {
         { "not-checked",          "warning", { W, _, _, _, _, _, _, _, _, _, _, _ }, -ENODATA,
           "A check could not be completed", .host = check_version_unknown },
         { "not-checked",          "warning", { W, _, _, _, _, _, _, _, _, _, _, _ }, -ENODATA,
+          "A check could not be completed", .host = check_new_node_paths_unknown },
+        { "not-checked",          "warning", { W, _, _, _, _, _, _, _, _, _, _, _ }, -ENODATA,
           "A check could not be completed", .host = check_disk_unknown },
         { "not-checked",          "warning", { W, _, W, _, _, _, _, _, W, _, _, _ }, -ENODATA,
           "A check could not be completed", .member = check_settings_unknown },

@@ -71,19 +71,16 @@ int preflight_check_hosts(Work *w, Examined *x, Error **reterr) {
         return settings_announce(w, reterr);
 }
 
-static bool a_listener_refused(const View *v) {
+static bool a_listener_was_missed(const View *v) {
         FOREACH_VIEW_HOST (h, v)
-                for (size_t i = 0; i < h->survey.n_peers; i++)
-                        if (h->survey.peers[i].refused)
-                                return true;
+                if (view_may_have_missed_listener(v, h))
+                        return true;
         return false;
 }
 
 /* On a busy host the listener may have started too late, or ended too early. */
 int preflight_survey_again(Work *w, SurveyFlags flags, View *v) {
-        if (a_listener_refused(v) && judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "node-unreachable"))
-                return view_gather_survey(w, flags, v);
-        return 0;
+        return a_listener_was_missed(v) ? view_gather_survey(w, flags, v) : 0;
 }
 
 /* To "dhetcd setup" such nodes are no failure: the installer is their next step. */
