@@ -41,6 +41,7 @@ struct HostClient {
         HostUnreachableHandler on_unreachable; /* or NULL */
         void *on_unreachable_userdata;
         HostConnection *connection;
+        bool connect_failed;   /* in the last call, ssh reported that it could not connect */
         uint64_t unused_since; /* when an unused connection was opened, in CLOCK_BOOTTIME; else 0 */
 };
 
@@ -112,6 +113,10 @@ void host_client_set_entry(HostClient *h, const char *id) {
 
 void host_client_set_stops_at_once(HostClient *h, bool b) {
         h->stops_at_once = b;
+}
+
+bool host_client_connect_failed(const HostClient *h) {
+        return h->connect_failed;
 }
 
 static int connect_host(HostClient *h) {
@@ -273,31 +278,37 @@ static const char *without_address(const HostClient *h, const char *words) {
 }
 
 static int explain_not_reached(HostClient *h, Error **reterr) {
-        const char *words = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
-        _cleanup_free_ char *command = h->local ? NULL : ssh_command_to_type(h->command);
-        const char *ssh = command ?: "ssh";
-        SshFailure failure;
+        const char *output = host_connection_last_words(h->connection), *greeting = h->connection->greeting;
+        const SshReport report = ssh_report_from_output(output);
+        _cleanup_free_ char *ssh = NULL;
+        _cleanup_free_ Error *advice = NULL;
+        int error = greeting || ssh_output_is_refusal(output) ? -EACCES : -EHOSTUNREACH;
 
         if (h->local)
                 return fail(reterr, -EHOSTUNREACH, "%s: the system bus of this host does not answer", h->address,
                             advise("For details, run", "systemctl status dbus"));
-        if (greeting)
-                return fail(reterr, -EACCES,
-                            "%s: the login prints %s and ends, instead of running systemd-stdio-bridge", h->address,
-                            quote(h->address, "the login", greeting),
-                            advise_text("Set User= in dhetcd.conf to an account that has a shell on that host, and is "
-                                        "root or in the group " SSH_GROUP),
-                            advise("To test it, run", "%s true", ssh));
-        if (!words)
-                return fail(reterr, -EHOSTUNREACH, "%s: ssh exited without a message", h->address,
-                            advise("To test it, run", "%s systemd-stdio-bridge", ssh));
 
-        failure = ssh_failure_from_output(h->connection->words);
-        if (strncmp(words, "ssh: ", 5) == 0)
-                words += 5;
-        words = without_address(h, words);
-        return fail(reterr, ssh_failure_is_refusal(failure) ? -EACCES : -EHOSTUNREACH, "%s: ssh: %s", h->address, words,
-                    h->without_hints ? NULL : ssh_failure_advice(failure, h->address, h->command));
+        h->connect_failed = report.failure == SSH_FAILURE_NO_CONNECTION;
+        if (!h->without_hints)
+                advice = error_new("", ssh_failure_advice(report.failure, h->address, h->command));
+
+        if (report.failure != SSH_FAILURE_UNKNOWN)
+                return fail(reterr, error, "%s: ssh: %s", h->address,
+                            without_address(h, skip_prefix(report.line, "ssh", ": ")), advice_of(advice));
+
+        ssh = ssh_command_to_type(h->command);
+        if (greeting)
+                return fail(reterr, error, "%s: the login prints %s and ends, instead of running systemd-stdio-bridge",
+                            h->address, quote(h->address, "the login", greeting),
+                            advise_text("If the user has no shell on that host, set User= in dhetcd.conf to one that "
+                                        "has a shell, and is root or in the group " SSH_GROUP),
+                            advise("To test it, run", "%s true", ssh ?: "ssh"));
+        if (!*report.line)
+                return fail(reterr, error, "%s: ssh exited without a message", h->address,
+                            advise("To test it, run", "%s systemd-stdio-bridge", ssh ?: "ssh"));
+
+        return fail(reterr, error, "%s: ssh exited, and its last output was %s", h->address,
+                    quote(/* host= */ NULL, "ssh", report.line), advice_of(advice));
 }
 
 static int not_reached(HostClient *h, Error **reterr) {
@@ -307,21 +318,32 @@ static int not_reached(HostClient *h, Error **reterr) {
         return r;
 }
 
+static int explain_login_timeout(HostClient *h, const Call *call, Error **reterr) {
+        const SshReport report = ssh_report_from_output(host_connection_last_words(h->connection));
+        const char *line = h->connection->greeting ?: report.line;
+        uint64_t seconds = call->timeout / USEC_PER_SEC;
+
+        if (!*line)
+                return fail(reterr, -ETIMEDOUT, "%s: no connection for %s within %" PRIu64 " s", h->address,
+                            call->method, seconds);
+
+        return fail(reterr, -ETIMEDOUT, "%s: no connection for %s within %" PRIu64 " s; the login prints %s",
+                    h->address, call->method, seconds, quote(h->address, "the login", line));
+}
+
 static int not_answered(HostClient *h, const Call *call, int error, Error **reterr) {
-        bool ready = h->connection->was_ready;
-        const char *greeting = ready ? NULL : h->connection->greeting;
         int r;
 
         if (error == -ECANCELED)
                 return fail(reterr, error, "it was canceled");
         if (error != -ETIMEDOUT)
                 return fail(reterr, error, "%s: %s cannot be called: %s", h->address, call->method, strerror(-error));
+        if (h->connection->was_ready)
+                return fail(reterr, error, "%s: no answer to %s within %" PRIu64 " s", h->address, call->method,
+                            call->timeout / USEC_PER_SEC);
 
-        r = fail(reterr, -ETIMEDOUT, "%s: %s %s within %" PRIu64 " s%s%s%s", h->address,
-                 ready ? "no answer to" : "no connection for", call->method, call->timeout / USEC_PER_SEC,
-                 greeting ? "; the login prints \"" : "", greeting ?: "", greeting ? "\"" : "");
-        if (!ready)
-                host_client_disconnect(h);
+        r = explain_login_timeout(h, call, reterr);
+        host_client_disconnect(h);
         return r;
 }
 
@@ -360,8 +382,7 @@ typedef struct Tries {
 } Tries;
 
 static bool may_return(HostClient *h) {
-        (void) host_connection_last_words(h->connection);
-        return !ssh_failure_is_refusal(ssh_failure_from_output(h->connection->words)) && !h->connection->greeting &&
+        return !ssh_output_is_refusal(host_connection_last_words(h->connection)) && !h->connection->greeting &&
                !host_goes_down();
 }
 
@@ -392,6 +413,7 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Erro
         Tries tries = {};
         int r;
 
+        h->connect_failed = false;
         if (h->unusable)
                 return fail(reterr, -EINVAL, "%s: %s", h->address, h->unusable);
 

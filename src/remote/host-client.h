@@ -49,6 +49,10 @@ HostClient *host_client_free(HostClient *h); /* closes; ends the ssh process and
 DEFINE_CLEANUP(HostClient *, host_client_free)
 void host_client_disconnect(HostClient *h);
 
+/* Returns true if the last call failed because ssh could not connect to the port. -EHOSTUNREACH alone does not show
+ * that, since it also covers a connection that was closed. */
+bool host_client_connect_failed(const HostClient *h);
+
 /* Begins to connect, and does not wait. The next call reports a failure. */
 void host_client_connect(HostClient *h);
 void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on nothing cancels (undo) */

@@ -170,30 +170,8 @@ static void forget_banner(HostConnection *c) {
         c->n_words = 0;
 }
 
-static bool is_blank(char c) {
-        return (unsigned char) c <= ' ' || c == 0x7f;
-}
-
-/* Whether ssh's line only says that the connection has ended. */
-static bool is_farewell(const char *line) {
-        return strncmp(line, "Connection closed by ", strlen("Connection closed by ")) == 0 ||
-               strncmp(line, "Disconnected from ", strlen("Disconnected from ")) == 0;
-}
-
-/* Returns the last line of the first `size` bytes that is not blank. */
-static char *last_line(char *words, size_t size) {
-        char *end;
-
-        while (size > 0 && is_blank(words[size - 1]))
-                size--;
-
-        end = memrchr(words, '\n', size);
-        return end ? end + 1 : words;
-}
-
 const char *host_connection_last_words(HostConnection *c) {
         uint64_t deadline = now_boot() + LAST_WORDS_WAIT;
-        char *line;
 
         while (c->stderr_fd >= 0 && read_words(c) > 0 && left_until(deadline) > 0) {
                 struct pollfd p = { .fd = c->stderr_fd, .events = POLLIN };
@@ -202,14 +180,11 @@ const char *host_connection_last_words(HostConnection *c) {
                         break;
         }
 
-        while (c->n_words > 0 && is_blank(c->words[c->n_words - 1]))
-                c->n_words--;
+        for (size_t i = 0; i < c->n_words; i++)
+                if (c->words[i] == '\0')
+                        c->words[i] = ' ';
         c->words[c->n_words] = '\0';
-        line = last_line(c->words, c->n_words);
-        if (is_farewell(line)) /* the line before it has the reason */
-                line = last_line(c->words, (size_t) (line - c->words));
-        text_make_printable(line);
-        return *line ? line : NULL;
+        return c->words;
 }
 
 /* ---- the login shell's words ---- */
@@ -259,6 +234,7 @@ static int skip_greeting(HostConnection *c) {
         begin = find_dbus(buffer, length);
         if (begin >= 0) {
                 c->speaks_dbus = true;
+                free(TAKE_PTR(c->greeting));
                 length = (size_t) begin;
         } else if (!c->greeting && length > 1) {
                 buffer[length - 1] = '\0';

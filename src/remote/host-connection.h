@@ -23,7 +23,7 @@ typedef struct HostConnection {
         char words[HOST_LAST_WORDS_MAX + 1]; /* the end of what ssh has said */
         size_t n_words;
         bool speaks_dbus; /* what comes from now on is D-Bus */
-        char *greeting;   /* the first line that the login shell printed before that; NULL: none */
+        char *greeting;   /* the first line that the login shell printed; NULL if none, or once D-Bus has started */
 } HostConnection;
 
 HostConnection *host_connection_free(HostConnection *c); /* ends ssh and waits for it */
@@ -38,6 +38,5 @@ int host_connection_new_ssh(char *const *command, HostConnection **ret) _must_ch
 int host_connection_call(HostConnection *c, sd_bus_message *m, uint64_t deadline, int cancel_fd,
                          sd_bus_message **ret) _must_check_;
 
-/* ssh's last line that is not empty, or NULL; with the line before it where it only says that the connection has ended.
- * Waits a little for what ssh may still say. Borrowed. */
+/* Returns the end of ssh's standard error, after waiting briefly for more. The text is borrowed and untrusted. */
 const char *host_connection_last_words(HostConnection *c);

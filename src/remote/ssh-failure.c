@@ -2,28 +2,96 @@
 
 #include "ssh-failure.h"
 
+#include <fnmatch.h>
+
+#include "basic/string-util.h"
 #include "ssh-command.h"
 
-SshFailure ssh_failure_from_output(const char *output) {
+static SshFailure recognize_line(const char *line) {
         static const struct {
-                const char *message;
+                const char *pattern;
                 SshFailure failure;
         } known[] = {
-                { "IDENTIFICATION HAS CHANGED", SSH_FAILURE_HOST_KEY_CHANGED },
-                { "Host key verification failed", SSH_FAILURE_HOST_KEY_UNKNOWN },
-                { "Permission denied", SSH_FAILURE_LOGIN_DENIED },
-                { "connect to host", SSH_FAILURE_NO_CONNECTION },
-                { "systemd-stdio-bridge", SSH_FAILURE_NO_BRIDGE },
+                { "Host key verification failed.", SSH_FAILURE_HOST_KEY_UNKNOWN },
+                { "*Permission denied (*).", SSH_FAILURE_LOGIN_DENIED },
+                { "ssh: connect to host *", SSH_FAILURE_NO_CONNECTION },
+                { "*systemd-stdio-bridge: *not found*", SSH_FAILURE_NO_BRIDGE },
+                { "*systemd-stdio-bridge: No such file*", SSH_FAILURE_NO_BRIDGE },
+                { "*not found: systemd-stdio-bridge", SSH_FAILURE_NO_BRIDGE },
+
+                { "Connection closed by *", SSH_FAILURE_CLOSED },
+                { "Connection reset by *", SSH_FAILURE_CLOSED },
+                { "Disconnected from *", SSH_FAILURE_CLOSED },
+                { "*_exchange_identification: *", SSH_FAILURE_CLOSED },
+                { "stdio forwarding failed", SSH_FAILURE_CLOSED },
+
+                { "ssh: *", SSH_FAILURE_EXPLAINED },
+                { "channel *: open failed: *", SSH_FAILURE_EXPLAINED },
+                { "client_loop: *", SSH_FAILURE_EXPLAINED },
+                { "Connection to * closed*", SSH_FAILURE_EXPLAINED },
+                { "Connection *timed out*", SSH_FAILURE_EXPLAINED },
+                { "Received disconnect from *", SSH_FAILURE_EXPLAINED },
+                { "Timeout, server * not responding.", SSH_FAILURE_EXPLAINED },
+                { "Unable to negotiate *", SSH_FAILURE_EXPLAINED },
+                { "Password change required*", SSH_FAILURE_EXPLAINED },
+
+                /* sshd sends the messages of PAM in the same way as a banner. */
+                { "Your account has expired*", SSH_FAILURE_EXPLAINED },
+                { "*System is booting up.*", SSH_FAILURE_EXPLAINED },
+                { "*System is going down.*", SSH_FAILURE_EXPLAINED },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(known); i++)
-                if (strstr(output, known[i].message))
+                if (fnmatch(known[i].pattern, line, 0) == 0)
                         return known[i].failure;
-        return SSH_FAILURE_OTHER;
+        return SSH_FAILURE_UNKNOWN;
 }
 
-bool ssh_failure_is_refusal(SshFailure failure) {
-        return failure != SSH_FAILURE_OTHER && failure != SSH_FAILURE_NO_CONNECTION;
+static bool is_blank(char c) {
+        return (unsigned char) c <= ' ' || c == 0x7f;
+}
+
+/* Reads the last line that is not blank from the first *size bytes, and reduces *size to the bytes before that line. */
+static SshReport take_last_line(const char *output, size_t *size) {
+        SshReport report = {};
+        const char *newline;
+        size_t end = *size, length;
+
+        while (end > 0 && is_blank(output[end - 1]))
+                end--;
+
+        newline = memrchr(output, '\n', end);
+        *size = newline ? (size_t) (newline - output) + 1 : 0;
+
+        length = end - *size;
+        memcpy(report.line, output + *size, length < sizeof(report.line) ? length : sizeof(report.line) - 1);
+        text_make_printable(report.line);
+        report.failure = recognize_line(report.line);
+        return report;
+}
+
+SshReport ssh_report_from_output(const char *output) {
+        size_t size = strlen(output);
+        SshReport last = take_last_line(output, &size), earlier = last;
+
+        /* The line before a closed connection is the reason only if it is a known message. */
+        while (earlier.failure == SSH_FAILURE_CLOSED)
+                earlier = take_last_line(output, &size);
+        if (earlier.failure == SSH_FAILURE_UNKNOWN)
+                return last;
+
+        if (earlier.failure == SSH_FAILURE_HOST_KEY_UNKNOWN && strstr(output, "IDENTIFICATION HAS CHANGED"))
+                earlier.failure = SSH_FAILURE_HOST_KEY_CHANGED;
+        return earlier;
+}
+
+/* This matches more than recognize_line(), because a host that is up must not be taken for a lost one. */
+bool ssh_output_is_refusal(const char *output) {
+        if (strstr(output, "IDENTIFICATION HAS CHANGED") || strstr(output, "Host key verification failed") ||
+            strstr(output, "Permission denied"))
+                return true;
+
+        return strstr(output, "systemd-stdio-bridge") && !strstr(output, "connect to host");
 }
 
 /* Setup uses the ssh login and the agent of the person who runs it, which a root shell may not have. */
@@ -62,7 +130,9 @@ Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const 
                                    advise("To test the connection, run", "%s", ssh ?: "ssh"));
         case SSH_FAILURE_NO_BRIDGE:
                 return advise_text("Install systemd-stdio-bridge on %s", address);
+        case SSH_FAILURE_CLOSED:
+                return advise_on(address, "ssh gives no reason. To read the log of sshd, run", SSHD_LOG_COMMAND);
         default:
-                return NULL;
+                return advise("To test the login, run", "%s", ssh ?: "ssh");
         }
 }

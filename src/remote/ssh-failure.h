@@ -5,8 +5,12 @@
 
 #include "basic/advice.h"
 
+#define SSHD_LOG_COMMAND "journalctl -e -t sshd -t sshd-session"
+
 typedef enum SshFailure {
-        SSH_FAILURE_OTHER,
+        SSH_FAILURE_UNKNOWN,   /* the last line may be anything, even a login banner */
+        SSH_FAILURE_EXPLAINED, /* the line states the reason, and there is no specific advice */
+        SSH_FAILURE_CLOSED,    /* the connection was closed without a reason, as when PAM rejects the user */
         SSH_FAILURE_NO_CONNECTION,
         SSH_FAILURE_HOST_KEY_CHANGED,
         SSH_FAILURE_HOST_KEY_UNKNOWN,
@@ -14,10 +18,16 @@ typedef enum SshFailure {
         SSH_FAILURE_NO_BRIDGE,
 } SshFailure;
 
-SshFailure ssh_failure_from_output(const char *output);
+typedef struct SshReport {
+        SshFailure failure;
+        char line[QUOTED_LINE_SIZE]; /* the printable line that shows the failure; empty if ssh printed nothing */
+} SshReport;
 
-/* Returns true if another attempt would fail in the same way. */
-bool ssh_failure_is_refusal(SshFailure failure);
+/* `output` is the standard error of ssh, which includes the other host's banner and is untrusted. */
+SshReport ssh_report_from_output(const char *output);
 
-/* `command` is the ssh command line that failed. Returns NULL if there is no advice. */
+/* Returns true if the host has answered, and another attempt would fail in the same way. */
+bool ssh_output_is_refusal(const char *output);
+
+/* `command` is the ssh command line that failed. */
 Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const *command) _must_check_;

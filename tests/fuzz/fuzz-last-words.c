@@ -10,6 +10,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "remote/host-connection.h"
+#include "remote/ssh-failure.h"
 
 #define PIPE_SIZE 65536U
 
@@ -26,12 +27,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(host_connection_freep) HostConnection *c = calloc(1, sizeof(HostConnection));
         _cleanup_free_ char *limited = NULL;
         const char *words;
+        SshReport report;
         bool any = false;
 
         if (size > PIPE_SIZE)
                 return 0;
         c->stderr_fd = said(data, size);
-        words = host_connection_last_words(c);
+        report = ssh_report_from_output(host_connection_last_words(c));
+        words = *report.line ? report.line : NULL;
 
         for (size_t i = size > HOST_LAST_WORDS_MAX ? size - HOST_LAST_WORDS_MAX : 0; i < size; i++)
                 any = any || (data[i] > ' ' && data[i] != 0x7f);
