@@ -54,10 +54,13 @@ keys. Each _NODE_ is passed to ssh as you typed it. To use a particular host nam
 member, list that member too. A host is rejected if its host key has changed, or if it does not have the
 address of the node.
 
-You must be allowed to run a shell with *sudo*(8) on every host, including this one. Setup asks for your
-password once. It asks again for a host that rejects the password, or whose host key ssh accepted without
-checking. Any other sudo prompt is passed on to you. With the sudo option _passprompt\_override_, every prompt
-is passed on, because setup cannot tell which one asks for the password.
+You must be allowed to run a shell with *sudo*(8) on every host, including this one. If your sudo rules forbid
+that, follow "Manual setup" in _/usr/share/doc/dhetcd/installing.md_ instead.
+
+Setup asks for your password once. It asks again for a host that rejects the password, or whose host key ssh
+accepted without checking. Any other sudo prompt is passed on to you. With the sudo option
+_passprompt\_override_, every prompt is passed on, because setup cannot tell which one asks for the
+password.
 
 Setup does not prompt if there is no terminal, if you pass *--no-ask-password*, or if it runs under a sudo
 that logs input. If you suspend it with Ctrl-Z and resume it, the prompt is repeated.
@@ -108,7 +111,11 @@ configuration, because jobs do not use your login.
 Any other unreachable host is skipped. If its etcd is down too, setup prepares _NODE_ as its replacement.
 
 An unreachable package repository matters only if a host is missing a dependency. Setup then reports the
-package and its repository. If a port is blocked, setup prints the firewalld or ufw command that opens it.
+package and its repository.
+
+If one host cannot connect to another, setup prints the firewalld or ufw command that opens the ssh port. If
+the login fails in any other way, setup quotes ssh's error and the reason from the log of the other host's
+sshd, such as *AllowUsers* or a PAM module.
 
 # HOSTS THAT LEAVE
 

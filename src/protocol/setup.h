@@ -68,7 +68,7 @@ DECLARE_RECORD(SetupRequest, setup_request);
 
 typedef struct SetupRefusal {
         const char *address, *error;
-        bool unreachable; /* ssh has not got as far as the login */
+        bool unreachable; /* ssh has reported that it cannot connect to the port */
 } SetupRefusal;
 DECLARE_RECORD_PART(SetupRefusal, setup_refusal);
 

@@ -13,6 +13,7 @@ typedef struct Trial {
         const SshOptions *ssh;
         const char *address;
         int error;
+        bool connect_failed;
         Error *why;
 } Trial;
 
@@ -26,6 +27,7 @@ static void try_peer(void *item) {
                 return;
 
         t->error = host_describe(client, CALL_TIMEOUT, &facts, &t->why);
+        t->connect_failed = host_client_connect_failed(client);
 }
 
 int action_try(Action *a, Error **reterr) {
@@ -57,19 +59,29 @@ int action_try(Action *a, Error **reterr) {
                 if (t->error < 0)
                         answer->refusals[answer->n_refusals++] =
                                 (SetupRefusal){ t->address, pool_text(&answer->pool, error_text(t->why, t->error)),
-                                                t->error == -EHOSTUNREACH || t->error == -ETIMEDOUT };
+                                                t->connect_failed };
                 free(t->why);
         }
         return 0;
 }
 
-/* sshd tells a client only that it is denied. Its own log has the reason, such as AllowGroups or another address. */
+static bool is_denial(const char *line, const char *account) {
+        static const char *const signs[] = { "not allowed", "not from a permitted host", "refused", "denied",
+                                             "expired" };
+
+        for (size_t i = 0; i < ELEMENTSOF(signs); i++)
+                if (strstr(line, account) && strcasestr(line, signs[i]))
+                        return true;
+        return false;
+}
+
+/* sshd tells a client only that it is denied. Its own log has the reason, such as AllowGroups or another address. If
+ * PAM denies the login, the module that has decided logs a line of its own before sshd does. */
 int action_explain(Action *a, Error **reterr) {
         static const char *const argv[] = { "journalctl", "--quiet", "--output=cat", "--since=-2min", "--lines=300",
                                             "-t",         "sshd",    "-t",           "sshd-session",  NULL };
-        static const char *const signs[] = { "not allowed", "not from a permitted host", "refused", "denied" };
         _cleanup_free_ char *log = NULL;
-        const char *last = NULL;
+        const char *last = NULL, *previous = NULL;
 
         if (program_read(argv, PROGRAM_SECONDS, &log) != 0)
                 return 0;
@@ -77,9 +89,16 @@ int action_explain(Action *a, Error **reterr) {
         for (char *rest = log; rest;) {
                 const char *line = strsep(&rest, "\n");
 
-                for (size_t i = 0; i < ELEMENTSOF(signs); i++)
-                        if (strstr(line, a->request.account) && strcasestr(line, signs[i]))
-                                last = line;
+                if (!is_denial(line, a->request.account))
+                        continue;
+
+                previous = last;
+                last = line;
         }
-        return last ? action_note(a, "%s", last) : 0;
+        if (!last)
+                return 0;
+
+        if (previous && strncmp(previous, "pam_", strlen("pam_")) == 0 && strstr(last, "by PAM"))
+                last = previous;
+        return action_note(a, "%s", last);
 }

@@ -13,6 +13,7 @@
 #include "basic/advice.h"
 #include "basic/firewall.h"
 #include "basic/string-util.h"
+#include "remote/ssh-failure.h"
 #include "terminal.h"
 
 #define DONE "@dhetcd-done "
@@ -43,8 +44,9 @@
  *
  * read_settings() in disk/sshd.c explains "sshd -G". */
 /* clang-format off */
+#define ROOT_SCRIPT_START "export LC_ALL=C PATH="
 #define ROOT_SCRIPT                                                                                                    \
-        "export LC_ALL=C PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; "                          \
+        ROOT_SCRIPT_START "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; "                             \
         "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1; "                                                \
         "umask 022; cd /; [ -t 0 ] && stty raw -echo; d=; "                                                            \
         "clean() { [ -z \"$d\" ] || rm -rf \"$d\"; d=; }; trap clean EXIT; trap \"exit 1\" HUP INT TERM PIPE; "        \
@@ -101,7 +103,8 @@ struct Session {
         int status;
         int fd; /* does not block */
         bool is_terminal;
-        char *output; /* the host's output since the last command */
+        bool reached_sudo; /* in the last attempt to log in */
+        char *output;      /* the host's output since the last command */
         size_t size;
 
         /* ssh's own messages are kept apart, so that none is taken for the host's. */
@@ -566,6 +569,7 @@ static int attempt_login(Login *login, Attempt a, Session *s) {
                 return r;
 
         r = wait_for_root(login, &a, s);
+        s->reached_sudo = a.at_sudo;
         if (r < 0) {
                 if (a.passwords > 0) /* a password that may be wrong would count as a failure on each further host */
                         forget_password(login);
@@ -582,6 +586,11 @@ static bool ssh_has_failed(const Session *s) {
 }
 
 static Phrase *quote_ssh(const Session *s) {
+        const SshReport report = ssh_report_from_output(s->messages);
+
+        if (report.failure != SSH_FAILURE_UNKNOWN)
+                return quote(/* host= */ NULL, "ssh", report.line);
+
         return output_quote("ssh", *s->messages ? s->messages : s->output);
 }
 
@@ -591,6 +600,16 @@ static int explain_elsewhere(const char *destination, Session *s, Error **reterr
         name[strcspn(name, "\r\n")] = '\0';
         return fail(reterr, -EADDRNOTAVAIL, "\"ssh %s\" leads to the host %s, which does not show this address",
                     destination, SHORT(name), advise_text("Check ~/.ssh/config"));
+}
+
+static int explain_sudo(const Session *s, int error, Error **reterr) {
+        /* sudo repeats the command that its rules forbid. */
+        if (strstr(s->output, "is not allowed to execute") || strstr(s->output, ROOT_SCRIPT_START))
+                return fail(reterr, error, "sudo does not allow the login user to run a shell, which setup needs",
+                            advise_text(HINT_MANUAL_SETUP));
+
+        return fail(reterr, error, "the login user cannot become root with sudo: %s", output_quote("sudo", s->output),
+                    advise_text("Setup needs a login that may run a shell with sudo"), advise_text(HINT_MANUAL_SETUP));
 }
 
 static int explain_login(const Login *login, const char *destination, Session *s, int error, Error **reterr) {
@@ -622,7 +641,12 @@ static int explain_login(const Login *login, const char *destination, Session *s
                                     ? advise_text("Under sudo, setup tries root's keys too")
                                     : NULL,
                             advise(purpose, "ssh %s true", destination));
-        return fail(reterr, error, "the login user cannot become root with sudo: %s", output_quote("sudo", s->output));
+        if (!s->reached_sudo)
+                return fail(reterr, error, "the login ended before it ran sudo: %s",
+                            output_quote("the login", s->output),
+                            destination ? advise(purpose, "ssh %s true", destination) : NULL);
+
+        return explain_sudo(s, error, reterr);
 }
 
 /* Somebody who has become root by sudo may mean root's own keys. They do not overrule his doubt about the host. */
@@ -696,7 +720,7 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
         clear_output(s);
         r = exchange(s, command, data, size, now_boot() + seconds * USEC_PER_SEC);
         if (r == -ETIMEDOUT)
-                return fail(reterr, r, "timed out after %u s", seconds);
+                return fail(reterr, r, "timed out after %u s: %s", seconds, output_quote(command, s->output));
         if (r == -ECONNRESET)
                 return fail(reterr, r, "the ssh session was closed: %s", quote_ssh(s));
         if (r < 0)

@@ -14,6 +14,8 @@
 #define SESSION_HOME "@dhetcd-home "         /* begins a line of the answer to "sshd" */
 #define SESSION_NEEDS "@dhetcd-needs-" /* begins a line with an unmet requirement, after a failed "deb" or "rpm" */
 
+#define HINT_MANUAL_SETUP "Without that, follow \"Manual setup\" in /usr/share/doc/dhetcd/installing.md"
+
 /* What all sessions share. */
 typedef struct Login {
         Operator operator;

@@ -22,7 +22,8 @@ typedef struct SiteHost {
         const char *firewall; /* as in HostFacts */
         bool is_rhel_8;       /* or a rebuild of it */
         bool has_helper, is_debian, needs_package, keep_login;
-        const char *new_way; /* the change, if its sshd is not where the settings had it */
+        bool port_explained, denial_explained; /* the advice for a failed login to this host has been printed */
+        const char *new_way;                   /* the change, if its sshd is not where the settings had it */
         SetupAnswer identity;
         char **changes; /* that the setup will make */
 } SiteHost;

@@ -11,10 +11,12 @@
 #include "cli/setup/terminal.h"
 #include "cli/setup/verdict.h"
 #include "cli/setup/ways.h"
+#include "remote/ssh-failure.h"
 
 #define MAIL_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@._+-=%"
 #define MAIL_SIZE_MAX 900U
 #define UNCHANGED "Nothing was changed.\n"
+#define NOT_REVOKED "The access is not revoked everywhere. Once the cause is fixed, run the same command again.\n"
 #define INTERRUPTED "\ndhetcd: Interrupted. "
 
 typedef enum Pass { PASS_PLAN, PASS_APPLY } Pass;
@@ -310,8 +312,25 @@ static int apply_to_hosts(Site *site, const char *action) {
         return EXIT_DONE;
 }
 
-static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal *refusal) {
+static void explain_denial(Site *site, SiteHost *h) {
         _cleanup_(setup_answer_done) SetupAnswer log = {};
+
+        if (site_ask(site, h, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) < 0 || strv_length(log.notes) == 0) {
+                say_note("%s: Setup found no reason in sshd's log", h->address,
+                         advise_on(h->address, "To read the log, run", SSHD_LOG_COMMAND));
+                return;
+        }
+
+        STRV_FOREACH (line, log.notes) {
+                print_line(h, PURPOSE("sshd's log says: \"%s\"", *line));
+                if (strncmp(*line, "pam_access(", strlen("pam_access(")) == 0)
+                        print_line(h, PURPOSE("Allow %s to log in from the other hosts, above the rule that denies it "
+                                              "in /etc/security/access.conf",
+                                              site->common.account));
+        }
+}
+
+static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal *refusal) {
         SiteHost *to = site_find(site, refusal->address);
 
         fprintf(stderr, "dhetcd: %s cannot log in to ", from->address);
@@ -321,13 +340,16 @@ static void report_refusal(Site *site, const SiteHost *from, const SetupRefusal 
         if (!to || !to->session)
                 return;
 
-        if (refusal->unreachable)
+        if (refusal->unreachable && !to->port_explained) {
+                to->port_explained = true;
                 say_note("%s: Its port %u has to be open to every other node, without a bastion between them",
                          to->address, way_port(site, to),
                          firewall_advise(to->address, to->firewall, way_port(site, to)));
-        else if (site_ask(site, to, SETUP_EXPLAIN, /* dry_run= */ true, &log, NULL) >= 0)
-                STRV_FOREACH (line, log.notes)
-                        print_line(to, PURPOSE("sshd's log says: \"%s\"", *line));
+        }
+        if (!refusal->unreachable && !to->denial_explained) {
+                to->denial_explained = true;
+                explain_denial(site, to);
+        }
 }
 
 /* Marks the hosts whose new key does not open all others. */
@@ -390,8 +412,12 @@ static int check_complete(Site *site) {
                                  advise("If it will not be added, revoke its key", "dhetcd setup --remove %s",
                                         h->address));
         }
-        if (k != EXIT_DONE)
-                fputs("The other hosts are done. Once the cause is fixed, run the same command again.\n", stderr);
+        if (k == EXIT_DONE)
+                return k;
+        if (!args.remove)
+                return stop(PASS_APPLY);
+
+        fputs(NOT_REVOKED, stderr);
         return k;
 }
 
@@ -503,7 +529,7 @@ static int revoke_on_hosts(Site *site) {
         if (!failed)
                 return check_complete(site);
 
-        fputs("The access is not revoked everywhere. Once the cause is fixed, run the same command again.\n", stderr);
+        fputs(NOT_REVOKED, stderr);
         return EXIT_FAILED;
 }
 
@@ -598,9 +624,11 @@ int verb_setup(int argc, char **argv) {
         r = operator_find(&site.login.operator);
         if (r < 0)
                 return client_fail(r);
-        if (operator_is_denied_a_shell(&site.login.operator))
-                return site_report(NULL, PLAIN("setup needs a root login, or a user whose sudo rules allow /bin/sh"),
-                                   -EPERM);
+        if (operator_is_denied_a_shell(&site.login.operator)) {
+                say_error("setup needs a root login, or a user whose sudo rules allow /bin/sh",
+                          advise_text(HINT_MANUAL_SETUP));
+                return EXIT_FAILED;
+        }
 
         site.login.remedy = find_remedy(&site.login.operator);
 
