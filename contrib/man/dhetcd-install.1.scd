@@ -152,7 +152,9 @@ ssh and sudo
 	The owner must be able to log in to each node and run "sudo -n true", which requires NOPASSWD. The
 	login uses _DH_SSH_USER_ if it is set, and connects to the node's _INSTALLER_ROUTE_ or host name. A
 	failure is only a warning if the node is this host, or if sudo allows only certain commands. To skip
-	this check, pass *--no-ssh-check*.
+	this check, pass *--no-ssh-check*. A login that takes more than a minute fails the check, and root and
+	operators see its last output, such as a prompt. Fix the login instead of skipping the check, because
+	the installer would wait at the same prompt, possibly with Deephaven stopped.
 
 Cluster and hosts
 	All preflight checks of an addition must pass, except that the Deephaven scripts, the service users

@@ -46,11 +46,23 @@ void json_failure_advise(const Error *error) {
                 (void) fail(&problem, -EINVAL, "%s", problem, advice_of(error));
 }
 
+static void print_quotation(FieldLayout *layout, const Quotation *q) {
+        field_print(layout, "Output", PURPOSE("the last lines of %s", SHORT(q->source ?: "?")), NULL);
+        STRV_FOREACH (line, q->lines)
+                field_print(layout, "", PURPOSE("| %s", *line), NULL);
+}
+
 void print_explanation(const char *label, const Error *error) {
         FieldLayout layout = field_layout(stderr, strlen("dhetcd"));
 
         FOREACH_ITEM (reason, error, reasons)
                 field_print(&layout, label, reason->text, NULL);
+
+        /* A cause quotes any other evidence itself. */
+        FOREACH_ITEM (q, error, evidence)
+                if (q->restricted)
+                        print_quotation(&layout, q);
+
         FOREACH_ITEM (hint, error, hints) {
                 _cleanup_free_ char *text = hint_to_string(hint);
 

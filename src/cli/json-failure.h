@@ -22,5 +22,5 @@ void say_taken_note(Error *note);
 /* Prints the prefix and CAUSE(why, error) as an error, and returns EXIT_FAILED. */
 int print_failure(const char *prefix, const Error *why, int error);
 
-/* Prints each cause with the label, and then each hint. */
+/* Prints each cause with the label, any restricted output, and then each hint. */
 void print_explanation(const char *label, const Error *error);

@@ -60,6 +60,11 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
         return false;
 }
 
+static Advice *advise_trying(const Login *l, const char *command) {
+        return advise("To try it, run", "sudo -u %s ssh -t %s@%s %s", shell_word(l->installer->user, "USER"), l->user,
+                      l->host, command);
+}
+
 static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
         _cleanup_free_ Error *what = error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner,
@@ -87,8 +92,13 @@ static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) 
                     advise("To try it, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host));
 }
 
+static bool sudo_has_denied(const ProgramEnd *end) {
+        return ssh_says(end, "a password is required") || ssh_says(end, "authentication is required") ||
+               ssh_says(end, "is not allowed to") || ssh_says(end, "not in the sudoers file");
+}
+
 /* A site may allow the service user only the commands that the installer needs, which the vendor does not list. */
-static int explain_sudo(const Login *l, const ProgramEnd *end, Error **reterr) {
+static int explain_command(const Login *l, const char *command, const ProgramEnd *end, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd listing = {};
         int r;
 
@@ -103,6 +113,11 @@ static int explain_sudo(const Login *l, const ProgramEnd *end, Error **reterr) {
                 return 0;
         }
 
+        if (!sudo_has_denied(end))
+                return fail(reterr, -EREMOTEIO, "\"%s\" exits with status %d in the installer's login to %s@%s: %s",
+                            command, end->status, l->user, l->host, last_words(l, "the login", end),
+                            advise_trying(l, command));
+
         return fail(reterr, -EPERM, "the installer's sudo fails for %s on %s: %s", l->user, l->host,
                     last_words(l, "sudo", end),
                     advise_on(l->host,
@@ -111,17 +126,23 @@ static int explain_sudo(const Login *l, const ProgramEnd *end, Error **reterr) {
 }
 
 static int try_login(const Login *l, Error **reterr) {
+        const char *command = streq(l->user, "root") ? "true" : "sudo -n true";
         _cleanup_(program_end_done) ProgramEnd end = {};
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = run_ssh(l, streq(l->user, "root") ? "true" : "sudo -n true", &end, &why);
+        r = run_ssh(l, command, &end, &why);
         if (r >= 0 || r == -ECANCELED)
                 return r;
         if (end.status == SSH_FAILED)
                 return explain_login(l, &end, reterr);
         if (end.status > 0)
-                return explain_sudo(l, &end, reterr);
+                return explain_command(l, command, &end, reterr);
+        if (r == -ETIME)
+                return fail(reterr, r, "the installer's login to %s@%s did not finish: %s", l->user, l->host,
+                            CAUSE(why, r), advise_trying(l, command),
+                            advise_text("If the login waits at a prompt, remove the prompt for this user, because the "
+                                        "installer would wait there too"));
 
         return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, CAUSE(why, r));
 }
@@ -171,8 +192,9 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                                 ? NULL
                                 : advise_text(
                                           "If the installer logs in as another user, set DH_SSH_USER in cluster.cnf"),
-                        advise_text("If the installer does not use this login, skip the check with the option "
-                                    "--no-ssh-check of the dhetcd command. dhetcd-add@ always checks it"));
+                        advise_text("Only if the installer does not use this login, skip the check with the option "
+                                    "--no-ssh-check of the dhetcd command. Otherwise the installer may fail after "
+                                    "it has stopped Deephaven. dhetcd-add@ always checks the login"));
 
         if (of_this_host)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,

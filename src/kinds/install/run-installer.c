@@ -356,6 +356,11 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         read_rest(&run.pipe);
 
         k = judge_program(&run, p, r, reterr);
+
+        /* The output of a check is not logged, so these lines are the only sign of what it was waiting for. */
+        if (k == -ETIME && run.is_check)
+                error_attach(reterr, &(Quotation){ .source = p->argv[0], .lines = ret->lines, .restricted = true });
+
         (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
                                   unit);
         return k;
