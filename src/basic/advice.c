@@ -7,6 +7,8 @@
 #include "error-draft.h"
 #include "string-util.h"
 
+#define SHOWN_LINES 3U
+
 /* An Advice is an Error without a cause. */
 
 Advice *advise_hint(const Hint *hint) {
@@ -75,6 +77,39 @@ Phrase *quote(const char *host, const char *source, const char *line) {
         assert(line);
 
         return quote_lines(host, source, (char *[]){ (char *) line, NULL }, /* shown= */ NULL);
+}
+
+char **output_last_lines(const char *output) {
+        _cleanup_free_ char *copy = strdup(output);
+        _cleanup_strv_ char **lines = NULL;
+        char *rest = NULL;
+
+        if (!copy)
+                return NULL;
+
+        for (char *line = strtok_r(copy, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest)) {
+                text_make_printable(line);
+                if (strv_append(&lines, line) < 0)
+                        return NULL;
+                if (strv_length(lines) <= QUOTED_LINES_MAX)
+                        continue;
+
+                free(lines[0]);
+                memmove(lines, lines + 1, (QUOTED_LINES_MAX + 1) * sizeof(char *));
+        }
+        return TAKE_PTR(lines);
+}
+
+Phrase *quote_output(const char *source, const char *output) {
+        _cleanup_strv_ char **lines = output_last_lines(output);
+        _cleanup_free_ char *shown = NULL;
+        size_t n = strv_length(lines);
+
+        if (n == 0)
+                return plain_phrase("it printed nothing");
+
+        shown = strv_join(lines + (n > SHOWN_LINES ? n - SHOWN_LINES : 0), " ");
+        return quote_lines(/* host= */ NULL, source, lines, shown);
 }
 
 const char *purpose_format(char ret[static PURPOSE_SIZE], const char *fmt, ...) {

@@ -26,6 +26,12 @@ Advice *advice_of(const Error *error) _must_check_;
 Phrase *quote(const char *host, const char *source, const char *line) _must_check_;
 Phrase *quote_lines(const char *host, const char *source, char *const *lines, const char *shown) _must_check_;
 
+/* Returns the last lines of a program's output that are not empty, or NULL. The caller frees them. */
+char **output_last_lines(const char *output);
+
+/* Like quote_lines() for the end of a program's output, of which it inserts the last three lines. */
+Phrase *quote_output(const char *source, const char *output) _must_check_;
+
 /* Returns words without data, for a place in a message that may also take another phrase. */
 #define plain_phrase(words) as_phrase(error_copy(PLAIN(words)))
 

@@ -12,6 +12,9 @@
 #include "advice.h"
 #include "string-util.h"
 
+#define STATUS_TIMED_OUT 124
+#define STATUS_NOT_FOUND 127
+
 int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
         const int ours[] = { in, out, err };
         posix_spawn_file_actions_t actions;
@@ -48,7 +51,7 @@ int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
 }
 
 /* Environment and deadline are those of env(1) and timeout(1), whose exit statuses say what they could not do. */
-int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
+static int run_captured(const char *const *argv, unsigned seconds, bool with_errors, char **ret_output) {
         _cleanup_free_ char *buffer = calloc(1, PROGRAM_OUTPUT_MAX), *limit = format("%u", seconds);
         const char *const before[] = { "env",      "-i",
                                        "LC_ALL=C", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -75,7 +78,7 @@ int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
                 close(pair[0]);
                 return -ENOMEM;
         }
-        r = process_spawn(command, nothing, out, nothing, &pid);
+        r = process_spawn(command, nothing, out, with_errors ? out : nothing, &pid);
         close(TAKE_FD(out));
         n = r < 0 ? 0 : fread(buffer, 1, PROGRAM_OUTPUT_MAX, in);
         fclose(in); /* who has more to say is ended by it */
@@ -87,10 +90,43 @@ int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
                 return -E2BIG;
         if (!WIFEXITED(status) || strlen(buffer) != n)
                 return -EIO;
-        if (WEXITSTATUS(status) == 124 || WEXITSTATUS(status) == 127)
-                return WEXITSTATUS(status) == 124 ? -ETIMEDOUT : -ENOENT;
         *ret_output = TAKE_PTR(buffer);
         return WEXITSTATUS(status);
+}
+
+int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
+        _cleanup_free_ char *output = NULL;
+        int r;
+
+        r = run_captured(argv, seconds, /* with_errors= */ false, &output);
+        if (r < 0)
+                return r;
+        if (r == STATUS_TIMED_OUT)
+                return -ETIMEDOUT;
+        if (r == STATUS_NOT_FOUND)
+                return -ENOENT;
+
+        *ret_output = TAKE_PTR(output);
+        return r;
+}
+
+int program_call(const char *const *argv, unsigned seconds, Error **reterr) {
+        _cleanup_free_ char *output = NULL, *command = strv_join((char *const *) argv, " ");
+        int r;
+
+        if (!command)
+                return -ENOMEM;
+
+        r = run_captured(argv, seconds, /* with_errors= */ true, &output);
+        if (r < 0)
+                return fail(reterr, r, "\"%s\" cannot be run: %s", command, strerror(-r));
+        if (r == STATUS_TIMED_OUT)
+                return fail(reterr, -ETIMEDOUT, "\"%s\" timed out after %u s: %s", command, seconds,
+                            quote_output(argv[0], output));
+        if (r > 0)
+                return fail(reterr, -EIO, "\"%s\" failed with status %d: %s", command, r,
+                            quote_output(argv[0], output));
+        return 0;
 }
 
 int process_check_private_network(Error **reterr) {

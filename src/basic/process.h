@@ -19,3 +19,7 @@ int process_check_private_network(Error **reterr) _must_check_;
  * and waits for its end, at most so many seconds: -ETIMEDOUT. -ENOENT where there is none. Returns its exit status, and
  * what it wrote to standard output; standard error goes nowhere. -E2BIG for PROGRAM_OUTPUT_MAX bytes or more. */
 int program_read(const char *const *argv, unsigned seconds, char **ret_output) _must_check_;
+
+/* Like program_read(), for a program whose output matters only if it fails or times out. The error then quotes the last
+ * lines of both outputs, so they must not contain secrets. */
+int program_call(const char *const *argv, unsigned seconds, Error **reterr) _must_check_;

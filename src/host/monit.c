@@ -5,7 +5,7 @@
 #include <assert.h>
 #include <sys/stat.h>
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/untrusted-path.h"
@@ -123,6 +123,18 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.more_argv[0], failure ?: strerror(ENOMEM));
 }
 
+static void attach_output(const UnitIo *output, Error **error) {
+        _cleanup_free_ char *text = NULL;
+        _cleanup_strv_ char **lines = NULL;
+        size_t size;
+
+        if (read_open_file(output->fd, MONIT_OUTPUT_SIZE_MAX, &text, &size) < 0)
+                return;
+
+        lines = output_last_lines(text);
+        error_attach(error, &(Quotation){ .source = "dh_monit", .lines = lines, .restricted = true });
+}
+
 int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **ret, Error **reterr) {
         _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         _cleanup_free_ char *unit = monit_unit_name();
@@ -146,8 +158,10 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
                 .errors_to_output = true,
         };
         r = run_monit(c, admin, u, reterr);
-        if (r < 0)
+        if (r < 0) {
+                attach_output(&output, reterr);
                 return r;
+        }
 
         r = read_open_file(output.fd, MONIT_OUTPUT_SIZE_MAX, ret, &size);
         if (r < 0)

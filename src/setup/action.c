@@ -96,18 +96,7 @@ int store_text(const char *path, const char *text, mode_t mode, Error **reterr) 
 }
 
 int run_program(const char *const *argv, Error **reterr) {
-        _cleanup_free_ char *output = NULL, *command = strv_join((char *const *) argv, " ");
-        int r;
-
-        if (!command)
-                return -ENOMEM;
-
-        r = program_read(argv, PROGRAM_SECONDS, &output);
-        if (r < 0)
-                return fail(reterr, r, "\"%s\" cannot be run: %s", command, strerror(-r));
-        if (r > 0)
-                return fail(reterr, -EIO, "\"%s\" failed with status %d", command, r);
-        return 0;
+        return program_call(argv, PROGRAM_SECONDS, reterr);
 }
 
 bool unit_is(const char *question, const char *unit) {

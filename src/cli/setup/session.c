@@ -32,7 +32,6 @@
 #define END_TICK_USEC 20000U
 #define PASSWORD_TRIES 3U
 #define QUESTIONS_MAX 16U
-#define SHOWN_LINES 3U
 
 /* Both scripts pass through the operator's login shell in single quotes. So that every shell leaves them as they are,
  * they have no single quote, backslash, exclamation mark or line break.
@@ -186,24 +185,6 @@ Session *session_free(Session *s) {
         free(s->output);
         free(s);
         return NULL;
-}
-
-Phrase *output_quote(const char *source, const char *output) {
-        _cleanup_free_ char *copy = strdup(output), *shown = NULL;
-        _cleanup_strv_ char **lines = NULL;
-        char *rest = NULL;
-        size_t n;
-
-        for (char *line = strtok_r(copy ?: (char[]){ "" }, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest)) {
-                text_make_printable(line);
-                (void) (strv_append(&lines, line) < 0);
-        }
-        if (!lines)
-                return plain_phrase("it printed nothing");
-
-        n = strv_length(lines);
-        shown = strv_join(lines + (n > SHOWN_LINES ? n - SHOWN_LINES : 0), " ");
-        return quote_lines(NULL, source, lines, shown);
 }
 
 /* ---- the stream ---- */
@@ -591,7 +572,7 @@ static Phrase *quote_ssh(const Session *s) {
         if (report.failure != SSH_FAILURE_UNKNOWN)
                 return quote(/* host= */ NULL, "ssh", report.line);
 
-        return output_quote("ssh", *s->messages ? s->messages : s->output);
+        return quote_output("ssh", *s->messages ? s->messages : s->output);
 }
 
 static int explain_elsewhere(const char *destination, Session *s, Error **reterr) {
@@ -608,7 +589,7 @@ static int explain_sudo(const Session *s, int error, Error **reterr) {
                 return fail(reterr, error, "sudo does not allow the login user to run a shell, which setup needs",
                             advise_text(HINT_MANUAL_SETUP));
 
-        return fail(reterr, error, "the login user cannot become root with sudo: %s", output_quote("sudo", s->output),
+        return fail(reterr, error, "the login user cannot become root with sudo: %s", quote_output("sudo", s->output),
                     advise_text("Setup needs a login that may run a shell with sudo"), advise_text(HINT_MANUAL_SETUP));
 }
 
@@ -632,7 +613,7 @@ static int explain_login(const Login *login, const char *destination, Session *s
                 return fail(reterr, error, "sudo has not accepted the password");
         if (error == -ETIMEDOUT)
                 return fail(reterr, error, "the login timed out after %u s: %s", LOGIN_SECONDS,
-                            s->size > 0 ? output_quote("the login", s->output) : quote_ssh(s));
+                            s->size > 0 ? quote_output("the login", s->output) : quote_ssh(s));
         if (error != -ECONNRESET)
                 return fail(reterr, error, "the login failed: %s", strerror(-error));
         if (destination && (ssh_has_failed(s) || s->size == 0))
@@ -643,7 +624,7 @@ static int explain_login(const Login *login, const char *destination, Session *s
                             advise(purpose, "ssh %s true", destination));
         if (!s->reached_sudo)
                 return fail(reterr, error, "the login ended before it ran sudo: %s",
-                            output_quote("the login", s->output),
+                            quote_output("the login", s->output),
                             destination ? advise(purpose, "ssh %s true", destination) : NULL);
 
         return explain_sudo(s, error, reterr);
@@ -720,7 +701,7 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
         clear_output(s);
         r = exchange(s, command, data, size, now_boot() + seconds * USEC_PER_SEC);
         if (r == -ETIMEDOUT)
-                return fail(reterr, r, "timed out after %u s: %s", seconds, output_quote(command, s->output));
+                return fail(reterr, r, "timed out after %u s: %s", seconds, quote_output(command, s->output));
         if (r == -ECONNRESET)
                 return fail(reterr, r, "the ssh session was closed: %s", quote_ssh(s));
         if (r < 0)

@@ -53,6 +53,3 @@ const SessionWay *session_way(const Session *s);
  *      plan            a line with the arguments of "dhetcd plan" */
 int session_run(Session *s, const char *command, const void *data, size_t size, unsigned seconds, char **ret,
                 Error **reterr) _must_check_;
-
-/* Returns the last lines of a program's output as a part of a message, as quote() does. */
-Phrase *output_quote(const char *source, const char *output);

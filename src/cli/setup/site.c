@@ -54,7 +54,7 @@ static int send_request(Session *session, const SetupRequest *request, SetupAnsw
         line = strstr(output, "\n" SETUP_ANSWER_MARK);
         if (!line)
                 return fail(reterr, -EIO, "dhetcd-setup ended with status %d: %s", r,
-                            output_quote("dhetcd-setup", output));
+                            quote_output("dhetcd-setup", output));
 
         setup_answer_done(ret);
         json = json_loads(line + strlen("\n" SETUP_ANSWER_MARK), JSON_DISABLE_EOF_CHECK, NULL);
