@@ -178,7 +178,8 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 
 	The summary of a job that has finished or is stuck, logged just before its result. It lists the causes
 	of a failure, the last output of a failed script, any downtime and write pauses, the fault tolerance,
-	what was left on the hosts, and the next commands. Priority: notice, or warning if the job failed.
+	what was left on the hosts, and the next commands. Its first line contains the job ID. Priority:
+	notice, or warning if the job failed.
 
 *JOB_CONTINUES*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4

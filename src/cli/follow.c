@@ -194,7 +194,7 @@ static void on_journal_line(void *userdata, const JournalLine *l) {
         f->any_line = true;
         if (streq(l->message_id, event_message_id(EVENT_JOB_ACCOUNT))) {
                 free(f->account);
-                f->account = strdup(l->message);
+                f->account = strdup(skip_prefix(l->message, PURPOSE(JOB_SUMMARY_TITLE("%s"), f->job), "\n"));
                 return;
         }
 

@@ -9,3 +9,6 @@
 
 /* A message about one step of a job. */
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
+
+/* The first line of a job's summary in the journal. */
+#define JOB_SUMMARY_TITLE(id) "Summary of job " id ":"

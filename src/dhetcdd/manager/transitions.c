@@ -8,6 +8,7 @@
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "protocol/next-steps-text.h"
+#include "protocol/status-text.h"
 #include "units.h"
 
 static const struct {
@@ -37,8 +38,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
 
         text = job_view_account_text(view);
         if (text)
-                log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE, JOB_CONTEXT(j), "%.*s",
-                          (int) strlen(text) - 1, text);
+                log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE, JOB_CONTEXT(j),
+                          JOB_SUMMARY_TITLE("%s") "\n%.*s", j->id, (int) strlen(text) - 1, text);
 }
 
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {

@@ -10,6 +10,7 @@ from support import CONF, LabCase, address, layout
 from test_missed import miss_schedule
 
 SCRIPT = "/usr/illumon/latest/install/etcd/enable_dh_etcd_systemd.sh"
+SUMMARY_ID = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a61"
 COMPLAINT = "the licence server refused this node"
 RECEIVER = r"""#!/bin/sh
 length=$(sed -u '/^\r$/q' | tr -d '\r' | sed -n 's/^content-length: //Ip')
@@ -123,6 +124,8 @@ class Account(LabCase):
         places = self.check(self.start(address(2)), f"dhetcd-add@{address(2)}", "succeeded", "is done",
                             "Writes paused")
         self.assertIn("promote", places["unit"])
+        job = self.newest_job()["job"]
+        self.assertIn(job, self.sh(f"journalctl -o cat MESSAGE_ID={SUMMARY_ID} DHETCD_JOB={job}"))
         body = places["mail"].partition("\n\n")[2]
         self.assertLessEqual(len(body.splitlines()), 26, body)
         self.assertIn("Warning: The job leaves 2 members, an even number", body)
