@@ -103,7 +103,8 @@ the installer and is continuing, the unit follows it instead of requesting a new
 ## Scheduled runs
 
 A scheduled run belongs to *dhetcd-scheduled@*_ADDRESS_*.service*. Use that unit for *systemctl status*, and
-for any *OnFailure=* setting of your own.
+for any *OnFailure=* setting of your own. If it starts no job, *journalctl -p notice -u dhetcd-add@*_ADDRESS_
+shows the reason.
 
 Stopping *dhetcd-add@*_ADDRESS_ also stops a scheduled run, with two limitations. The command does not wait
 for the rollback. And if the run was created by *dhetcd schedule*, you must use the first node of the

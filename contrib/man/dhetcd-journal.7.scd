@@ -447,6 +447,13 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 	edited or restarted after a matching time has passed, or if the clock jumps forward. Priority:
 	warning.
 
+*UNIT_ERROR*
+	b1c40ed2fd7a4b0d9a2c6dbb3f3f0ae8
+
+	The unit in *DHETCD_UNIT* could not request its job, or lost contact with *dhetcdd*. The message has
+	the cause and the hints. For a scheduled run, it also appears under *dhetcd-add@*_ADDRESS_. Priority:
+	warning.
+
 ## Access and host keys
 
 *ACCESS_DENIED*

@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include <systemd/sd-daemon.h>
-
 #include "basic/advice.h"
 #include "basic/names.h"
 #include "basic/record-array.h"
@@ -9,6 +7,7 @@
 #include "cli.h"
 #include "command-line.h"
 #include "protocol/probe.h"
+#include "unit-error.h"
 #include "waiting.h"
 
 #define CALL_TIMEOUT_USEC (180 * USEC_PER_SEC) /* a password may have to be typed */
@@ -45,9 +44,7 @@ int client_error(const sd_bus_error *error) {
         if (last_refusal && streq(last_refusal->text, message))
                 why = last_refusal;
 
-        (void) print_failure("", why, -EIO);
-        if (args.unit) /* dhetcd-failed@.service passes it on */
-                (void) sd_notifyf(0, "STATUS=%s", error_first_cause(why, -EIO));
+        (void) unit_error_report(why);
         return sd_bus_error_has_name(error, DHETCD_ERROR_BUSY) ? EXIT_BUSY : EXIT_FAILED;
 }
 
@@ -104,9 +101,7 @@ int client_check_names(void) {
         if (!args.bad_name)
                 return EXIT_DONE;
 
-        if (args.unit)
-                (void) sd_notifyf(0, "STATUS=%s", error_first_cause(args.bad_name, -EINVAL));
-        return print_failure("", args.bad_name, -EINVAL);
+        return unit_error_report(args.bad_name);
 }
 
 int client_open(sd_bus **ret) {
@@ -120,10 +115,8 @@ int client_open(sd_bus **ret) {
                 fprintf(stderr, "dhetcd: ssh cannot be run: %s\n", strerror(-r));
                 return EXIT_FAILED;
         }
-        if (r < 0) {
-                fprintf(stderr, "dhetcd: The system bus is unreachable: %s\n", strerror(-r));
-                return EXIT_FAILED;
-        }
+        if (r < 0)
+                return fail_unit("The system bus is unreachable: %s", strerror(-r));
         return EXIT_DONE;
 }
 

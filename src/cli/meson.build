@@ -18,6 +18,7 @@ cli_sources = files(
   'rehearsal.c',
   'suggestion.c',
   'table.c',
+  'unit-error.c',
   'v0.c',
   'waiting.c',
   'word-wrap.c',

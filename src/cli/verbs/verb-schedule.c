@@ -17,6 +17,7 @@
 #include "cli/pager.h"
 #include "cli/rehearsal.h"
 #include "cli/table.h"
+#include "cli/unit-error.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/add-timer.h"
@@ -404,17 +405,6 @@ int verb_unschedule(int argc, char **argv) {
 
 /* ---- at the date ---- */
 
-int fail_unit(Error *taken) {
-        _cleanup_free_ Error *text = taken;
-
-        if (!text)
-                return client_fail(-ENOMEM);
-
-        say_error("%s", text);
-        (void) sd_notifyf(0, "STATUS=%s", error_first_cause(text, -EINVAL));
-        return EXIT_FAILED;
-}
-
 static int check_cluster(const Schedule *schedule) {
         const char *name;
         json_t *value;
@@ -482,13 +472,12 @@ static int remove_if_started(sd_bus *bus, const char *node) {
 /* The timer may elapse for a date that already has a job: the clock was set back, or the job was started late. */
 static int end_without_date(sd_bus *bus, const ScheduleEntry *entry, const char *node) {
         if (!schedule_is_spent(entry) && (!entry->last || entry->last->usec + SCHEDULE_LATE_MAX < now_real()))
-                return fail_unit(error_new("%s is scheduled for '%s', which is not now", node, entry->schedule.on,
-                                           advise("To add the node now", "dhetcd add %s", node)));
+                return fail_unit("%s is scheduled for '%s', which is not now", node, entry->schedule.on,
+                                 advise("To add the node now", "dhetcd add %s", node));
 
         if (entry->last->missed && entry->last->usec + SCHEDULE_LATE_MAX < now_real())
-                return fail_unit(
-                        error_new("No job was started, because %s still has a missed schedule", node,
-                                  advise("Remove it before you set another time", "dhetcd unschedule %s", node)));
+                return fail_unit("No job was started, because %s still has a missed schedule", node,
+                                 advise("Remove it before you set another time", "dhetcd unschedule %s", node));
 
         printf("The run scheduled for %s already has job %s; nothing was started.\n",
                SCHEDULE_DATE(entry->last->date_usec), entry->last->job);
@@ -506,17 +495,18 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         use_time_of_host();
         entry = schedule_list_find(schedules, node);
         if (!entry)
-                return fail_unit(
-                        error_new("%s is not scheduled", node, advise("To add it now", "dhetcd add %s", node)));
+                return fail_unit("%s is not scheduled", node, advise("To add it now", "dhetcd add %s", node));
+
+        unit_error_add_nodes(entry->schedule.nodes);
         if (entry->timer)
                 return end_without_date(bus, entry, node);
         if (entry->unreadable)
-                return fail_unit(error_new("The schedule of %s cannot be read: %s", node, entry->unreadable));
+                return fail_unit("The schedule of %s cannot be read: %s", node, entry->unreadable);
 
         r = schedule_due(entry, since, /* asked= */ true, &due);
         if (r < 0)
-                return fail_unit(error_new("systemd-analyze cannot tell whether '%s' is now, so nothing was started",
-                                           entry->schedule.on, advise("To add the node now", "dhetcd add %s", node)));
+                return fail_unit("systemd-analyze cannot tell whether '%s' is now, so nothing was started",
+                                 entry->schedule.on, advise("To add the node now", "dhetcd add %s", node));
         if (r == 0)
                 return end_without_date(bus, entry, node);
 

@@ -12,6 +12,3 @@ int schedules_print(const ScheduleList *schedules);
 
 /* What dhetcd-scheduled@.service does: if a date of the schedule of this node is due, its job is made and followed. */
 int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node);
-
-/* Prints the failure, and makes it the unit's status, which dhetcd-failed@.service sends to the recipients. */
-int fail_unit(Error *taken);

@@ -10,6 +10,7 @@
 #include "cli/follow.h"
 #include "cli/rehearsal.h"
 #include "cli/v0.h"
+#include "cli/unit-error.h"
 #include "deephaven/installer.h"
 #include "disk/schedule-dates.h"
 #include "kinds/kinds.h"
@@ -62,8 +63,8 @@ static int start_job_if_due(sd_bus *bus, const char *timer, const TimerState *st
 
         r = timer_read_settings(bus, timer, &settings);
         if (r < 0)
-                return fail_unit(error_new("No job was started, because the settings of %s cannot be read: %s", timer,
-                                           strerror(-r)));
+                return fail_unit("No job was started, because the settings of %s cannot be read: %s", timer,
+                                 strerror(-r));
 
         verdict = trigger_judge(state, &settings, trigger_matches_calendar(state, &settings), now_real());
         if (verdict == TRIGGER_DUE) {
@@ -75,11 +76,10 @@ static int start_job_if_due(sd_bus *bus, const char *timer, const TimerState *st
                 return EXIT_DONE;
         }
 
-        return fail_unit(
-                error_new("No job was started: %s fired on %s, but %s", timer, SCHEDULE_DATE(state->elapsed_usec),
-                          verdict == TRIGGER_DELAYED ? "its service started too late"
-                                                     : "systemd no longer reports whether that was its scheduled time",
-                          advise("To see when it fires next", "dhetcd schedule")));
+        return fail_unit("No job was started: %s fired on %s, but %s", timer, SCHEDULE_DATE(state->elapsed_usec),
+                         verdict == TRIGGER_DELAYED ? "its service started too late"
+                                                    : "systemd no longer reports whether that was its scheduled time",
+                         advise("To see when it fires next", "dhetcd schedule"));
 }
 
 static int start_job_of_timer(char **nodes) {
@@ -89,6 +89,8 @@ static int start_job_of_timer(char **nodes) {
         const ScheduleEntry *entry;
         TimerState state;
         int k, r;
+
+        unit_error_add_nodes(nodes);
 
         k = client_open(&bus);
         if (k != EXIT_DONE)
@@ -104,8 +106,7 @@ static int start_job_of_timer(char **nodes) {
 
         r = admin_timer_find_running(bus, args.options.instance ?: nodes[0], &timer, &state);
         if (r < 0)
-                return fail_unit(
-                        error_new("No job was started, because systemd does not list its timers: %s", strerror(-r)));
+                return fail_unit("No job was started, because systemd does not list its timers: %s", strerror(-r));
         if (r == 0) /* This reports that nothing is scheduled now. */
                 return schedules_start(bus, &schedules, nodes[0]);
 
