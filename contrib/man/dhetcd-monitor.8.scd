@@ -33,7 +33,10 @@ contains a secret.
 
 *WEBHOOK=*
 	One URL to which *curl*(1) posts a JSON object. The field *text* always contains a human-readable
-	message. For a job, the object is that of *dhetcd show*; see *dhetcd-json*(5).
+	message that starts with the host name, and makes sense without the other fields.
+
+	For a job, the object is that of *dhetcd show*; see *dhetcd-json*(5). Only *text* differs: it also
+	contains the job's headline and its nodes.
 
 	Other notifications have the fields *host* and *event*. Events include "test", "unit-failed",
 	"member-stopped", "host-returned" and "findings". A "findings" event also has the arrays *appeared*
@@ -53,7 +56,8 @@ contains a secret.
 
 *dhetcd-failed@.service*
 	Sends a notification if the unit for a backup, an addition or the doctor fails without creating a job.
-	Typical causes are an invalid _dhetcd.conf_ or a full disk.
+	Typical causes are an invalid _dhetcd.conf_ or a full disk. The notification contains the cause and any
+	hints. It is also sent if you stop a unit whose job continues, and then starts with "Job _ID_ continues".
 
 *dhetcd-schedules.service*
 	Detects scheduled runs that did not start. You do not need to enable it. See SCHEDULES in

@@ -330,10 +330,12 @@ static int on_stop_answer(sd_bus_message *reply, void *userdata, sd_bus_error *u
         if (sd_bus_message_read_basic(reply, 'b', &continues) <= 0 || !continues)
                 return 0;
 
-        (void) sd_notifyf(0,
-                          "STATUS=Job %s continues, because Deephaven could stay down if the installer does not "
-                          "finish. To terminate a running installer anyway: dhetcd cancel %s",
-                          f->job, f->job);
+        (void) sd_notifyf(
+                0,
+                "STATUS=" JOB_CONTINUES_PREFIX(
+                        "%s") ", because Deephaven could stay down if the "
+                              "installer does not finish. To terminate a running installer anyway: dhetcd cancel %s",
+                f->job, f->job);
         f->signal = SIGTERM;
         return sd_event_exit(f->event, 0);
 }

@@ -58,7 +58,7 @@ static int put_for_channel(const char *name, const char *channel, const char *te
 int outbox_put(const Notification *n, Error **reterr) {
         const bool resolved = n->n_gone > 0 && n->n_appeared == 0;
         _cleanup_free_ char *name = format("%" PRIu64 "-%s", now_real(), resolved ? "resolved" : n->event),
-                            *text = NULL;
+                            *chat = NULL, *text = NULL;
         _cleanup_json_ json_t *json = NULL;
         Notification signed_copy = *n;
         char host[256] = "";
@@ -69,6 +69,13 @@ int outbox_put(const Notification *n, Error **reterr) {
 
         (void) gethostname(host, sizeof(host) - 1);
         signed_copy.host = host;
+
+        /* A chat shows no field but the text. A mail gets the host in its subject. */
+        chat = format("%.*s: %s", (int) strcspn(host, "."), host, n->text);
+        if (!chat)
+                return -ENOMEM;
+
+        signed_copy.text = chat;
         json = notification_write(&signed_copy);
         text = json_to_text(json, JSON_COMPACT);
         if (!name || !text)

@@ -5,15 +5,19 @@
 
 #include "basic/config.h"
 #include "basic/error.h"
+#include "basic/event.h"
 #include "basic/fs.h"
+#include "basic/json-util.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "doctor-metrics.h"
 #include "finding-news.h"
+#include "notification-text.h"
 #include "overdue.h"
 #include "protocol/field.h"
 #include "protocol/status-text.h"
 #include "remote/manager-call.h"
+#include "systemd/journal.h"
 #include "systemd/textfile.h"
 #include "systemd/unit-io.h"
 #include "systemd/unit-state.h"
@@ -23,6 +27,8 @@
 #define EXAMINE_TIMEOUT (180 * USEC_PER_SEC)
 #define BUSY_TRIES 6U
 #define BUSY_SECONDS 10U
+#define JOURNAL_TRIES 10U
+#define JOURNAL_PAUSE_USEC (100 * USEC_PER_MSEC)
 
 static int send_notification(sd_bus *bus, const Notification *n, Error **reterr) {
         int r;
@@ -105,21 +111,42 @@ static bool is_end_of_job(const char *status) {
         return length > 0;
 }
 
-static int report_failure(sd_bus *bus, const char *unit, const char *cause, Error **reterr) {
+/* Returns the logged error whose first cause is the unit's status, or NULL. journald may store it a little late. */
+static char *find_logged_error(const char *unit, const UnitState *state) {
+        const char *status = state->status_text ?: "";
+
+        for (unsigned i = 0; *status && i < JOURNAL_TRIES; i++) {
+                _cleanup_strv_ char **lines = NULL;
+
+                if (journal_read_event(event_message_id(EVENT_UNIT_ERROR), unit, state->started, &lines) < 0)
+                        return NULL;
+                if (lines && strncmp(lines[0], status, strlen(status)) == 0)
+                        return strdup(lines[0]);
+
+                (void) usleep(JOURNAL_PAUSE_USEC);
+        }
+        return NULL;
+}
+
+static int notify_of_failure(sd_bus *bus, const char *unit, const char *cause, const char *logged, Error **reterr) {
         _cleanup_free_ char *text = NULL;
 
         if (overdue_failure_is_known(unit))
                 return 0;
 
-        text = format("%s has failed%s%s\n\nFor details, run: journalctl -e -u '%s'\n", unit, *cause ? ": " : "", cause,
-                      unit);
+        text = unit_failure_notification(unit, cause, logged);
         if (!text)
                 return -ENOMEM;
         return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);
 }
 
+static int report_failed_start(sd_bus *bus, const char *unit, const char *cause, Error **reterr) {
+        return notify_of_failure(bus, unit, cause, /* logged= */ NULL, reterr);
+}
+
 static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
+        _cleanup_free_ char *logged = NULL;
         const char *status;
 
         (void) (unit_read_state(bus, unit, &state, NULL) < 0);
@@ -134,10 +161,32 @@ static int monitor_failure(sd_bus *bus, const Config *config, const char *unit, 
         if (streq(unit, "dhetcd-backup.service"))
                 textfile_publish_backup_result(bus, config->textfile_directory, false);
 
-        return report_failure(bus, unit, status, reterr);
+        logged = find_logged_error(unit, &state);
+        return notify_of_failure(bus, unit, status, logged, reterr);
 }
 
-/* For dhetcd-notify: prints each line of the input as a field of a job's mail, without breaking the commands. */
+/* ---- filters for dhetcd-notify ---- */
+
+/* Copies the JSON of a job, with a text that makes sense in a chat, which shows no other field. */
+static int print_webhook(const char *host, Error **reterr) {
+        _cleanup_json_ json_t *json = json_loadf(stdin, 0, NULL);
+        _cleanup_(job_view_done) JobView job = {};
+        _cleanup_free_ char *text = NULL;
+        int r;
+
+        r = job_view_read(json, &job, reterr);
+        if (r < 0)
+                return r;
+
+        text = job_notification(host, &job);
+        if (!text || json_object_set_new(json, "text", json_string(text)) < 0)
+                return -ENOMEM;
+        if (json_dumpf(json, stdout, JSON_COMPACT) < 0 || fflush(stdout) == EOF)
+                return -EIO;
+        return 0;
+}
+
+/* Prints each line of the input as a field of a job's mail, without breaking the commands. */
 static int print_fields(const char *label, char *const *commands) {
         FieldLayout layout = { stdout, JOB_LABEL_WIDTH, MAIL_WIDTH, commands };
         _cleanup_free_ char *line = NULL;
@@ -159,6 +208,8 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
                 return textfile_install_staged(argv[2], argv[3]);
         if (argc >= 3 && streq(argv[1], "fields"))
                 return print_fields(argv[2], argv + 3);
+        if (argc == 3 && streq(argv[1], "webhook"))
+                return print_webhook(argv[2], reterr);
 
         r = config_load_lenient(NULL, &config);
         if (r < 0)
@@ -171,12 +222,12 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
         if (argc == 2 && streq(argv[1], "doctor"))
                 return monitor_doctor(bus, config, reterr);
         if (argc == 2 && streq(argv[1], "schedules"))
-                return overdue_start(bus, report_failure, reterr);
+                return overdue_start(bus, report_failed_start, reterr);
         if (argc == 3 && streq(argv[1], "failed"))
                 return monitor_failure(bus, config, argv[2], reterr);
         return fail(reterr, -EINVAL,
                     "Usage: dhetcd-monitor doctor | schedules | failed UNIT | publish DIRECTORY FILE | fields LABEL "
-                    "[COMMAND...]");
+                    "[COMMAND...] | webhook HOST");
 }
 
 int main(int argc, char *argv[]) {

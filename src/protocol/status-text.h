@@ -7,6 +7,9 @@
 /* The status of a unit whose job has ended. */
 #define JOB_END_PREFIX(id, state) "Job " id ": " state ": "
 
+/* The status of a unit that was stopped while its job continues. */
+#define JOB_CONTINUES_PREFIX(id) "Job " id " continues"
+
 /* A message about one step of a job. */
 #define STEP_PREFIX(index, count, name) "[" index "/" count "] " name ": "
 

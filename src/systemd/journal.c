@@ -156,6 +156,23 @@ int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret)
         return read_newest(j, since, max, ret, NULL);
 }
 
+int journal_read_event(const char *message_id, const char *unit, uint64_t since, char ***ret) {
+        _cleanup_(sd_journal_closep) sd_journal *j = NULL;
+        int r;
+
+        r = sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY);
+        if (r < 0)
+                return r;
+
+        RET_GATHER(r, add_journal_match(j, "MESSAGE_ID", message_id));
+        RET_GATHER(r, add_journal_match(j, "DHETCD_UNIT", unit));
+        RET_GATHER(r, add_journal_match(j, "_UID", "0"));
+        if (r < 0)
+                return r;
+
+        return read_newest(j, since, /* max= */ 1, ret, NULL);
+}
+
 static int journal_exists(const char *dir, sd_id128_t machine) {
         _cleanup_free_ char *path =
                 format("%s/" SD_ID128_FORMAT_STR "/system.journal", dir, SD_ID128_FORMAT_VAL(machine));

@@ -56,6 +56,7 @@ else
     'next-command' : [[], protocol],
     'next-steps' : [[], [traits, protocol]],
     'notify-conf' : [[], disk],
+    'notification-text' : [['../../src/monitor/notification-text.c'], [traits, protocol]],
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
     'plan' : [[], kinds],

@@ -590,7 +590,9 @@ class See(LabCase):
             self.add("10.128.1.99", expect=REFUSED)
             job = self.newest_job()
             called = webhook.wait()
-        self.assertEqual((called["job"], called["state"], called["text"]), (job["job"], "refused", job["text"]))
+        self.assertEqual((called["job"], called["state"]), (job["job"], "refused"))
+        for part in (called["headline"], job["text"]):
+            self.assertIn(part, called["text"])
         mails = self.lab.host("dh1").path("/var/mail/watcher")
         self.wait("the mail is there", lambda: mails.exists() and "Current state of the cluster" in mails.read_text(), 30)
         head, _, body = mails.read_text().partition("\n\n")
