@@ -1173,6 +1173,36 @@ static void test_slow_disk(void **state) {
         assert_refusal(0, unknown, "warned: 10.0.0.3: the speed of its disk could not be checked: full");
 }
 
+static void test_late_reply_is_no_wrong_clock(void **state) {
+        const CallTimes call = { .sent = 1000, .answered = 1030 };
+
+        assert_int_equal(call_clock_skew(call, 1000), 0);
+        assert_int_equal(call_clock_skew(call, 1030), 0);
+        assert_int_equal(call_clock_skew(call, 980), -20);
+        assert_int_equal(call_clock_skew(call, 1100), 70);
+        assert_int_equal(call_clock_skew(call, INT64_MIN), -1000);
+}
+
+static void test_late_reply_is_no_firewall(void **state) {
+        static const struct {
+                const char *caller_seconds, *listener_seconds;
+                bool certain;
+        } rows[] = { { "6", "8", true }, { "11", "11", true }, { "14", "8" }, { "6", "14" }, { "6", "2" } };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                const Change set[CHANGES_MAX] = {
+                        { S "peers.1", "{'url':'https://10.0.0.3:2380','error':'refused','refused':true}" },
+                        { "hosts.1.survey_seconds", rows[i].caller_seconds },
+                        { "hosts.2.survey_seconds", rows[i].listener_seconds },
+                };
+                _cleanup_free_ char *blocked = messages_of("node-unreachable", MOMENT_PREFLIGHT, set),
+                                    *unknown = messages_of("not-checked", MOMENT_PREFLIGHT, set);
+
+                assert_refusal(i, blocked, rows[i].certain ? "refused: 10.0.0.3: port 2380 is unreachable" : NULL);
+                assert_refusal(i, unknown, rows[i].certain ? NULL : "warned: 10.0.0.3: the connection from 10.0.0.2");
+        }
+}
+
 /* Nothing advises stopping a side of a split, or moving its data. */
 static void test_node_of_other_side(void **state) {
         static const struct {
@@ -1799,6 +1829,8 @@ int main(void) {
                 cmocka_unit_test(test_doctor),
                 cmocka_unit_test(test_jobs),
                 cmocka_unit_test(test_slow_disk),
+                cmocka_unit_test(test_late_reply_is_no_wrong_clock),
+                cmocka_unit_test(test_late_reply_is_no_firewall),
                 cmocka_unit_test(test_node_of_other_side),
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_timer_of_leaving_member),
