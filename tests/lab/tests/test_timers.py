@@ -7,7 +7,7 @@ import time
 import unittest
 
 from support import CONF, OLDEST, REFUSED
-from dhlab import paths
+from dhlab import by_hand, paths
 from test_schedule import clock
 from test_unit import Units
 from test_vendor_night import NEW
@@ -15,6 +15,7 @@ from test_whole_night import NightCase
 
 MANUAL = paths.TREE / "contrib/man/dhetcd-add.service.8.scd"
 TIMER = f"dhetcd-add@{NEW[0]}.timer"
+UNIT_ERROR = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ae8"
 FAR = "OnCalendar=2098-01-01"
 
 
@@ -67,6 +68,32 @@ class OnlyWhenDue(TimerCase):
 
 class OnlyWhenDueOnOldSystemd(OnlyWhenDue):
     lab_options = {**TimerCase.lab_options, **OLDEST}
+
+
+class AfterTheRun(TimerCase):
+    seconds = 70
+
+    def test_finished_timer_stays_unlisted_after_a_boot(self):
+        date = self.lab.exec("dh1", ["date", "-d", "+25 seconds", "+%F %T"]).stdout.strip()
+        self.edit(f"OnCalendar={date}")
+        self.assertEqual(self.ended()["state"], "succeeded")
+        self.lab.exec("dh1", ["sync"])
+        self.lab.cut_power("dh1")
+        self.lab.boot("dh1")
+        self.assertEqual(self.faults(), [])
+
+        self.edit("OnCalendar=2020-01-01")
+        self.assertEqual(self.faults(), ["expired"])
+
+    def test_run_without_a_job_is_logged_and_mailed(self):
+        by_hand.catch_mail(self.lab, "dh1")
+        self.systemctl("start", f"dhetcd-scheduled@{NEW[0]}")
+        command = f"dhetcd add {NEW[0]}"
+        self.wait("the mail has the hint", lambda: command in by_hand.mail(self.lab, "dh1"))
+
+        logged = self.lab.journal("dh1", "-o", "export", "-p", "notice", "-u", f"dhetcd-add@{NEW[0]}")
+        self.assertIn(f"MESSAGE_ID={UNIT_ERROR}", logged)
+        self.assertIn(f"DHETCD_COMMAND={command}", logged)
 
 
 class Warnings(TimerCase):

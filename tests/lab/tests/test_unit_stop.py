@@ -50,12 +50,15 @@ class StopWithInstaller(Stops, SiteCase):
         self.assertIn(f"{PASSIVE.name} not running", self.unit_journal("err"))
 
     def test_scheduled_run_finishes_its_installer(self):
+        by_hand.catch_mail(self.lab, "dh1")
         self.lab.make_ready()
-        self.lab.break_script("dh1", "master_install", "slow-10")
+        self.lab.break_script("dh1", "master_install", "slow-15")
         self.said("schedule", "--no-check", AT, "--on", clock(12), *NEW)
         self.wait_for_process("[m]aster_install.sh")
         self.systemctl("stop", f"dhetcd-scheduled@{NEW[0]}")
         self.assertEqual(self.newest_job()["state"], "running")
+        subject = f"Subject: dh1: Job {self.newest_job()['job']} continues"
+        self.wait("the mail about the stop", lambda: subject in by_hand.mail(self.lab, "dh1"))
         self.assertEqual((self.start(NEW[0]), len(self.job_files("dh1"))), (0, 1))
         job = self.ended()
         self.assertEqual((job["state"], job["cancel"], self.judge(job).down), ("succeeded", False, set()))
