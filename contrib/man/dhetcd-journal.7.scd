@@ -240,8 +240,8 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 *SCRIPT_OUTPUT*
 	b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19
 
-	One line of output from a Deephaven script, copied from the host on which the script ran. Priority:
-	info.
+	One line of output from a Deephaven script, copied from the host on which the script ran. A host also
+	logs the last lines of a *dh_monit* query that timed out or was killed. Priority: info.
 
 ## Rollback and recovery
 

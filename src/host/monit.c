@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "basic/advice.h"
+#include "basic/event.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/untrusted-path.h"
@@ -123,7 +124,8 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.more_argv[0], failure ?: strerror(ENOMEM));
 }
 
-static void attach_output(const UnitIo *output, Error **error) {
+/* Some callers pass on only the text of the error, so the lines go to the journal as well. */
+static void keep_output(const Call *c, const char *unit, const UnitIo *output, Error **error) {
         _cleanup_free_ char *text = NULL;
         _cleanup_strv_ char **lines = NULL;
         size_t size;
@@ -132,6 +134,9 @@ static void attach_output(const UnitIo *output, Error **error) {
                 return;
 
         lines = output_last_lines(text);
+        STRV_FOREACH (line, lines)
+                log_event(EVENT_SCRIPT_OUTPUT, LOG_INFO, &(EventContext){ .job = c->job, .unit = unit }, "%s", *line);
+
         error_attach(error, &(Quotation){ .source = "dh_monit", .lines = lines, .restricted = true });
 }
 
@@ -159,7 +164,7 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
         };
         r = run_monit(c, admin, u, reterr);
         if (r < 0) {
-                attach_output(&output, reterr);
+                keep_output(c, unit, &output, reterr);
                 return r;
         }
 
