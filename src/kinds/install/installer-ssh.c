@@ -179,9 +179,10 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                         continue;
                 }
 
-                /* The next node would be refused for the same lack of a key. */
+                /* The next node would be refused for the same lack of a key. Further timeouts would exceed the time
+                 * limit of a plan, which would then show no cause at all. */
                 result = fail_also(&failures, result, r, why);
-                if (r == -EACCES || ++n_failures == FAILURES_MAX)
+                if (r == -EACCES || r == -ETIME || ++n_failures == FAILURES_MAX)
                         break;
         }
 
