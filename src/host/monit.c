@@ -12,6 +12,7 @@
 #include "basic/untrusted-path.h"
 #include "deephaven/installer.h"
 #include "deephaven/monit-output.h"
+#include "disk/own-address.h"
 #include "protocol/deadlines.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-failure.h"
@@ -128,6 +129,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
 static void keep_output(const Call *c, const char *unit, const UnitIo *output, Error **error) {
         _cleanup_free_ char *text = NULL;
         _cleanup_strv_ char **lines = NULL;
+        char address[256];
         size_t size;
 
         if (read_open_file(output->fd, MONIT_OUTPUT_SIZE_MAX, &text, &size) < 0)
@@ -135,7 +137,9 @@ static void keep_output(const Call *c, const char *unit, const UnitIo *output, E
 
         lines = output_last_lines(text);
         STRV_FOREACH (line, lines)
-                log_event(EVENT_SCRIPT_OUTPUT, LOG_INFO, &(EventContext){ .job = c->job, .unit = unit }, "%s", *line);
+                log_event(EVENT_SCRIPT_OUTPUT, LOG_INFO,
+                          &(EventContext){ .job = c->job, .host = host_own_address(address), .unit = unit }, "%s",
+                          *line);
 
         error_attach(error, &(Quotation){ .source = "dh_monit", .lines = lines, .restricted = true });
 }
