@@ -2,7 +2,8 @@
 #pragma once
 
 /* An admin's timer is a dhetcd-add@NODE.timer that has got its date from "systemctl edit". dhetcd stores only when it
- * last ran, and asks systemd for the rest. A stored schedule that names the node takes precedence, even a damaged one. */
+ * last ran, and asks systemd for the rest. A stored schedule that names the node takes precedence, even a
+ * damaged one. */
 
 #include <systemd/sd-bus.h>
 

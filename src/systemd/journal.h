@@ -20,7 +20,7 @@ uint64_t journal_last_output(const char *unit);
 /* What a unit printed, and what systemd said of it, since then (CLOCK_REALTIME). */
 int journal_read_unit(const char *unit, uint64_t since, size_t max, char ***ret) _must_check_;
 
-/* Reads the newest message that root has logged with this MESSAGE_ID and DHETCD_UNIT, if it is not older than `since`. */
+/* Reads the newest message that root has logged with this MESSAGE_ID and DHETCD_UNIT after `since`. */
 int journal_read_event(const char *message_id, const char *unit, uint64_t since, char ***ret) _must_check_;
 
 /* Returns why a reboot erases this host's journal, "runtime" or "tmpfs". Returns NULL if it is not known to. */

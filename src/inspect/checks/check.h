@@ -116,5 +116,5 @@ bool examiner_knows(const Examiner *e, const char *kind, const char *host, const
 /* Returns the bytes that "prune-data" would free on the file system of etcd's data. */
 uint64_t room_set_aside(const HostFacts *facts);
 
-/* Returns true if a new node refused a connection from this host, and the cause may be timing rather than a firewall. */
+/* Returns true if a new node refused a connection from this host, possibly because of timing. */
 bool view_may_have_missed_listener(const View *v, const ViewHost *from);
