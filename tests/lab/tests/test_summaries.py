@@ -34,7 +34,7 @@ class Summaries(Units, SiteCase):
         self.assertEqual(job["headline"], f"Job {job['job']} is done (add 2 nodes)")
 
         story = "\n".join(entry["MESSAGE"] for entry in entries if int(entry["PRIORITY"]) <= NOTICE)
-        self.assertEqual(len(story.splitlines()), 6, story)
+        self.assertEqual(len(story.splitlines()), 7, story)
         self.assertRegex(story,
                          f"(?s)requested by.*Downtime.*Writes paused.*tolerates 1 failure.*added {NEW[0]} and")
 
