@@ -56,7 +56,7 @@ def do_up(args):
     began = time.monotonic()
     lab = Lab(args.name, args.hosts, args.members, args.keys, args.suite, switches,
               not args.without_dhetcd, args.meson_option, args.keep, args.replace, args.etcd,
-              etcd_dir=args.etcd_dir, vm=args.vm, site=args.site)
+              etcd_dir=args.etcd_dir, vm=args.vm, site=args.site, installation_host=args.installation_host)
     lab.up()
     print(f"lab '{args.name}' is up in {time.monotonic() - began:.1f} s {lab.timings}: "
           + ", ".join(f"{h.name} {h.address}" for h in lab.hosts))
@@ -189,6 +189,8 @@ def parser():
     one.add_argument("--hosts", type=int, help="(default: 3; with --site: 4)")
     one.add_argument("--site", action="store_true",
                      help="the vendor's site: query and merge nodes that run Deephaven without etcd")
+    one.add_argument("--installation-host", action="store_true",
+                     help="with --site: the last host, by default dh5, has the installer and no Deephaven")
     one.add_argument("--members", type=int, default=1, help="how many hosts are etcd members")
     one.add_argument("--keys", type=int, default=3000, help="how many keys etcd holds")
     one.add_argument("--switch", action="append", default=[], metavar="NAME=VALUE")

@@ -52,7 +52,7 @@ def deploy(lab, host, member, package):
         shutil.rmtree(host.path(at))
         cnf = cluster_cnf([h for h in lab.hosts if h.number <= lab.members_at_start], True)
         host.write("/etc/sysconfig/deephaven/cluster.cnf", cnf)
-    elif lab.site or lab.switches.get("root_client") == "all":
+    elif lab.has_deephaven(host) and (lab.site or lab.switches.get("root_client") == "all"):
         at = "/root/etcdconfig"
         host.write(f"{at}/dh_etcd_config.tgz", package, 0o600)
         host.exec(["env", "-C", at, f"{ILLUMON}/install/config_packager.sh", "etcd",

@@ -22,13 +22,14 @@ class Lab:
     """hosts: dh1..dhN at 10.128.1.149 and up; the first `members` of them are the cluster. `thrifty` is for many
     labs on a few cores, and not for measuring: fsync() returns at once (no power cut here loses the page cache), and each
     etcd has one thread. `etcd_dir` is a folder with the etcd to run; `vm` names the hosts that are virtual machines.
-    `site` makes the vendor's site, which has four hosts by default instead of three."""
+    `site` makes the vendor's site, which has four hosts by default instead of three. With `installation_host`, the
+    last host has the site's installer and no Deephaven, and the default is five hosts."""
 
     def __init__(self, name="lab", hosts=None, members=1, keys=3000, suite="trixie", switches=None,
                  dhetcd=True, meson_options=(), keep=False, replace=False, etcd_version=None, thrifty=False,
-                 etcd_dir=None, vm=(), site=False):
+                 etcd_dir=None, vm=(), site=False, installation_host=False):
         if hosts is None:
-            hosts = vendor_site.HOSTS if site else 3
+            hosts = vendor_site.HOSTS + installation_host if site else 3
         if not 1 <= members <= hosts <= 100:
             raise LabError(f"cannot make {members} members of {hosts} hosts",
                            hint="lab up --hosts 3 --members 1")
@@ -38,7 +39,7 @@ class Lab:
         self.thrifty = thrifty
         self.dir = paths.lab_dir(name)
         self.members_at_start, self.keys = members, keys
-        self.site = site
+        self.site, self.installation_host = site, installation_host
         self.switches = sw.checked({**(vendor_site.SWITCHES if site else {}), **(switches or {})})
         self.dhetcd, self.meson_options, self.keep = dhetcd, list(meson_options), keep
         self.replace = replace  # up() ends a lab of that name that an earlier run left
@@ -47,7 +48,7 @@ class Lab:
         self.vm = sorted({self.host(host).name for host in vm})
         self.overlay, self.born, self.timings = "", 0.0, {}
         self.proven_logins = set()  # by check_clients()
-        if site:
+        if site or installation_host:
             vendor_site.check(self)
 
     @classmethod
@@ -58,7 +59,8 @@ class Lab:
         except FileNotFoundError as e:
             raise LabError(f"no lab named '{name}' is up", hint=f"lab up --name {name}") from e
         lab = cls(name, facts["hosts"], facts["members"], facts["keys"], facts["suite"],
-                  facts["switches"], facts["dhetcd"], vm=facts.get("vm", ()), site=facts.get("site", False))
+                  facts["switches"], facts["dhetcd"], vm=facts.get("vm", ()), site=facts.get("site", False),
+                  installation_host=facts.get("installation_host", False))
         lab.use_machines()
         lab.overlay, lab.born, lab.timings = facts["overlay"], facts["born"], facts["timings"]
         return lab
@@ -120,15 +122,23 @@ class Lab:
             vendor_site.build(self)
             self.mark("site")
         if self.switches["monit"] == "unit":
-            self.all(lambda h: deephaven.start(self, h))
+            self.all(lambda h: deephaven.start(self, h) if self.has_deephaven(h) else None)
             self.wait_processes()
             self.mark("processes")
         if self.vm:
             self.move_to_machines()
         facts = {"hosts": self.count, "members": self.members_at_start, "keys": self.keys,
                  "suite": self.suite, "switches": self.switches, "dhetcd": self.dhetcd, "vm": self.vm,
-                 "site": self.site, "overlay": self.overlay, "born": self.born, "timings": self.timings}
+                 "site": self.site, "installation_host": self.installation_host, "overlay": self.overlay,
+                 "born": self.born, "timings": self.timings}
         paths.write(self.dir / "lab.json", json.dumps(facts, indent=2) + "\n")
+
+    def has_deephaven(self, host: Host) -> bool:
+        return not (self.installation_host and host.number == self.count)
+
+    def installer_host(self) -> Host:
+        """The host that has the site's installer."""
+        return self.hosts[-1 if self.installation_host else 0]
 
     def has_dhetcd(self, host: Host) -> bool:
         return self.dhetcd and not vendor_site.is_merge_node(host)
@@ -290,7 +300,7 @@ class Lab:
             raise LabError("the switch monit cannot be changed in a lab that is up", hint="lab up --switch monit=unit")
         sw.checked({k: v for k, v in changes.items() if v is not None})
         self.edit_conf(host, changes)
-        if self.site and "installer" in changes and (host is None or self.host(host).number == 1):
+        if self.site and "installer" in changes and (host is None or self.host(host) is self.installer_host()):
             vendor_site.choose_version(self, changes["installer"])
 
     def break_script(self, host, script, mode):
@@ -326,7 +336,7 @@ class Lab:
         def ready() -> bool:
             if missing := self.missing_processes():
                 raise LabError("not running: " + ", ".join(f"{name} on {host}" for host, name in missing))
-            return all(deephaven.all_ok(self, h) for h in self.hosts)
+            return all(deephaven.all_ok(self, h) for h in self.hosts if self.has_deephaven(h))
         wait_until("Deephaven's processes run", ready, timeout, every=0.2,
                    hint=f"lab exec --name {self.name} dh1 -- {deephaven.DH_MONIT} summary")
         return self.processes()
@@ -341,7 +351,7 @@ class Lab:
             return self.journal(host, "-t", "monit").count("Monit reloaded")
 
         # monit reloads some time after the command, and forgets the actions that it has accepted meanwhile.
-        for host in self.hosts:
+        for host in filter(self.has_deephaven, self.hosts):
             before = reloads(host.name)
             deephaven.write_control(self, host, cycle, timeout)
             self.dh_monit(host.name, "reload")
@@ -373,7 +383,7 @@ class Lab:
     def run_installer(self, timeout: float = 240):
         """Runs master_install.sh by hand, as the owner of its folder. Returns the finished command, failed or not."""
         self.need_site()
-        return self.hosts[0].exec(vendor_site.as_owner("./master_install.sh"), check=False, timeout=timeout)
+        return self.installer_host().exec(vendor_site.as_owner("./master_install.sh"), check=False, timeout=timeout)
 
     def need_site(self) -> None:
         if not self.site:

@@ -67,6 +67,8 @@ def vendor_tree(top, brought=VERSION):
     shutil.copy(installer / "master_install.sh", installer / f"Installer-{brought}.jar")
     (top / "usr/local/bin").mkdir(parents=True)
     shutil.copy2(paths.VENDOR / "installer/java", top / "usr/local/bin/java")
+    (top / "usr/local/lib").mkdir()  # The installer also runs on a host without /usr/illumon.
+    shutil.copy2(paths.VENDOR / "lib/standin.sh", top / "usr/local/lib/dh-standin.sh")
     for each in [top, *top.rglob("*")]:  # whatever the checkout's owner and umask were
         if not each.is_symlink():
             shutil.chown(each, "root", "root")

@@ -48,6 +48,8 @@ DAEMONS = tuple(dict.fromkeys(service.name for service in OF_SITE if service.is_
 
 
 def of(lab: "Lab", host: "Host") -> tuple[Service, ...]:
+    if not lab.has_deephaven(host):
+        return ()
     if lab.site:
         if host.number == 1:
             return INFRA_NODE

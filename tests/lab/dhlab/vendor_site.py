@@ -42,9 +42,21 @@ userdel etcd
 rm -rf /usr/bin/etcd /usr/bin/etcdutl /var/lib/etcd /etc/etcd /etc/default/etcd
 """
 
+# The installation host keeps only the installer, java and dhetcd. It has no ssh key of dhetcd, and accepts none.
+REMOVE_DEEPHAVEN = f"""
+rm -rf /usr/illumon /etc/sysconfig/deephaven /usr/bin/etcdctl /usr/bin/monit /etc/systemd/system/monit.service
+rm -rf /etc/dhetcd/ssh /root/.ssh /etc/dh-standin.key
+userdel {services.ADMIN}
+useradd --create-home --shell /bin/bash {SERVICE_USER}
+install -d -m 0700 -o {SERVICE_USER} -g {SERVICE_USER} ~{SERVICE_USER}/.ssh
+"""
+
 
 def check(lab: "Lab") -> None:
     """Refuses the options that do not fit the site."""
+    if lab.installation_host and (not lab.site or lab.count <= services.LAST_QUERY_NODE):
+        raise LabError(f"an installation host needs a site with more than {services.LAST_QUERY_NODE} hosts",
+                       hint="lab up --site --installation-host")
     if lab.switches["monit"] != "unit":
         raise LabError("the vendor's site always has monit", hint="lab up --site")
     if lab.members_at_start > services.LAST_QUERY_NODE:
@@ -54,7 +66,7 @@ def check(lab: "Lab") -> None:
 
 
 def is_merge_node(host: Host) -> bool:
-    return host.lab.site and host.number > services.LAST_QUERY_NODE
+    return host.lab.site and host.number > services.LAST_QUERY_NODE and host.lab.has_deephaven(host)
 
 
 def roles(host: Host) -> list[str]:
@@ -68,7 +80,7 @@ def cluster_cnf(lab: "Lab") -> str:
     """cluster.cnf as the operator wrote it, without the jar's part."""
     lines = ['DH_CLUSTER_NAME="lab"', f'DH_SSH_USER="{SERVICE_USER}"', f'DH_LOCAL_DIR="{INSTALLER_DIR}"',
              'DH_REMOTE_DIR="/tmp/dh/install"', f'DH_VERSION="{provision.VERSION}"']
-    for host in lab.hosts:
+    for host in filter(lab.has_deephaven, lab.hosts):
         lines += ["", f'DH_NODE_{host.number}_NAME="{host.name}"']
         lines += [f"DH_NODE_{host.number}_ROLE_{role}=true" for role in roles(host)]
     return "\n".join(lines) + "\n\n"
@@ -80,19 +92,23 @@ def build(lab: "Lab") -> None:
     provision.keygen(key, SERVICE_USER)
     lab.all(lambda host: prepare_node(host, key.with_suffix(".pub").read_text()))
 
-    infra, private = lab.hosts[0], f"/home/{SERVICE_USER}/.ssh/id_ed25519"
-    infra.write(private, key.read_bytes(), 0o600)
-    infra.write(CNF, cluster_cnf(lab))
-    infra.exec(["chown", "-R", f"{SERVICE_USER}:", private, INSTALLER_DIR])
+    installer, private = lab.installer_host(), f"/home/{SERVICE_USER}/.ssh/id_ed25519"
+    installer.write(private, key.read_bytes(), 0o600)
+    installer.write(CNF, cluster_cnf(lab))
+    installer.exec(["chown", "-R", f"{SERVICE_USER}:", private, INSTALLER_DIR])
     run_jar(lab)
-    for host in lab.hosts:
-        host.write(INSTALLED_CNF, infra.read(CNF))
+    for host in filter(lab.has_deephaven, lab.hosts):
+        host.write(INSTALLED_CNF, installer.read(CNF))
     choose_version(lab, lab.switches["installer"])
 
 
 def prepare_node(host: Host, public_key: str) -> None:
+    if not host.lab.has_deephaven(host):
+        host.exec(["bash", "-ec", REMOVE_ETCD + REMOVE_DEEPHAVEN])
+        return
+
     script = ADD_ACCOUNTS
-    if "INFRA" not in roles(host):
+    if host is not host.lab.installer_host():
         script += "rm -r /opt/deephaven\n"
     if "ETCD" not in roles(host):
         script += REMOVE_ETCD
@@ -108,16 +124,16 @@ def as_owner(*argv: str) -> list[str]:
 
 
 def jar(lab: "Lab") -> str:
-    return next(lab.hosts[0].path(INSTALLER_DIR).glob("Installer-*.jar")).name
+    return next(lab.installer_host().path(INSTALLER_DIR).glob("Installer-*.jar")).name
 
 
 def run_jar(lab: "Lab") -> None:
-    lab.hosts[0].exec(as_owner("java", "-jar", f"./{jar(lab)}"))
+    lab.installer_host().exec(as_owner("java", "-jar", f"./{jar(lab)}"))
 
 
 def edit_cnf(lab: "Lab", edit: typing.Callable[[str], str]) -> None:
     """Writes in place, so that the file keeps its owner."""
-    path = lab.hosts[0].path(CNF)
+    path = lab.installer_host().path(CNF)
     path.write_text(edit(path.read_text()))
 
 
@@ -126,7 +142,7 @@ def choose_version(lab: "Lab", installer: str | None) -> None:
     infra = lab.hosts[0]
     version = provision.NEXT_VERSION if installer == "upgrades" else os.readlink(infra.path("/usr/illumon/latest"))
     edit_cnf(lab, lambda text: re.sub(r"(?m)^DH_VERSION=.*", f'DH_VERSION="{version}"', text))
-    folder = infra.path(INSTALLER_DIR)
+    folder = lab.installer_host().path(INSTALLER_DIR)
     (folder / jar(lab)).rename(folder / f"Installer-{version}.jar")
 
 
