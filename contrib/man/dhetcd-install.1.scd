@@ -22,7 +22,7 @@ again (step 8).
 
 *dhetcd grow* does all of this in one job. It needs the installer and the etcd root client on the same host.
 The verbs *cnf* and *install* perform the installer steps separately, and also work on a host outside the
-cluster.
+cluster; see A SEPARATE INSTALLATION HOST.
 
 *The installer may stop Deephaven on every node, and its changes cannot be rolled back.* If it has to run
 twice, Deephaven may be down from the start of the first run to the end of the second.
@@ -247,6 +247,7 @@ down.
 the installer's own ssh login, as the owner of the installer directory. On that node, they read
 _/usr/illumon/latest_ and the process IDs, and run "sudo -n -u _ADMIN_ dh_monit"
 with *status*, *summary*, *start* or *monitor*. _ADMIN_ is the user that was checked on the job's host.
+On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or else irisadmin.
 
 *plan* and *rehearse* query these nodes in the same way. A takeover, a later *rollback* and the doctor do not.
 
@@ -282,6 +283,29 @@ remains stopped.
 
 An addition is refused in advance if monit supervises a member whose etcd binary cannot be identified. See THE
 INSTALLED ETCD in *dhetcd-steps*(7).
+
+# A SEPARATE INSTALLATION HOST
+
+An installation host has the installer, but no *dh_monit*, etcd client or etcd configuration. It needs neither
+the root client nor an ssh key from *dhetcd setup*, and should not be given them. It can run *cnf*
+and *install*. Other jobs, plans and schedules are refused. _adding-nodes.md_ describes how to add nodes
+with such a host, also unattended.
+
+*install* learns the following through the installer's login:
+
+Services
+	Every node in _cluster.cnf_ is queried as described in "Nodes without dhetcd" above.
+
+Members
+	The job runs "sudo -n dhetcd cluster --no-pager --json=short" on one etcd node of _cluster.cnf_ after
+	another, until one returns a member list that a quorum has confirmed. It tries no further node after
+	two minutes. The same applies on any other host without the root client.
+
+Addresses
+	If an etcd node might be a member under another address, the job runs "hostname -I" on it.
+
+If a query fails, the job warns about what it could not check, and still runs the installer. It reports an etcd
+member that is down after the run, but does not start it.
 
 # NEXT STEPS
 
@@ -427,7 +451,7 @@ Install and add two nodes. This may stop Deephaven:
 dhetcd grow --installer-dir=/opt/deephaven/installer dh2 dh3
 ```
 
-If the installer is on a host outside the cluster, run the steps separately. First, on the installer host,
+If the installer is on a host outside the cluster, run the steps separately. First, on that host,
 edit _cluster.cnf_ and install the nodes. This may stop Deephaven until the last command below has finished:
 
 ```
@@ -442,7 +466,7 @@ Then, on a member:
 dhetcd add dh2 dh3
 ```
 
-Finally, on the installer host:
+Finally, on the installation host:
 
 ```
 dhetcd install --installer-dir=/opt/deephaven/installer

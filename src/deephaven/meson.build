@@ -2,8 +2,8 @@
 # What the vendor's files say, and edits of them. May use basic.
 deephaven = declare_dependency(
   link_with : static_library('deephaven',
-    'authorities.c', 'downgrade.c', 'installer-answer.c', 'installer-output.c', 'installer.c', 'login-environment.c',
-    'monit-output.c', 'package-archive.c',
+    'authorities.c', 'downgrade.c', 'installation-host.c', 'installer-answer.c', 'installer-output.c', 'installer.c',
+    'login-environment.c', 'monit-output.c', 'package-archive.c',
     'package-check.c', 'package-config.c', 'package.c', 'unpacked.c', 'vendor-scripts.c',
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
     'tls/client-dates.c', 'tls/losses.c',

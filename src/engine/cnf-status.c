@@ -2,6 +2,7 @@
 
 #include "cnf-status.h"
 
+#include "basic/fs.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "gather.h"
@@ -90,11 +91,61 @@ int cnf_status_read(const Work *w, const char *path, char *const *members, CnfSt
         return cnf_status_of(w, cnf, members, ret);
 }
 
+bool cluster_is_queried_elsewhere(const Work *w) {
+        return w->plan->query_cluster && path_exists(DH_ROOT_CLIENT_DIR) == 0;
+}
+
+static int list_members_elsewhere(Work *w, EtcdMembers **ret) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+        _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
+        int r;
+
+        r = w->plan->query_cluster(w, &cluster);
+        if (r < 0)
+                return r;
+        if (cluster.lost)
+                return -EHOSTDOWN;
+
+        list = calloc(1, sizeof(EtcdMembers));
+        if (!list)
+                return -ENOMEM;
+
+        list->items = calloc(cluster.n_members, sizeof(EtcdMember));
+        if (!list->items)
+                return -ENOMEM;
+
+        FOREACH_ITEM (row, &cluster, members) {
+                EtcdMember *member = list->items + list->n++;
+
+                member->learner = streq(row->role, "learner");
+                member->name = strdup(row->address);
+                if (!member->name || strv_append(&member->peer_urls, row->peer_url) < 0)
+                        return -ENOMEM;
+        }
+
+        *ret = TAKE_PTR(list);
+        return 0;
+}
+
+static bool member_is_dead_elsewhere(Work *w, const char *address) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+
+        if (w->plan->query_cluster(w, &cluster) < 0 || cluster.lost)
+                return false;
+
+        FOREACH_ITEM (row, &cluster, members)
+                if (streq(row->address, address))
+                        return !row->answers;
+        return false;
+}
+
 int cluster_list_members(Work *w, EtcdMembers **ret) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
         int r;
 
+        if (cluster_is_queried_elsewhere(w))
+                return list_members_elsewhere(w, ret);
         if (w->etcd && cluster_members(w, ret, NULL) >= 0)
                 return 0;
 
@@ -116,6 +167,8 @@ bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
 
         if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
                 return false;
+        if (cluster_is_queried_elsewhere(w))
+                return member_is_dead_elsewhere(w, cnf->missing[0]);
         if (cluster_list_members(w, &members) < 0)
                 return false;
 

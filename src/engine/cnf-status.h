@@ -4,6 +4,7 @@
 /* cluster.cnf as a job sees it, with what the earlier jobs of this host have added and removed. */
 
 #include "inspect/cnf-compare.h"
+#include "protocol/cluster-status.h"
 #include "work.h"
 
 /* inspect_cnf() with all hosts of the roster. */
@@ -19,7 +20,11 @@ bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 /* Returns whether the file has one new node, and lacks one member, which does not answer. */
 bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf);
 
-/* The member list that a quorum gives now, and its addresses. These connect to etcd if the job has not done so. */
+/* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
+bool cluster_is_queried_elsewhere(const Work *w);
+
+/* The member list that a quorum gives now, and its addresses. These connect to etcd if the job has not done so. A list
+ * from Plan.query_cluster has only the peer URLs and `learner`. */
 int cluster_list_members(Work *w, EtcdMembers **ret) _must_check_;
 int member_addresses(Work *w, char ***ret) _must_check_;
 

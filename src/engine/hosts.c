@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/threads.h"
+#include "deephaven/installation-host.h"
 #include "engine/recover/lost-host.h"
 #include "engine/steps/steps.h"
 #include "notes.h"
@@ -20,6 +21,10 @@ int describe_address(Work *w, const char *address, HostFacts *ret) {
         int r;
 
         if (address_check(address) < 0)
+                return 0;
+
+        /* An installation host has no key, and failed logins might get it banned. */
+        if (on_installation_host() && address_is_local(address) <= 0)
                 return 0;
 
         r = host_client_new(address, address_is_local(address) > 0, &ssh, w->cancel_fd, &client);

@@ -12,6 +12,7 @@
 #include "txn/txn-log.h"
 
 struct Aftermath;
+struct ClusterStatus;
 struct Tasks;
 struct HistoryEntry;
 struct Host;
@@ -61,6 +62,9 @@ typedef struct Plan {
         /* Runs a shell command on a node of cluster.cnf, in the installer's login. Returns its exit status and its
          * output. Several threads may call this at once. */
         int (*run_on_node)(struct Work *w, const char *node, const char *command, char **ret_output, Error **reterr);
+        /* Gets the output of "dhetcd cluster" from another host, for a job whose host has no root client. The members
+         * have valid addresses, and a quorum has confirmed them unless `lost` is set. */
+        int (*query_cluster)(struct Work *w, struct ClusterStatus *ret);
         /* Adds to the entry of a job that has gone forward. */
         int (*describe_entry)(struct Work *w, struct HistoryEntry *entry);
 } Plan;

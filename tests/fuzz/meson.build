@@ -26,6 +26,7 @@ if get_option('fuzz')
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'monit-output' : [['../../src/engine/processes/login.c'], inspect, []],
     'next-command' : [[], protocol, []],
+    'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
     'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],

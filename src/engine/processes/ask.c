@@ -154,8 +154,7 @@ int process_hosts_start(ProcessHosts *hosts) {
 
 /* ---- before the job ---- */
 
-int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, ProcessHosts *ret) {
-        const char *admin = NULL;
+int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const char *admin, ProcessHosts *ret) {
         int r;
 
         r = process_hosts_open(w, addresses, ret);
@@ -170,7 +169,9 @@ int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, Proce
 
         for (size_t i = 0; i < n_own; i++)
                 if (address_is_local(addresses[i]) > 0 && ret->facts[i].admin)
-                        admin = pool_strdup(&ret->pool, ret->facts[i].admin);
+                        admin = ret->facts[i].admin;
+        admin = pool_text(&ret->pool, admin);
+
         for (size_t i = 0; i < ret->n; i++) {
                 ret->items[i].wanted = ret->items[i].by_login = ret->facts[i].silent;
                 ret->items[i].admin = admin;
@@ -220,7 +221,7 @@ int processes_note_roster(Work *w, Error **reterr) {
                         return -ENOMEM;
         }
 
-        r = process_hosts_ask_first(w, addresses, strv_length(addresses), &hosts);
+        r = process_hosts_ask_first(w, addresses, strv_length(addresses), /* admin= */ NULL, &hosts);
         if (r < 0)
                 return r;
 

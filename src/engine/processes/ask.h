@@ -33,8 +33,9 @@ int process_hosts_ask(ProcessHosts *hosts) _must_check_;
 int process_hosts_start(ProcessHosts *hosts) _must_check_;
 
 /* Asks the first `n_own` hosts through dhetcd. Where the job has the installer's login, that asks the silent ones and
- * the further nodes. */
-int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, ProcessHosts *ret) _must_check_;
+ * the further nodes. It runs dh_monit as this host's admin user, or else as `admin`, which may be NULL. */
+int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const char *admin,
+                            ProcessHosts *ret) _must_check_;
 
 /* Notes the last answers as those from before the job, with what an unfinished installation has stopped. */
 int processes_note_before(ProcessHosts *hosts, Error **reterr) _must_check_;

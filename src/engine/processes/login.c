@@ -9,7 +9,7 @@
 #define HAS_NO_DEEPHAVEN 3 /* the exit statuses of BEGIN_AS_ADMIN */
 #define HAS_NO_ADMIN 4
 
-/* The name was checked on another host, and might be root's on this one. */
+/* The name comes from another host, and might be root's on this one. */
 #define BEGIN_AS_ADMIN                                                                                                 \
         "cd /; test -e /usr/illumon || exit 3; test \"$(id -u %s)\" -gt 0 || exit 4; "                                 \
         "m() { sudo -n -u %s " DH_MONIT " \"$@\"; }; "
@@ -61,21 +61,29 @@ static char *command_for_any_shell(const char *script) {
         return command;
 }
 
+int login_run(Work *w, const char *node, const char *script, char **ret_output, Error **reterr) {
+        _cleanup_free_ char *command = command_for_any_shell(script);
+
+        if (!command)
+                return -ENOMEM;
+
+        return w->plan->run_on_node(w, node, command, ret_output, reterr);
+}
+
 /* Returns the exit status, unless the node lacks the account. */
 static int run_as_admin(Work *w, const char *node, const char *admin, const char *commands, char **ret_output,
                         Error **reterr) {
-        _cleanup_free_ char *script = NULL, *command = NULL;
+        _cleanup_free_ char *script = NULL;
         int r;
 
         if (!monit_word_is_plain(admin))
                 return fail(reterr, -ENODATA, "the account for dh_monit could not be checked on the job's host");
 
         script = format(BEGIN_AS_ADMIN "%s", admin, admin, commands);
-        command = script ? command_for_any_shell(script) : NULL;
-        if (!command)
+        if (!script)
                 return -ENOMEM;
 
-        r = w->plan->run_on_node(w, node, command, ret_output, reterr);
+        r = login_run(w, node, script, ret_output, reterr);
         if (r == HAS_NO_ADMIN)
                 return fail(reterr, -ESRCH, "the account %s does not exist there, or is root", admin);
         return r;

@@ -2,9 +2,12 @@
 #pragma once
 
 /* Asks and tells monit on a node that has no dhetcd, with Plan.run_on_node. The commands are fixed, but for the
- * account, which was checked on the job's host, and the names of services. The answers are untrusted. */
+ * account, which must not be root, and the names of services. The answers are untrusted. */
 
 #include "engine/work.h"
+
+/* Runs a script with sh on the node. Returns its exit status and its output. */
+int login_run(Work *w, const char *node, const char *script, char **ret_output, Error **reterr) _must_check_;
 
 /* Replaces `facts` with the node's answer, which borrows `node` and `admin`. Fails if the node gives none. */
 int login_ask(Work *w, const char *node, const char *admin, DeephavenFacts *facts, Error **reterr) _must_check_;

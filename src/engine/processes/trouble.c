@@ -4,6 +4,7 @@
 
 #include "conclude.h"
 
+#include "engine/cnf-status.h"
 #include "engine/gather.h"
 #include "engine/left-to-do.h"
 #include "engine/notes.h"
@@ -19,49 +20,80 @@ static bool is_silent(const Work *w, const ViewMember *m) {
         return !h || (host_votes(h) && !host_is_lost(h) && !host_leaves(h) && !h->member_down);
 }
 
-/* Returns the state of an EtcdTrouble, or NULL if all is well. */
-static const char *ask_cluster(Work *w, View *v) {
+/* These return the state of an EtcdTrouble, or NULL if all is well, and list the voters that do not serve. */
+static const char *ask_etcd(Work *w, char ***silent) {
         _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
 
-        if (view_open(w, &own, NULL) < 0 || view_gather_cluster(w, &own, v, NULL) < 0 || view_login_is_refused(v))
+        if (view_open(w, &own, NULL) < 0 || view_gather_cluster(w, &own, &v, NULL) < 0 || view_login_is_refused(&v))
                 return ETCD_UNKNOWN;
-        if (v->cluster.source != LIST_OF_QUORUM)
-                return ETCD_DOWN;
 
-        FOREACH_VIEW_MEMBER (m, v)
-                if (is_silent(w, m))
-                        return ETCD_DEGRADED;
-        return NULL;
+        FOREACH_VIEW_MEMBER (m, &v)
+                if (is_silent(w, m) && strv_append(silent, m->address) < 0)
+                        return ETCD_UNKNOWN;
+
+        if (v.cluster.source != LIST_OF_QUORUM)
+                return ETCD_DOWN;
+        return *silent ? ETCD_DEGRADED : NULL;
+}
+
+static const char *ask_other_host(Work *w, char ***silent) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+
+        if (w->plan->query_cluster(w, &cluster) < 0)
+                return ETCD_UNKNOWN;
+
+        /* Without a quorum, a running member has no status, and is reported as having no leader. */
+        FOREACH_ITEM (m, &cluster, members) {
+                if (streq(m->role, "learner") || m->answers || streq(m->health, "no leader"))
+                        continue;
+                if (strv_append(silent, m->address) < 0)
+                        return ETCD_UNKNOWN;
+        }
+
+        if (cluster.lost)
+                return ETCD_DOWN;
+        return *silent ? ETCD_DEGRADED : NULL;
+}
+
+static const char *ask_cluster(Work *w, char ***silent) {
+        strv_free(TAKE_PTR(*silent));
+        if (host_goes_down())
+                return ETCD_UNKNOWN;
+        if (cluster_is_queried_elsewhere(w))
+                return ask_other_host(w, silent);
+        return ask_etcd(w, silent);
 }
 
 void etcd_note_trouble(Work *w) {
         const EtcdTrouble *earlier = NOTES(w, job_notes).etcd_trouble; /* says why the job has not started a member */
         uint64_t deadline = now_boot() + (w->plan->decides_without_etcd ? 0 : ROLLBACK_VERIFY_TIMEOUT);
         const char *command = job_has_run_installer(w) ? START_ETCD_COMMAND : "dhetcd doctor";
-        _cleanup_(view_done) View v = {};
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        _cleanup_strv_ char **silent = NULL;
         EtcdTrouble trouble = {};
 
         w->etcd = etcd_client_free(w->etcd); /* a rollback and the installer both change the root client's files */
         do
-                trouble.state = host_goes_down() ? ETCD_UNKNOWN : ask_cluster(w, &v);
+                trouble.state = ask_cluster(w, &silent);
         while (trouble.state && !streq(trouble.state, ETCD_UNKNOWN) && now_boot() < deadline &&
                work_sleep(w, VERIFY_INTERVAL) >= 0);
 
         if (!trouble.state && !earlier)
                 return;
 
-        /* The installer's host may be outside the cluster, and have no root client. */
+        /* The installer's host may be outside the cluster, and have no way to query it. */
         if (streq(trouble.state, ETCD_UNKNOWN) && (earlier || !txn_is_back(w->transaction)))
                 return;
 
-        trouble.members = pool_calloc(&v.pool, v.cluster.n_members, sizeof(ProcessNote));
-        FOREACH_VIEW_MEMBER (m, &v) {
-                ProcessNote note = { m->address, "etcd", "it does not serve", command };
+        trouble.members = pool_calloc(&pool, strv_length(silent), sizeof(ProcessNote));
+        STRV_FOREACH (address, silent) {
+                ProcessNote note = { *address, "etcd", "it does not serve", command };
 
-                if (!trouble.members || streq(trouble.state, ETCD_UNKNOWN) || !is_silent(w, m))
+                if (!trouble.members || streq(trouble.state, ETCD_UNKNOWN))
                         continue;
                 for (size_t i = 0; earlier && i < earlier->n_members; i++)
-                        if (streq(earlier->members[i].host, m->address))
+                        if (streq(earlier->members[i].host, *address))
                                 note = earlier->members[i];
 
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "etcd on %s: %s", note.host, note.status);

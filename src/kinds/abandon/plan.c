@@ -203,7 +203,7 @@ static int note_processes(Work *w, Exchange *x, Error **reterr) {
                 if (peer_answers(p) && strv_append_once(&addresses, p->address) < 0)
                         return -ENOMEM;
 
-        r = process_hosts_ask_first(w, addresses, strv_length(addresses), &hosts);
+        r = process_hosts_ask_first(w, addresses, strv_length(addresses), /* admin= */ NULL, &hosts);
         if (r < 0)
                 return r;
 

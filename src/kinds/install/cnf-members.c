@@ -3,8 +3,8 @@
 #include "cnf-members.h"
 
 #include "basic/advice.h"
-#include "engine/hosts.h"
 #include "inspect/site-facts.h"
+#include "node-queries.h"
 #include "outcome.h"
 #include "state.h"
 
@@ -130,7 +130,7 @@ static int ask_for_addresses(Work *w, const char *address, char *const *members,
         if (!facts)
                 return -ENOMEM;
 
-        r = describe_address(w, address, facts);
+        r = install_query_addresses(w, address, facts);
         if (r <= 0)
                 return r;
 

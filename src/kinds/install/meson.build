@@ -8,6 +8,8 @@ kind_sources += files(
   'installer-ssh.c',
   'may-run.c',
   'members.c',
+  'node-queries.c',
+  'node-replies.c',
   'outcome.c',
   'plan.c',
   'processes.c',

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "install.h"
+#include "node-queries.h"
 
 static const Step *const steps[] = { &step_install };
 
@@ -8,4 +9,5 @@ const Plan plan_install = {
         PLAN_STEPS(steps),
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,
+        .query_cluster = install_query_cluster,
 };

@@ -2,6 +2,8 @@
 
 /* Deephaven's processes on every node of cluster.cnf, around a run of the installer. */
 
+#include "basic/fs.h"
+#include "deephaven/installation-host.h"
 #include "disk/own-address.h"
 #include "engine/cnf-status.h"
 #include "engine/processes/ask.h"
@@ -12,6 +14,8 @@
 #include "state.h"
 #include "systemd/unit-run.h"
 
+#define DEFAULT_ADMIN_USER "irisadmin"
+
 static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *hosts) {
         STRV_FOREACH (address, node->addresses) {
                 if (strv_contains(hosts, *address))
@@ -21,16 +25,17 @@ static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *host
                         if (strv_contains(h->facts.addresses, *address))
                                 return true;
         }
-        return cnf_node_is_this_host(node);
+        return cnf_node_is_this_host(node) && !on_installation_host();
 }
 
+/* Lists the hosts that are queried through dhetcd. An installation host has no key for that, and no services. */
 static int list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
         char own[256];
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (strv_append(ret, h->address) < 0)
                         return -ENOMEM;
-        if (*ret)
+        if (*ret || on_installation_host())
                 return 0;
 
         if (address_is_local(host_own_address(own)) > 0 && strv_append(ret, own) < 0)
@@ -41,6 +46,17 @@ static int list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
                     strv_append(ret, node->addresses[0]) < 0)
                         return -ENOMEM;
         return 0;
+}
+
+/* Returns the user for dh_monit if this host has none of its own to tell. The nodes' dh_users is not sourced, because
+ * the installer's user has more rights than the owner of that file. */
+static const char *assume_admin_user(const Installer *i) {
+        const char *user = installer_setting(i, "DH_ADMIN_USER");
+
+        /* If even a member has no dh_monit, no node can be assumed to have it. */
+        if (path_exists(DH_MONIT) != 0 || path_exists(DH_ETCD_LATEST) != 0)
+                return NULL;
+        return monit_word_is_plain(user) ? user : DEFAULT_ADMIN_USER;
 }
 
 static int ask_every_node(Work *w, bool with_further, ProcessHosts *ret, Error **reterr) {
@@ -68,7 +84,7 @@ static int ask_every_node(Work *w, bool with_further, ProcessHosts *ret, Error *
                     strv_append_once(&hosts, cnf_node_address(node)) < 0)
                         return -ENOMEM;
 
-        return process_hosts_ask_first(w, hosts, n_own, ret);
+        return process_hosts_ask_first(w, hosts, n_own, assume_admin_user(&i), ret);
 }
 
 int install_note_processes(Work *w, Error **reterr) {

@@ -7,5 +7,6 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
         FIELD(cnf_original, .key = "cnf-original"),
         FIELD(cnf_edited, .key = "cnf-edited"),
+        FIELD(cluster_unknown, .key = "cluster-unknown"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

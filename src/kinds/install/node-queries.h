@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* What a host without the root client or an ssh key learns through the installer's login. */
+
+#include "engine/work.h"
+#include "protocol/cluster-status.h"
+
+/* For Plan.query_cluster. Tries the etcd nodes of cluster.cnf in turn, and warns if none gives a usable reply. */
+int install_query_cluster(Work *w, ClusterStatus *ret) _must_check_;
+
+/* Like describe_address(), but an installation host asks the node for its addresses, and learns no other facts. */
+int install_query_addresses(Work *w, const char *address, HostFacts *ret) _must_check_;
