@@ -236,8 +236,9 @@ directories per host, and up to 16 endpoints per directory.
 
 *root-client-missing* (error)
 	This host has no root client directory, or a file is missing from the root client here or on a member.
-	Copy the directory from a member, or unpack it from a configuration package that contains the current
-	passwords. A package written by a dhetcd job always does.
+	If this host is not a member, run the doctor on a member instead. On a member, copy the directory from
+	another member, or unpack it from a configuration package that contains the current passwords. A
+	package written by a dhetcd job always does.
 
 *client-broken* (error)
 	A client directory contains an unusable file, its login is rejected, or one of its endpoints fails or

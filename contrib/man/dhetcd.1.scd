@@ -360,7 +360,8 @@ These options apply to *schedule*.
 	Run a rehearsal now, and create the schedule only if it passes.
 
 *--no-check*
-	Create the schedule without running the checks. They still run at the scheduled time.
+	Create the schedule without running the checks. They still run at the scheduled time. A host
+	without Deephaven refuses the schedule even with this option.
 
 ## Renewing certificates
 

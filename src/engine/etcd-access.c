@@ -9,6 +9,7 @@
 #include "deephaven/authorities.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/clients/membership.h"
+#include "deephaven/installation-host.h"
 #include "work.h"
 #include "basic/problem.h"
 
@@ -95,8 +96,10 @@ int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) {
         }
         if (path_exists(DH_ROOT_CLIENT_DIR) == 0)
                 return fail(reterr, -ENOENT, "this host has no etcd root client: %s does not exist", DH_ROOT_CLIENT_DIR,
-                            advise_text("Start the job on a host that has this folder, usually a node with an etcd "
-                                        "member, or copy the folder from there"));
+                            advise_text("Start the job on a host that has this directory, usually an etcd member"),
+                            facts->cluster_id ? advise("To restore the directory on this member, see the output of",
+                                                       "dhetcd doctor")
+                                              : advise_separate_installer());
 
         free(w->access.cluster_id);
         w->access.cluster_id = copy_or_null(facts->cluster_id);

@@ -7,6 +7,7 @@
 #include "basic/record-array.h"
 #include "basic/time-of-day.h"
 #include "caller.h"
+#include "deephaven/installation-host.h"
 #include "disk/add-timer.h"
 #include "kinds/kinds.h"
 #include "reply.h"
@@ -128,6 +129,11 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
                         manager_method_schedule, error);
         if (r != 0)
                 return r;
+
+        /* The caller may have skipped the checks, but the job is certain to be refused. */
+        if (on_installation_host())
+                return manager_fail(error, -EINVAL, "This host has no etcd root client, so it cannot add nodes",
+                                    advise_text("Schedule the job on an etcd member"), advise_separate_installer());
 
         schedule = (Schedule){ .nodes = q.nodes, .options = q.options, .on = on, .until = until };
         if (q.options.installer_dir) {

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "deephaven/installation-host.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
 
@@ -150,6 +151,11 @@ void check_clock(Examiner *e, const ViewHost *h) {
                             -seconds, advice_of(advice));
 }
 
+static bool is_outside_cluster(const View *v, const ViewHost *h) {
+        return h->this_host && h->role != ROLE_JOINING && !view_member_at(v, h->address) && !h->facts.cluster_id &&
+               strv_length(h->facts.root_client_lacks) == ROOT_CLIENT_FILES;
+}
+
 void check_root_client(Examiner *e, const ViewHost *h) {
         const char *file = h->facts.root_client_lacks ? h->facts.root_client_lacks[0] : NULL, *source = NULL;
         const ViewMember *m = view_member_at(e->view, h->address);
@@ -163,6 +169,14 @@ void check_root_client(Examiner *e, const ViewHost *h) {
                 return;
 
         f = finding_add(e, h->address, NULL, "%s/%s does not exist", DH_ROOT_CLIENT_DIR, file);
+        /* A host that is not a member should not get etcd's root password. */
+        if (is_outside_cluster(e->view, h)) {
+                finding_command(f, NULL, "ssh MEMBER sudo dhetcd doctor",
+                                advise_text("this host is not a member, and does not need the root client"),
+                                advise_separate_installer());
+                return;
+        }
+
         /* The packager would unpack no root client on a query node. */
         FOREACH_VIEW_HOST (other, e->view)
                 if (host_facts_known(&other->facts) && strv_length(other->facts.root_client_lacks) == 0)
@@ -182,6 +196,8 @@ void check_admin_unset(Examiner *e, const ViewHost *h) {
         Finding *f;
 
         if (!h->admin_error || view_awaits_installer(e->view, h))
+                return;
+        if (is_outside_cluster(e->view, h) && !host_has_deephaven(&h->facts)) /* as on an installation host */
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", h->admin_error);

@@ -71,7 +71,7 @@ class TakeoverWithoutRootClient(RestoreCase):
         self.lab.exec("dh2", ["mv", f"{CLIENTS}/root", "/root/kept-client"])
         self.lab.exec("dh2", ["dhetcd", "recover", "--takeover", "--no-block", job])
         self.wait("the job asks for the root client",
-                  lambda: "copy the folder from there" in str(self.journal(job, "dh2")))
+                  lambda: "has no etcd root client" in str(self.journal(job, "dh2")))
 
         self.lab.exec("dh2", ["mv", "/root/kept-client", f"{CLIENTS}/root"])
         done = self.lab.exec("dh2", ["dhetcd", "recover", job], check=False, timeout=200)
