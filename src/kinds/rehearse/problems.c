@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "basic/advice.h"
+#include "deephaven/installation-host.h"
 #include "engine/notes.h"
 #include "state.h"
 
@@ -60,10 +61,10 @@ static Trial prevented_by(const View *v, const Finding *f) {
         return _TRIAL_END;
 }
 
-static int add_problem(Work *w, const char *host, const Error *why, bool preflight, Trial prevents, Error **reterr) {
+static int add_problem(Work *w, const char *host, const Error *why, RehearsalProblem problem, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
-        const RehearsalProblem problem = { why->text, preflight, prevents };
 
+        problem.text = why->text;
         FOREACH_ITEM (known, &notes, problems)
                 if (streq(known->text, problem.text))
                         return 0;
@@ -74,7 +75,7 @@ static int add_problem(Work *w, const char *host, const Error *why, bool preflig
 }
 
 int problems_add(Work *w, const Error *why, Error **reterr) {
-        return add_problem(w, NULL, why, /* preflight= */ false, _TRIAL_END, reterr);
+        return add_problem(w, NULL, why, (RehearsalProblem){ .prevents = _TRIAL_END }, reterr);
 }
 
 /* That the ports of a host are closed is no further problem if the host is off. */
@@ -104,7 +105,12 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
                 if (!preflight && f->known && problems_refuse_addition(w)) /* the preflight has reported it */
                         continue;
 
-                r = add_problem(w, f->host, message, preflight, preflight ? prevented_by(v, f) : _TRIAL_END, reterr);
+                const RehearsalProblem problem = {
+                        .preflight = preflight,
+                        .prevents = preflight ? prevented_by(v, f) : _TRIAL_END,
+                        .uninstalled = streq(f->check->id, "etcd-missing") || only_lacks_deephaven(v, f),
+                };
+                r = add_problem(w, f->host, message, problem, reterr);
                 if (r < 0)
                         return r;
         }
@@ -134,6 +140,15 @@ static bool is_prevented(const Work *w, Trial trial) {
         return false;
 }
 
+static bool only_installation_is_missing(const Work *w) {
+        const RehearseNotes notes = NOTES(w, rehearse_notes);
+
+        FOREACH_ITEM (problem, &notes, problems)
+                if (!problem->uninstalled)
+                        return false;
+        return true;
+}
+
 static int summarize(Work *w, Trial first_untried, Error **reterr) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
         bool refused = problems_refuse_addition(w);
@@ -146,6 +161,11 @@ static int summarize(Work *w, Trial first_untried, Error **reterr) {
         for (Trial trial = first_untried; trial < _TRIAL_END; trial++)
                 problems_log_untried(w, trial_names[trial]);
         first = notes_error(w, notes.problems[0].text);
+        if (first_untried == _TRIAL_END && only_installation_is_missing(w))
+                return fail(reterr, -EUCLEAN,
+                            "the Deephaven scripts passed, and the addition would be refused only until the new nodes "
+                            "are installed: %s",
+                            first, advise_separate_installer());
         if (n == 1)
                 return fail(reterr, -EUCLEAN, "the addition would %s: %s", verdict, first);
 
@@ -166,7 +186,8 @@ int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
                 _cleanup_free_ Error *why = TAKE_PTR(*reterr);
                 int r;
 
-                r = add_problem(w, NULL, CAUSE(why, result), trial == TRIAL_PREFLIGHT, next, reterr);
+                r = add_problem(w, NULL, CAUSE(why, result),
+                                (RehearsalProblem){ .preflight = trial == TRIAL_PREFLIGHT, .prevents = next }, reterr);
                 if (r < 0)
                         return r;
 

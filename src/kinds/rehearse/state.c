@@ -6,7 +6,8 @@
 DEFINE_RECORD(RehearsalProblem, rehearsal_problem,
         FIELD(text),
         FIELD(preflight),
-        FIELD(prevents));
+        FIELD(prevents),
+        FIELD(uninstalled, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(RehearseNotes, rehearse_notes,
         FIELD_LIST(problems, rehearsal_problem),

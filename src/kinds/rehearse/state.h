@@ -7,6 +7,7 @@ typedef struct RehearsalProblem {
         const char *text;
         bool preflight;    /* the addition's preflight would refuse the job for it */
         unsigned prevents; /* the first Trial that cannot be made because of it */
+        bool uninstalled;  /* a new node lacks etcd or Deephaven, which the installer brings */
 } RehearsalProblem;
 DECLARE_RECORD_PART(RehearsalProblem, rehearsal_problem);
 

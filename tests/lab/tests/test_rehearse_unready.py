@@ -49,9 +49,11 @@ class UnreadyNodes(UnreadyCase):
             self.assertIn(words, said)
 
     def test_without_installer(self):
-        self.assertRegex(self.said(REFUSED, options=()), "creates a new CA.*would be refused.*has no etcd yet")
+        self.assertRegex(self.said(REFUSED, options=()), "creates a new CA.*scripts passed.*has no etcd yet")
         self.packager_also("exit 3")
-        self.assertRegex(self.said(REFUSED, options=()), "Problem 2: .*config_packager.sh failed")
+        said = self.said(REFUSED, options=())
+        self.assertRegex(said, "Problem 2: .*config_packager.sh failed")
+        self.assertNotIn("scripts passed", said)
 
     def test_one_node_is_ready(self):
         self.addCleanup(self.new_lab)
@@ -75,7 +77,7 @@ class BareNodes(UnreadyCase):
         for host in ("dh2", "dh3"):
             self.lab.exec(host, ["sh", "-c", BARE])
         self.assertRegex(self.said(), "has no Deephaven yet.*already trust.*no restart")
-        self.assertRegex(self.said(REFUSED, options=()), "already trust.*would be refused")
+        self.assertRegex(self.said(REFUSED, options=()), "already trust.*scripts passed")
         self.assert_break_is_found(CLIENT, "stderr")
 
 
