@@ -11,12 +11,11 @@ import unittest
 
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, LabCase, address
 
-from dhlab import deephaven, provision, releases, run
+from dhlab import provision, releases, run
 from dhlab.client import Client
 from dhlab.grpc import field
 
 DOCS = pathlib.Path(__file__).resolve().parents[3] / "contrib" / "docs"
-INSTALLER = "/opt/deephaven/installer"
 PUBLIC_KEY = "/etc/dhetcd/ssh/id_ed25519.pub"
 KEY = "/schema/key-000000"
 # These compile, or are for other systems. test_nights runs restic.
@@ -25,6 +24,11 @@ NOT_RUN = {("installing", "Signing the RPM"), ("installing", "Installing from so
 REPLACING = ("runbook", "Replacing a dead member")
 SAME_ADDRESS = ("runbook", "If the host was reinstalled at the same address")
 UNDOING = ("adding-nodes", "Undoing an addition")
+# test_installation_host runs these.
+PREPARE_MEMBERS = ("adding-nodes", "Preparing the members")
+PREPARE_INSTALLATION_HOST = ("adding-nodes", "Preparing the installation host")
+COPY_INSTALLER = ("adding-nodes", "Unattended: copying the installer to a member")
+ONLY_ETCD = ("adding-nodes", "Unattended: scheduling only the etcd part")
 
 
 def blocks(page):
@@ -42,7 +46,7 @@ class PagesCase(LabCase):
         return {(page, heading) for page in pages for heading, found in blocks(page).items()
                 for number in range(len(found)) if (page, heading, number) not in self.typed}
 
-    def type(self, page, heading, number=None, host="dh1", codes=(), **placeholders):
+    def type(self, page, heading, number=None, host="dh1", codes=(), user=None, **placeholders):
         """Types one block of a section, or all of them, at a terminal where every question gets a yes. `codes` are the
         exit codes of the commands, by default 0. Lines that are joined with && count as one command."""
         found = blocks(page)[heading]
@@ -57,6 +61,8 @@ class PagesCase(LabCase):
         for command, code in itertools.zip_longest(commands.splitlines(), codes, fillvalue=SUCCEEDED):
             script = f"cd; export SYSTEMD_PAGER=cat; {command}"
             argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
+            if user:
+                argv = ["runuser", "-u", user, "--", *argv]
             done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
             print(f"{host}# {command}\n{done.stdout[-1500:]}")
             self.assertEqual(done.returncode, code, f"{host}# {command}\n{done.stdout}")
@@ -156,7 +162,8 @@ class Pages(PagesCase):
         self.restore()
         self.replace()
         self.remove()
-        self.assertEqual(self.untyped("installing", "adding-nodes", "backup-and-restore"), NOT_RUN | {UNDOING})
+        self.assertEqual(self.untyped("installing", "adding-nodes", "backup-and-restore"),
+                         NOT_RUN | {UNDOING, PREPARE_MEMBERS, PREPARE_INSTALLATION_HOST, COPY_INSTALLER, ONLY_ETCD})
 
 
 @unittest.skipUnless(shutil.which("dh"), "debhelper is not here")
@@ -165,36 +172,22 @@ class OutsideInstaller(PagesCase):
 
     seconds = 180
     packages = ("present",)
-    lab_options = {"site": True, "keys": 100, "dhetcd": False}
-
-    def move_installer(self):
-        """The lab's installer takes the etcd binaries from its own host, so they are copied too."""
-        self.lab.dh_monit("dh4", "down", "--block")
-        self.lab.exec("dh4", ["sh", "-ec", "systemctl stop monit; rm -r /etc/sysconfig/deephaven/* "
-                              "/usr/illumon/latest/bin/dh_monit"])
-        self.lab.exec("dh1", ["sed", "-i", "/^DH_NODE_4_/d; s/^DH_NODE_COUNT=4/DH_NODE_COUNT=3/",
-                              f"{INSTALLER}/cluster.cnf", "/etc/sysconfig/deephaven/cluster.cnf"])
-        self.lab.exec("dh1", ["sh", "-ec", f"tar -cf /root/installer.tar --exclude=etcdctl {INSTALLER} /usr/bin/etcd* "
-                              f"~dh_service/.ssh $(command -v java); rm -r {INSTALLER}"])
-        shutil.copy(self.lab.host("dh1").path("/root/installer.tar"), self.lab.host("dh4").path("/root"))
-        self.lab.exec("dh4", ["tar", "-xf", "/root/installer.tar", "-C", "/"])
+    lab_options = {"site": True, "installation_host": True, "hosts": 4, "keys": 100, "dhetcd": False}
 
     def test_add_and_undo(self):
         deb = releases.present_package()
         for host in self.lab.hosts:
             releases.install(host, deb)
-        self.move_installer()
 
         early = self.dhetcd("rehearse", address(2), address(3))
         self.assertEqual(early.returncode, REFUSED)
-        self.assertIn("config_packager.sh runs on copies", early.stdout + early.stderr)
+        self.assertIn("the Deephaven scripts passed", early.stdout + early.stderr)
         self.type("adding-nodes", "1. Edit cluster.cnf", host="dh4")
         self.type("adding-nodes", "2. Install Deephaven on the new nodes", host="dh4")
         self.type("adding-nodes", "3. Join the nodes to etcd")
         job = self.newest_job()["job"]
-        said = self.type("adding-nodes", "4. Complete the installation", host="dh4")
-        self.assertIn("Deephaven may not be running", said)  # without dh_monit, the job cannot wait for the services
-        self.wait("Deephaven has started", lambda: all(deephaven.all_ok(self.lab, host) for host in self.lab.hosts[:3]))
+        self.type("adding-nodes", "4. Complete the installation", host="dh4")
+        self.assertEqual(self.lab.missing_processes(), [])
         self.assertIn("it tolerates 1 failure", self.type("getting-started", "6. Check the result"))
 
         self.type(*UNDOING, JOB=job)
