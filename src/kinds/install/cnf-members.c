@@ -53,11 +53,14 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
                          "%s", command);
 }
 
-static Advice *advise_addition(const Work *w, const CnfStatus *s) {
+static Advice *advise_addition(const Work *w, char *const *members, const CnfStatus *s) {
         if (!s->others || s->missing)
                 return NULL;
         if (w->request->kind->adds)
                 return advise_text("To add them as well, name them in the command");
+        if (cluster_is_queried_elsewhere(w))
+                return advise_job(members[0], "If they already have Deephaven and etcd, add them first",
+                                  &(JobCommand){ "add", {}, s->others });
 
         return advise_job(/* host= */ NULL, "To add them instead, which may stop Deephaven",
                           &(JobCommand){ "grow", w->request->options, s->others });
@@ -69,7 +72,7 @@ static int explain_difference(Work *w, const Installer *i, char *const *members,
         if (!text)
                 return -ENOMEM;
 
-        return fail(reterr, -EUCLEAN, "%s", text, advise_correction(w, i, members, s), advise_addition(w, s));
+        return fail(reterr, -EUCLEAN, "%s", text, advise_correction(w, i, members, s), advise_addition(w, members, s));
 }
 
 /* ---- an addition ---- */

@@ -8,6 +8,7 @@ import unittest
 
 from support import FOUND, REFUSED, SUCCEEDED, address
 from dhlab import by_hand, night, vendor_site
+from dhlab.operator import Operator
 from dhlab.vendor_site import CNF, SERVICE_USER
 from test_pages import COPY_INSTALLER, ONLY_ETCD, PREPARE_INSTALLATION_HOST, PREPARE_MEMBERS, PagesCase
 from test_whole_night import AT, NightCase
@@ -126,18 +127,21 @@ class Unattended(InstallationHostCase):
 class SeparateSteps(InstallationHostCase):
     seconds = 180
 
-    def test_outage_is_reported(self):
+    def test_outage_and_next_steps(self):
         by_hand.catch_mail(self.lab, HOST)
         self.type("adding-nodes", "1. Edit cluster.cnf", host=HOST)
-        self.assert_install_is_refused()
+        self.assertEqual([shlex.split(command)[1] for command in self.assert_install_is_refused()], ["cnf", "add"])
 
         self.type("adding-nodes", "2. Install Deephaven on the new nodes", host=HOST)
         verdict = night.judge(self.lab, HOST, self.newest_job(HOST)["job"], patience=0)
         self.assertEqual(verdict.down, night.daemons(self.lab))
 
-        self.type("adding-nodes", "3. Join the nodes to etcd", 1)
+        steps = self.last_job(HOST)["next_steps"]
+        self.assertEqual([(step["id"], step.get("host")) for step in steps[-2:]],
+                         [("add", address(1)), ("installer", None)])
+        Operator(self.lab).follow_steps(HOST, steps, repair=self.fail)
         self.assert_voters(3)
-        self.assert_deephaven_runs(self.install())
+        self.assert_deephaven_runs(self.last_job(HOST))
         self.assert_has_no_access()
 
 
