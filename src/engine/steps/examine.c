@@ -9,6 +9,7 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "choose-hosts.h"
+#include "deephaven/installation-host.h"
 #include "engine/cluster/data-check.h"
 #include "engine/forecast.h"
 #include "engine/history/exchange.h"
@@ -277,6 +278,14 @@ static int identify_cluster(Work *w, Examined *x, Error **reterr) {
 
 /* ---- the whole ---- */
 
+/* A rescue and a restore work without the root client, so they miss the hint that other jobs get for its absence. */
+static int point_to_guide(const Work *w, int error, Error **reterr) {
+        if (!reterr || error == -ECANCELED || !has_flag(w, EXAMINE_MENDS) || !on_installation_host())
+                return error;
+
+        return fail(reterr, error, "%s", CAUSE(*reterr, error), advise_separate_installer());
+}
+
 int examine_run(Work *w, Error **reterr) {
         const Examination *kind = w->plan->examination;
         const ExamineStage stages[] = {
@@ -312,7 +321,7 @@ int examine_run(Work *w, Error **reterr) {
 
                 r = stages[i](w, &x, reterr);
                 if (r < 0)
-                        return r;
+                        return point_to_guide(w, r, reterr);
         }
 
         if (x.view.cluster.source == LIST_OF_QUORUM && !has_flag(w, EXAMINE_THIS_HOST))

@@ -152,7 +152,8 @@ class EtcdJobs(InstallationHostCase):
         on = "--on=2098-01-01"
         for argv in (["add", *NEW], ["add", "dh2"], ["grow", AT, *NEW], ["plan", AT, *NEW], ["rehearse", *NEW],
                      ["schedule", on, AT, *NEW], ["schedule", on, "--no-check", *NEW], ["backup"], ["cluster"],
-                     ["setup", "--yes", *NEW], ["doctor"]):
+                     ["remove", "--yes", address(1)], ["renew", "--yes"], ["rescue"],
+                     ["restore", "--yes", "/root/etcd.snapshot"], ["setup", "--yes", *NEW], ["doctor"]):
             with self.subTest(argv=argv):
                 done = self.dhetcd(*argv, host=HOST)
                 said = done.stdout + done.stderr
