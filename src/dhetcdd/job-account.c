@@ -2,6 +2,7 @@
 
 #include "job-account.h"
 
+#include "account-clients.h"
 #include "account-deephaven.h"
 #include "account-headline.h"
 #include "account-rehearsal.h"
@@ -257,6 +258,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
         RET_GATHER(r, add_tolerance(view));
+        RET_GATHER(r, account_add_client_servers(view));
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Left behind", task));
         if (went_wrong(view))

@@ -87,6 +87,8 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
 
         ret->partial = job_is_partial(j->kind, records);
         ret->tolerance = notes.tolerance;
+        ret->client_servers = notes.client_servers;
+        ret->n_client_servers = notes.n_client_servers;
         ret->estimate = notes.estimate;
         ret->untested = notes.untested;
         ret->canceled = j->cancel && !txn_records_have_failure(records);

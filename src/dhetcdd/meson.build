@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # Of txn, the daemon uses the snapshots and the log.
 dhetcdd_sources = files(
+  'account-clients.c',
   'account-deephaven.c',
   'account-headline.c',
   'dhetcdd.c',

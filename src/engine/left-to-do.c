@@ -4,6 +4,7 @@
 
 #include "left-to-do.h"
 
+#include "client-servers.h"
 #include "disk/job-outcome.h"
 #include "former-access.h"
 #include "job-site.h"
@@ -63,6 +64,7 @@ static void list_further_tasks(Work *w, char *const *members, bool complete, Tas
 
         if (changed && job_adds_members(w->request->kind) && !back)
                 add_differences(w, tasks);
+        client_servers_add_tasks(w, tasks);
 
         if (w->plan->list_tasks && complete && !back)
                 w->plan->list_tasks(w, tasks);

@@ -13,6 +13,7 @@
 
 struct Aftermath;
 struct ClusterStatus;
+struct CnfNodes;
 struct Tasks;
 struct HistoryEntry;
 struct Host;
@@ -65,6 +66,8 @@ typedef struct Plan {
         /* Gets the output of "dhetcd cluster" from another host, for a job whose host has no root client. The members
          * have valid addresses, and a quorum has confirmed them unless `lost` is set. */
         int (*query_cluster)(struct Work *w, struct ClusterStatus *ret);
+        /* Lists the nodes of the installer's cluster.cnf. A plan with run_on_node must have this function too. */
+        int (*list_nodes)(struct Work *w, struct CnfNodes **ret, Error **reterr);
         /* Adds to the entry of a job that has gone forward. */
         int (*describe_entry)(struct Work *w, struct HistoryEntry *entry);
 } Plan;

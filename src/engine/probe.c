@@ -3,6 +3,7 @@
 #include "probe.h"
 
 #include "basic/error.h"
+#include "client-servers.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "engine/steps/steps.h"
@@ -140,6 +141,7 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
                 if (r < 0)
                         return r;
                 warn_of_locks(w);
+                client_servers_check_before(w);
         }
         return forecast_job(w, &w->steps, forecast);
 }

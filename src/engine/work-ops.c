@@ -3,6 +3,7 @@
 /* What surrounds the steps of a job: snapshots before each, and the journal. */
 
 #include "basic/error.h"
+#include "client-servers.h"
 #include "engine/cluster/quorum.h"
 #include "engine/processes/conclude.h"
 #include "engine/recover/lost-host.h"
@@ -232,6 +233,7 @@ static Error *canceled(void *world) {
 
 static int conclude(void *world, TxnState state, Error **reterr) {
         Work *w = world;
+        int r;
 
         if (state == TXN_REFUSED)
                 return 0;
@@ -242,7 +244,14 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
                 etcd_note_trouble(w);
 
-        return processes_conclude(w, state, reterr);
+        r = processes_conclude(w, state, reterr);
+        if (r < 0)
+                return r;
+
+        /* The job has stopped waiting for Deephaven by now, so this check does not count as downtime. */
+        if (state == TXN_SUCCEEDED)
+                client_servers_check_after(w, job_aftermath(w));
+        return 0;
 }
 
 static bool is_refusal(void *world) {

@@ -92,6 +92,11 @@ DEFINE_RECORD(ToleranceNote, tolerance_note,
         FIELD(voters),
         FIELD(failures));
 
+DEFINE_RECORD(ClientServer, client_server,
+        FIELD(host, .required = true),
+        FIELD(unreachable, .empty = EMPTY_OMIT),
+        FIELD(not_checked));
+
 DEFINE_RECORD(JobNotes, job_notes,
         FIELD(summary),
         FIELD_RECORD(backup, backup_note),
@@ -100,6 +105,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_RECORD(deephaven, deephaven_note),
         FIELD_RECORD(etcd_trouble, etcd_trouble, .key = "etcd-trouble"),
         FIELD_RECORD(tolerance, tolerance_note),
+        FIELD_LIST(client_servers, client_server, .key = "client-servers"),
         FIELD_RECORD(estimate, estimate_note),
         FIELD(untested, .empty = EMPTY_OMIT),
         FIELD(partial),

@@ -159,6 +159,14 @@ typedef struct ToleranceNote {
 } ToleranceNote;
 DECLARE_RECORD_PART(ToleranceNote, tolerance_note);
 
+/* A node of cluster.cnf that is only an etcd client. At most one of the two results is set. */
+typedef struct ClientServer {
+        const char *host;
+        char *const *unreachable; /* "ADDRESS:PORT" of each etcd node to which the server cannot connect */
+        const char *not_checked;  /* why the test was not made, or has no result */
+} ClientServer;
+DECLARE_RECORD_PART(ClientServer, client_server);
+
 #define NOTE_UNDONE_STEP "undone-step"
 
 typedef struct JobNotes {
@@ -169,6 +177,8 @@ typedef struct JobNotes {
         const DeephavenNote *deephaven;
         const EtcdTrouble *etcd_trouble;
         const ToleranceNote *tolerance;
+        const ClientServer *client_servers;
+        size_t n_client_servers;
         const EstimateNote *estimate;
         char *const *untested;  /* what a rehearsal could not test */
         bool partial;           /* a rehearsal leaves a new node untried */

@@ -2,6 +2,7 @@
 # What programs tell each other, and what they store.
 protocol_sources = files(
   'backup-catalog.c',
+  'client-servers.c',
   'cluster-status.c',
   'deephaven-facts.c',
   'disk-speed.c',

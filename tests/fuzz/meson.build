@@ -28,6 +28,7 @@ if get_option('fuzz')
     'next-command' : [[], protocol, []],
     'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
+    'port-test' : [[], disk, []],
     'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],
   }

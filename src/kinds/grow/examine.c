@@ -3,6 +3,7 @@
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
 #include "basic/advice.h"
+#include "engine/client-servers.h"
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -152,6 +153,7 @@ static int grow_examine_apply(void *world, Error **reterr) {
         if (!w->transaction)
                 return w->shows_plan ? install_warn_of_monit(w, reterr) : 0;
 
+        client_servers_check_before(w);
         w->state = TAKE_PTR(w->roster.examined);
         return 0;
 }

@@ -31,5 +31,6 @@ const Plan plan_grow = {
         .missing_after_takeover = install_again_missing,
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,
+        .list_nodes = install_list_nodes,
         .may_start_processes = grow_may_start_processes,
 };

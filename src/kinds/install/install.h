@@ -26,6 +26,9 @@ int install_warn_of_monit(Work *w, Error **reterr) _must_check_;
  * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
+/* For Plan.list_nodes. */
+int install_list_nodes(Work *w, struct CnfNodes **ret, Error **reterr) _must_check_;
+
 /* For Plan.after_rollback, Plan.run_on_node, Plan.describe_aftermath and Plan.missing_after_takeover. */
 void install_undo_cnf(Work *w);
 int install_run_on_node(Work *w, const char *name, const char *command, char **ret_output, Error **reterr) _must_check_;

@@ -237,6 +237,12 @@ static int read_nodes(Work *w, Installer *i, CnfNodes **ret, Error **reterr) {
         return cluster_cnf_nodes(i->cnf, &cnf_system_resolver, ret);
 }
 
+int install_list_nodes(Work *w, CnfNodes **ret, Error **reterr) {
+        _cleanup_(installer_done) Installer i = {};
+
+        return read_nodes(w, &i, ret, reterr);
+}
+
 int install_run_on_node(Work *w, const char *name, const char *command, char **ret_output, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(program_end_done) ProgramEnd end = {};

@@ -5,6 +5,7 @@
  * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
 
 #include "basic/error.h"
+#include "engine/client-servers.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
@@ -129,7 +130,13 @@ static int examine_all(Work *w, Error **reterr) {
 }
 
 static int preflight_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_PREFLIGHT, examine_all(world, reterr), reterr);
+        int r;
+
+        r = examine_all(world, reterr);
+        if (r >= 0)
+                client_servers_check_before(world);
+
+        return end_trial(world, TRIAL_PREFLIGHT, r, reterr);
 }
 
 /* ---- the vendor's scripts ---- */
@@ -395,4 +402,5 @@ const Plan plan_rehearse = {
         .examination = &examination,
         .is_refusal = problems_refuse_addition,
         .run_on_node = install_run_on_node,
+        .list_nodes = install_list_nodes,
 };

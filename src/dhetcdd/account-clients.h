@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "protocol/job-view.h"
+
+/* Adds the lines about servers that cannot reach a member, or were not checked. They qualify the fault tolerance, so
+ * they belong directly below it. */
+int account_add_client_servers(JobView *view) _must_check_;

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Checks whether the nodes of cluster.cnf that are only etcd clients can reach every member. They have no dhetcd, so
+ * the test needs the installer's login. The result is the note JobNotes.client_servers. It never fails a job. */
+
+#include "left-to-do.h"
+#include "protocol/tasks.h"
+#include "work.h"
+
+/* Checks the members and the new nodes, once the examination of an addition has built the roster. */
+void client_servers_check_before(Work *w);
+
+/* Checks the members at the end of a successful job, if that job has added members or completed the installation. */
+void client_servers_check_after(Work *w, Aftermath aftermath);
+
+/* Adds the task "client-unreachable" if the latest check has found a server that cannot reach a member. */
+void client_servers_add_tasks(Work *w, Tasks *tasks);

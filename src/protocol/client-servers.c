@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "client-servers.h"
+
+#include "basic/string-util.h"
+
+/* Adds the host to the group of hosts that have this result. `groups` maps each result to an array of hosts. */
+static int add_to_group(json_t *groups, const char *result, const char *host) {
+        if (!json_object_get(groups, result) && json_object_set_new(groups, result, json_array()) < 0)
+                return -ENOMEM;
+        if (json_array_append_new(json_object_get(groups, result), json_string(host)) < 0)
+                return -ENOMEM;
+        return 0;
+}
+
+static char *join_hosts(const json_t *group) {
+        _cleanup_strv_ char **hosts = NULL;
+
+        for (size_t i = 0; i < json_array_size(group); i++)
+                if (strv_append(&hosts, json_string_value(json_array_get(group, i))) < 0)
+                        return NULL;
+        return strv_join_and(hosts);
+}
+
+int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) {
+        _cleanup_json_ json_t *groups = json_object();
+        const char *endpoints;
+        json_t *group;
+
+        for (size_t i = 0; i < n; i++) {
+                _cleanup_free_ char *list = NULL;
+
+                if (strv_length(servers[i].unreachable) == 0)
+                        continue;
+
+                list = strv_join_and(servers[i].unreachable);
+                if (!list || add_to_group(groups, list, servers[i].host) < 0)
+                        return -ENOMEM;
+        }
+
+        json_object_foreach (groups, endpoints, group) {
+                _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
+
+                text = hosts ? format("%s cannot connect to etcd at %s", hosts, endpoints) : NULL;
+                if (!text || strv_append(ret, text) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) {
+        _cleanup_json_ json_t *groups = json_object();
+        const char *reason;
+        json_t *group;
+
+        for (size_t i = 0; i < n; i++)
+                if (servers[i].not_checked && add_to_group(groups, servers[i].not_checked, servers[i].host) < 0)
+                        return -ENOMEM;
+
+        json_object_foreach (groups, reason, group) {
+                _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
+
+                text = hosts ? format("whether %s can reach every etcd node (%s)", hosts, reason) : NULL;
+                if (!text || strv_append(ret, text) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* Sentences about the servers that are only etcd clients. Plans, the journal and summaries share them. Servers with the
+ * same result share a sentence, so that a large site gets a short report. */
+
+#include "job-notes.h"
+
+/* Lists sentences such as "A and B cannot connect to etcd at C:2379". */
+int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) _must_check_;
+
+/* Lists phrases such as "whether A and B can reach every etcd node (REASON)". */
+int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) _must_check_;
