@@ -399,6 +399,9 @@ Each step has one of these IDs:
 	Hosts that were not part of the job keep their old endpoints until the installer runs. After a
 	renewal, they lack the new CA.
 
+*client-unreachable*
+	A Deephaven server cannot connect to a member. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
+
 *restart*
 	Processes need a restart, or may need one. If the restart is urgent, each host has a task with its
 	command. See RUNNING PROCESSES in *dhetcd*(1).

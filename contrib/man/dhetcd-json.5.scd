@@ -461,6 +461,19 @@ In these objects, a value is null if it is unknown or the event has not happened
 *tolerance.failures* (integer)
 	How many members can fail without a loss of quorum.
 
+*client_servers* (array, optional)
+	The latest result for each server that is only an etcd client. An entry that has only *host* passed
+	the test. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
+
+	*host* (string)
+		The address of the server, or its name if that does not resolve.
+
+	*unreachable* (array of strings, optional)
+		The etcd endpoints to which the server cannot connect, as "ADDRESS:PORT".
+
+	*not_checked* (string, optional)
+		Why the server was not tested, or why the test has no result.
+
 *already_members* (array of strings, optional)
 	The requested nodes that were already members.
 

@@ -517,6 +517,41 @@ to root or to the member, but the job is rolled back if that file would have to 
 
 After a membership change, the configuration package on every host of the job matches the new member list.
 
+# SERVERS THAT ARE ONLY CLIENTS
+
+More members protect a Deephaven server only if it can reach them. dhetcd therefore tests the nodes of
+_cluster.cnf_ that are neither etcd nodes nor part of the addition, such as the merge servers. It logs in to
+all of them at the same time with the installer's ssh login, and opens a TCP connection from each to the
+client port of every member and new node. The test needs *bash*(1) and *timeout*(1) on the server, but not
+sudo. A connection may take 5 seconds, and the whole login 60 seconds. etcd may log each test as a rejected
+connection.
+
+Before the addition
+	*dhetcd plan*, *dhetcd rehearse* and *dhetcd schedule* run the test if you pass *--installer-dir=*,
+	and *dhetcd grow* runs it in the step *examine*. A new node does not run etcd yet, so a refused
+	connection is normal there. Only a timeout, or an error such as "No route to host", is reported.
+	*--no-ssh-check* skips this test. *dhetcd grow* also skips it while an installation is unfinished,
+	because Deephaven may be down.
+
+After the last installer run
+	A successful *dhetcd grow* runs the test again, even with *--no-ssh-check*. So does a *dhetcd install*
+	that completes the installation. Every failure to connect is now reported. The test starts when the
+	job has stopped waiting for Deephaven's services, so it does not add to the downtime.
+
+A server that cannot reach an etcd node causes a warning below the fault tolerance in the summary, and the
+task _client-unreachable_. It never causes a refusal or a rollback, and does not affect the exit status. After
+you have changed the firewall, you can repeat the test on that server. This command exits with status 0 if the
+port is reachable:
+
+```
+timeout 5 bash -c '</dev/tcp/10.128.1.150/2379'
+```
+
+A server is listed as not checked if the login or the test fails. The same applies if it reaches no existing
+member, because it may not use etcd directly. *dhetcd add*, *dhetcd replace*, and a plan or rehearsal
+without *--installer-dir=* do not have the installer's login. They list these servers from the installed
+_cluster.cnf_ as not checked, and the next *dhetcd install* tests them.
+
 # EXAMPLES
 
 List the steps that an addition would run on this cluster:

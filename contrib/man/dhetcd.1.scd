@@ -416,7 +416,8 @@ For details of these options, see *dhetcd-install*(1).
 
 *--no-ssh-check*
 	With *install*, *grow*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh logins and
-	sudo access in advance.
+	sudo access in advance, or the connections to etcd from the other Deephaven servers. See SERVERS THAT
+	ARE ONLY CLIENTS in *dhetcd-steps*(7).
 
 *--expect=*_RESULT_
 	With *install*, "etcd-setup-check" counts it as a success if the installer fails because the new nodes

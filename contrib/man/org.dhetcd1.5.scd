@@ -180,7 +180,7 @@ Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
 	taken from _dhetcd.conf_.
 
 *no-ssh-check* (b)
-	Do not test the installer's ssh logins and sudo access.
+	Skip the tests that use the installer's ssh logins in advance, like *--no-ssh-check*.
 
 *ssh-agent* (s)
 	The path of the caller's ssh agent socket. The *Schedule* method rejects this option.
