@@ -81,8 +81,16 @@ if get_option('man') and scdoc.found()
   shell = find_program('sh')
   foreach page, source : man_pages
     section = page.substring(-1)
+    input = 'man' / source
+    if page == 'dhetcd-journal.7'
+      input = custom_target(source,
+        input : ['man/insert-events.awk', 'catalog/dhetcd.catalog', input],
+        output : source,
+        command : [find_program('awk'), '-f', '@INPUT0@', '@INPUT1@', '@INPUT2@'],
+        capture : true)
+    endif
     custom_target(page,
-      input : 'man' / source,
+      input : input,
       output : page,
       command : [shell, '-c', '"$0" <"$1"', scdoc, '@INPUT@'],
       capture : true,
