@@ -562,32 +562,38 @@ For details, see *dhetcd-backup*(1), *dhetcd-restore*(1) and *dhetcd-rescue*(1).
 
 # JOB STATES
 
+The state describes etcd and its configuration, and holds after a crash too. It does not tell you whether
+Deephaven is running; the summary of the job does.
+
 *queued*
-	The job is waiting to start.
+	The job is waiting for an earlier job, or for other units that were started together with it.
 
 *running*
 	The job, its rollback or its recovery is in progress.
 
 *succeeded*
-	The job did what was requested, and its final checks passed.
+	The job did what was requested, and its final checks passed, or there was nothing to do. After an
+	addition, all new nodes vote, and the clients that worked before still work.
 
 *refused*
 	A check failed, or the job could not be started. Nothing was changed.
 
 *canceled*
-	The job was canceled before it changed anything.
+	The job was canceled before it changed anything. A later cancellation leads to a rollback.
 
 *rolled-back*
-	The changes to etcd and its configuration were undone, after a failure, a cancellation or
-	*dhetcd rollback*.
+	The changes to etcd and its configuration were undone, after a failure or a cancellation before the
+	point of no return, or by *dhetcd rollback*. The member list, units and files are as they were before,
+	including owners, modes and timestamps. Edits that someone else made during the job, and the changes
+	made by the Deephaven installer, remain.
 
 *failed*
-	The job made a change that dhetcd can neither undo nor complete. A failed installer run is one
-	example.
+	The job made a change that dhetcd can neither undo nor complete. For example, the installer failed, or
+	a new member died after the last promotion. The hosts are unlocked, and the summary lists what remains.
 
 *stuck*
-	The job cannot be completed or rolled back at the moment, for example because the quorum is lost. It
-	is retried every 5 minutes.
+	The job cannot be completed or rolled back at the moment, for example because the quorum is lost. The
+	hosts that it still needs remain locked, and *dhetcd-recover.timer* retries it every 5 minutes.
 
 *rescued*
 	The job was stuck, and a rescue or a restore has superseded it.
