@@ -76,7 +76,6 @@ Before the last promotion, while _master_install.sh_ is not running
 
 While _master_install.sh_ is running
 	Only the unit stops, and systemd marks it as failed. The job continues and logs a warning.
-	*dhetcd cancel* _JOB_ terminates the installer, but that may leave Deephaven stopped.
 
 After the last promotion, if Deephaven is waiting for the last installer run
 	That run starts, and the job continues as in the previous case. Deephaven is assumed to be waiting
@@ -91,14 +90,22 @@ During a system shutdown
 	The unit does not wait for the job, which is completed or rolled back after the next boot. A shutdown
 	does terminate a running installer. The job then fails, and Deephaven may stay down.
 
-Stopping a unit again changes nothing. A first *dhetcd cancel* has the same effect as a stop, unless the
-installer is running; see *dhetcd*(1).
+Stopping a unit again changes nothing.
 
 If a job leaves Deephaven or etcd down, it logs an error that you can see
 with *journalctl -p err -u dhetcd-add@*_ADDRESS_.
 
 A unit that is started or restarted while the job for its node is being canceled is refused. If that job uses
 the installer and is continuing, the unit follows it instead of requesting a new one.
+
+## Canceling
+
+*dhetcd cancel* _JOB_ works for any job, however it was started. The first cancel has the same effect on the
+job as a stop, except that *it terminates a running installer, so Deephaven may stay down.* The changes that
+the installer has made remain.
+
+A second cancel also prevents or terminates a last run that Deephaven is waiting for, and ends the wait for
+Deephaven's services. *This too may leave Deephaven down.*
 
 ## Scheduled runs
 

@@ -243,12 +243,9 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 	Remove a queued job from the queue, or roll back a running job. A job that has passed its point of no
 	return is completed instead.
 
-	*A running Deephaven installer is terminated, so Deephaven may stay down.* Its changes remain.
-
-	While no installer is running, a first *cancel* acts like *systemctl stop*. After the last promotion,
-	the last installer run starts if Deephaven is waiting for it, and is skipped otherwise. See STOPPING
-	in *dhetcd-add@.service*(8). A second *cancel* prevents or terminates that run, and ends the wait for
-	Deephaven's services.
+	*A running Deephaven installer is terminated, so Deephaven may stay down.* A second *cancel* can leave
+	it down too. For the effect at each stage of a job with the installer, see STOPPING in
+	*dhetcd-add@.service*(8).
 
 *rollback* _JOB_
 	Undo a completed addition. Its nodes are removed from the cluster, their data is moved aside, and the

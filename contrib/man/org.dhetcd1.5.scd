@@ -42,8 +42,8 @@ methods and *receive_sender* in a policy in _/etc/dbus-1/system.d_.
 These methods return immediately, without waiting for the job.
 
 *CancelJob*(_s_ job)
-	Cancels a job, like *dhetcd cancel*. A running installer is terminated. Otherwise, the first call
-	acts like *StopJob*, and a second call prevents any further installer run.
+	Cancels a job, like *dhetcd cancel*. A running installer is terminated, so Deephaven may stay down.
+	See STOPPING in *dhetcd-add@.service*(8).
 
 *StopJob*(_s_ job) → (_b_ continues)
 	Cancels a job as *systemctl stop* does, which never terminates the installer. Returns true if the job
