@@ -31,7 +31,8 @@ read its journal.
 
 If *Directory=* is set in the [install] section of *dhetcd.conf*(5), the unit also runs the Deephaven
 installer, like *dhetcd grow*. *The installer may stop Deephaven.* Without that setting, the unit only adds
-the node, like *dhetcd add*.
+the node, like *dhetcd add*. For the other ways to start a job, see "Which commands run the installer" in
+_adding-nodes.md_.
 
 Anyone who may start the unit can therefore run the configured installer. The installer has no access to that
 user's ssh agent. The job is refused if it would install a different Deephaven version.

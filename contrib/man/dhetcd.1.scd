@@ -114,11 +114,8 @@ _JOB_
 	Add the nodes in one job, in the order given, and follow the job as *watch* does. Deephaven and etcd
 	must already be installed on the nodes. To interrupt the command, see SIGNALS.
 
-	*add* never runs the Deephaven installer. In this it differs from *dhetcd-add@.service*(8), which runs
-	the installer if *Directory=* is set in the [install] section of *dhetcd.conf*(5). *rehearse*,
-	*schedule* and a plain *plan* do not take the installer from that setting either; pass
-	*--installer-dir=* to include it. When the setting is present, all four verbs print a note about the
-	difference.
+	*add* never runs the Deephaven installer, although *dhetcd-add@.service*(8) may. See "Which commands
+	run the installer" in _adding-nodes.md_.
 
 *grow* _NODE_...
 	Run the whole Deephaven procedure as one job: edit _cluster.cnf_, run the installer, and add the

@@ -248,12 +248,9 @@ your site need more than the sandbox provides.
 *Directory=*
 	The directory of the Deephaven installer on this host. Default: none.
 
-	If this is set, *dhetcd-add@.service*(8) runs the installer, which may stop Deephaven. So does a
-	_dhetcd-add@.timer_ that you configure yourself. The commands *grow*, *plan grow* and *install* use
-	this directory if you omit *--installer-dir=*.
-
-	The verbs *add*, *rehearse* and *schedule*, and a plain *plan*, do not take the installer from this
-	setting, and print a note about that. Stored schedules and D-Bus requests do not take it either.
+	If this is set, *dhetcd-add@.service*(8) and a _dhetcd-add@.timer_ that you configure yourself run the
+	installer, which may stop Deephaven. For the effect on each command, see "Which commands run the
+	installer" in _adding-nodes.md_.
 
 	The doctor checks the directory. Setup and job summaries also use it to work out which commands to
 	suggest.
