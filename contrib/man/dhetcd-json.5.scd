@@ -937,34 +937,34 @@ The remaining fields are present only if the member responds.
 
 # FINDINGS
 
-*id* (string) ()
+*id* (string)
 	The finding ID, as listed in *dhetcd-doctor*(1).
 
-*severity* (string) ()
+*severity* (string)
 	"error", "warning" or "note".
 
-*host* (string or null) ()
+*host* (string or null)
 	The affected host. Null means the whole cluster.
 
-*subject* (string, optional) ()
+*subject* (string, optional)
 	Distinguishes findings with the same ID on one host, for example by client directory.
 
-*cause* (string) ()
+*cause* (string)
 	A general description of the problem.
 
-*evidence* (string) ()
+*evidence* (string)
 	What the check observed.
 
-*command* (string or null) ()
+*command* (string or null)
 	The command that fixes the problem.
 
-*where* (string or null) ()
+*where* (string or null)
 	The host on which to run that command. Null means this host.
 
-*fixable* (boolean) ()
+*fixable* (boolean)
 	Whether *dhetcd doctor --fix* can repair the problem.
 
-*next* (array) ()
+*next* (array)
 	The suggested commands; see NEXT COMMANDS.
 
 # HISTORY ENTRIES
