@@ -727,7 +727,8 @@ omitted files.
 	If true, only *less* is used, in its restricted mode. This is the default under *sudo*(8).
 
 *SYSTEMD_SSH*
-	The ssh binary to run.
+	The ssh binary for *--host=*. The verb *setup* ignores this variable, and always runs *ssh*. Jobs do not
+	inherit it from your shell.
 
 # EXAMPLES
 

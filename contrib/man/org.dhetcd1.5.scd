@@ -249,6 +249,10 @@ Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
 
 The daemon may add these to the options in a job record.
 
+*deadline*
+	The end of the maintenance window, in microseconds since the epoch. It is calculated from *until* or
+	*window*, or from the schedule.
+
 *scheduled-for*
 	The scheduled time for which the job was created.
 
