@@ -353,7 +353,7 @@ int job_remove_refused(const char *jobs_dir, const char *id) {
 
         if (!path || !record)
                 return -ENOMEM;
-        (void) unlink(record); /* where that fails, so does the rest */
+        (void) (unlink_durable(record) < 0); /* If this fails, so does remove_tree(). */
         return remove_tree(path);
 }
 
