@@ -430,6 +430,10 @@ In these objects, a value is null if it is unknown or the event has not happened
 *partial* (boolean, optional)
 	The job is a rehearsal that skipped steps for some or all nodes.
 
+*preview* (object, optional)
+	The plan of a rescue that was started without *--yes-i-lose-quorum*, and found nothing to prevent it.
+	Such a job has the state "refused". The arrays *found*, *actions* and *losses* contain sentences.
+
 *untested* (array of strings, optional)
 	What a rehearsal could not test, with the reason.
 

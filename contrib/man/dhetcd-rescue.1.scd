@@ -30,8 +30,9 @@ A rescue is refused unless all of the following are true:
 # OPTIONS
 
 *--yes-i-lose-quorum*
-	Perform the rescue. Without this option, the command only prints what it would do and what would be
-	lost, and exits with status 1.
+	Perform the rescue. Without this option, the job is only a preview: its summary shows what was found,
+	what a rescue would do, and what would be lost. A preview changes nothing, ends in the state "refused",
+	and exits with status 1.
 
 *--from-snapshot=*_BACKUP_
 	Use a backup instead of the member's own data. _BACKUP_ is a backup ID, or a path that contains a

@@ -28,15 +28,21 @@ static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
         return "the members and files were restored, but not every member is confirmed to be serving";
 }
 
-char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd) {
+static const char *find_verb(JobState state, const JobView *view) {
+        if (state == JOB_REFUSED && view->preview)
+                return "was only a preview";
+        return states[state].verb;
+}
+
+char *job_describe_end(const char *id, JobState state, const JobView *view) {
         const char *consequence;
 
         assert(state >= 0 && state < _JOB_STATE_MAX);
 
-        consequence = find_consequence(state, etcd);
+        consequence = find_consequence(state, view->etcd_trouble);
         if (consequence)
-                return format("Job %s %s, and %s", id, states[state].verb, consequence);
-        return format("Job %s %s", id, states[state].verb);
+                return format("Job %s %s, and %s", id, find_verb(state, view), consequence);
+        return format("Job %s %s", id, find_verb(state, view));
 }
 
 static char *describe_request(const JobView *view) {
@@ -78,7 +84,7 @@ int account_add_headline(JobView *view) {
                 view->headline = pool_format(&view->pool, "Job %s %s in step %s (%s)", id, states[state].verb,
                                              view->failed_step, request);
         else
-                view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, states[state].verb, request);
+                view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, find_verb(state, view), request);
 
         view->warning = pool_take(&view->pool, job_describe_warning(view));
         if (view->warning && view->headline)

@@ -8,5 +8,5 @@
 /* Sets the headline, the warning and the consequence of the view. */
 int account_add_headline(JobView *view) _must_check_;
 
-/* Returns a sentence such as "Job ID was refused, and nothing was changed"; NULL on OOM. `etcd` may be NULL. */
-char *job_describe_end(const char *id, JobState state, const EtcdTrouble *etcd);
+/* Returns a sentence such as "Job ID was refused, and nothing was changed"; NULL on OOM. `view` may be empty. */
+char *job_describe_end(const char *id, JobState state, const JobView *view);

@@ -54,3 +54,21 @@ int account_add_rehearsal(JobView *view) {
                                         e->installer_runs > 0 ? ", plus the installer" : ""));
         return r;
 }
+
+static int add_group(JobView *view, const char *label, char *const *lines) {
+        int r = 0;
+
+        STRV_FOREACH (line, lines)
+                RET_GATHER(r, job_view_add_line(view, label, "%s", *line));
+        return r;
+}
+
+int account_add_preview(JobView *view) {
+        const PreviewNote *preview = view->preview ?: &(PreviewNote){};
+        int r;
+
+        r = add_group(view, "Found", preview->found);
+        RET_GATHER(r, add_group(view, "Plan", preview->actions));
+        RET_GATHER(r, add_group(view, "Loss", preview->losses));
+        return r;
+}

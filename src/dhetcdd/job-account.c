@@ -129,7 +129,7 @@ static int add_failed_step(JobView *view) {
         const JobStep *step = went_wrong(view) && !view->record.revert ? find_failed_step(view) : NULL;
         const char *host = view->record.problem->host;
 
-        if (!step)
+        if (!step || view->preview)
                 return 0;
 
         view->failed_step = step->step;
@@ -213,7 +213,7 @@ static int add_causes(JobView *view) {
         _cleanup_strv_ char **causes = NULL;
 
         view->cause = job_find_cause(&view->record, &view->pool);
-        if (!view->cause || view->record.problem->n_reasons == 0)
+        if (!view->cause || view->preview || view->record.problem->n_reasons == 0)
                 return 0;
 
         FOREACH_ITEM (reason, view->record.problem, reasons) {
@@ -255,6 +255,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         RET_GATHER(r, add_cause(view));
         RET_GATHER(r, account_add_headline(view));
         RET_GATHER(r, account_add_rehearsal(view));
+        RET_GATHER(r, account_add_preview(view));
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
         RET_GATHER(r, add_tolerance(view));

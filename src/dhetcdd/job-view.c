@@ -89,6 +89,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->tolerance = notes.tolerance;
         ret->client_servers = notes.client_servers;
         ret->n_client_servers = notes.n_client_servers;
+        ret->preview = notes.preview;
         ret->estimate = notes.estimate;
         ret->untested = notes.untested;
         ret->canceled = j->cancel && !txn_records_have_failure(records);

@@ -152,10 +152,9 @@ static const char *host_of_step(const Work *w, const TxnReport *report) {
         return report->step->node > 0 ? w->request->nodes[report->step->node - 1] : NULL;
 }
 
-static void report(void *world, const TxnReport *report) {
+static void log_phase(Work *w, const TxnReport *report) {
         _cleanup_free_ char *text = NULL;
         EventContext context;
-        Work *w = world;
         int priority;
 
         if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
@@ -174,6 +173,16 @@ static void report(void *world, const TxnReport *report) {
                 priority = LOG_INFO;
         work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
         show_step(w, report);
+}
+
+static void report(void *world, const TxnReport *report) {
+        Work *w = world;
+
+        /* A preview stops the transaction by failing its examination, although no check has failed. */
+        if (report->phase == TXN_PHASE_FAILED && NOTES(w, job_notes).preview)
+                return log_phase(w, &(TxnReport){ .phase = TXN_PHASE_DONE, .step = report->step });
+
+        log_phase(w, report);
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {

@@ -96,6 +96,10 @@ DEFINE_RECORD(ClientServer, client_server,
         FIELD(host, .required = true),
         FIELD(unreachable, .empty = EMPTY_OMIT),
         FIELD(not_checked));
+DEFINE_RECORD(PreviewNote, preview_note,
+        FIELD(found),
+        FIELD(actions),
+        FIELD(losses));
 
 DEFINE_RECORD(JobNotes, job_notes,
         FIELD(summary),
@@ -106,6 +110,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD_RECORD(etcd_trouble, etcd_trouble, .key = "etcd-trouble"),
         FIELD_RECORD(tolerance, tolerance_note),
         FIELD_LIST(client_servers, client_server, .key = "client-servers"),
+        FIELD_RECORD(preview, preview_note),
         FIELD_RECORD(estimate, estimate_note),
         FIELD(untested, .empty = EMPTY_OMIT),
         FIELD(partial),

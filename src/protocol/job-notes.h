@@ -166,6 +166,11 @@ typedef struct ClientServer {
         const char *not_checked;  /* why the test was not made, or has no result */
 } ClientServer;
 DECLARE_RECORD_PART(ClientServer, client_server);
+/* The plan that a rescue without --yes-i-lose-quorum has shown. Each item is one or more sentences. */
+typedef struct PreviewNote {
+        char *const *found, *const *actions, *const *losses;
+} PreviewNote;
+DECLARE_RECORD_PART(PreviewNote, preview_note);
 
 #define NOTE_UNDONE_STEP "undone-step"
 
@@ -179,6 +184,7 @@ typedef struct JobNotes {
         const ToleranceNote *tolerance;
         const ClientServer *client_servers;
         size_t n_client_servers;
+        const PreviewNote *preview;
         const EstimateNote *estimate;
         char *const *untested;  /* what a rehearsal could not test */
         bool partial;           /* a rehearsal leaves a new node untried */

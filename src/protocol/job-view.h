@@ -68,6 +68,7 @@ typedef struct JobView {
         const ToleranceNote *tolerance;
         const ClientServer *client_servers;
         size_t n_client_servers;
+        const PreviewNote *preview;
         const EstimateNote *estimate;
         char *const *untested;         /* what a rehearsal could not test */
         bool cnf_edited, cnf_restored; /* the installer's cluster.cnf: by the job, and by its rollback */

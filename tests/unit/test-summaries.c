@@ -174,7 +174,7 @@ static void write_journal(FILE *f, const char *id) {
 
         build_view(id, &view);
         summary = job_view_account_text(&view);
-        end = job_describe_end(id, fixture.job->state, view.etcd_trouble);
+        end = job_describe_end(id, fixture.job->state, &view);
         fprintf(f, "==== journal\n%s%s: %s\n\n", summary, end, view.cause ?: view.record.text);
 }
 

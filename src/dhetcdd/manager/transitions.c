@@ -24,6 +24,10 @@ static const struct {
         [JOB_RESCUED] = { EVENT_JOB_RESCUED, LOG_NOTICE },
 };
 
+static int end_priority(JobState state, const JobView *view) {
+        return state == JOB_REFUSED && view->preview ? LOG_NOTICE : endings[state].priority;
+}
+
 /* The job does not have its new state yet. */
 static void log_account(const Job *j, JobState state, JobView *view) {
         _cleanup_free_ char *text = NULL;
@@ -59,9 +63,9 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         if (view.warning)
                 log_event(EVENT_SERVICES_DOWN, LOG_ERR, JOB_CONTEXT(j), "%s. For details, run: dhetcd show %s",
                           view.warning, j->id);
-        end = job_describe_end(j->id, state, view.etcd_trouble);
+        end = job_describe_end(j->id, state, &view);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
-        log_event(endings[state].kind, again ? LOG_INFO : endings[state].priority, JOB_CONTEXT(j), "%s: %s",
+        log_event(endings[state].kind, again ? LOG_INFO : end_priority(state, &view), JOB_CONTEXT(j), "%s: %s",
                   end ?: j->id, view.cause ?: text);
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 start_notify_unit(s->bus, j);

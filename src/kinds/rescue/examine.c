@@ -65,7 +65,7 @@ static int examine_cluster(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        work_progress(w, "asking %zu members for a few seconds whether they have a quorum", view_voters(&x->view));
+        work_progress(w, "checking whether the %zu members have a quorum", view_voters(&x->view));
         r = quorum_watch(w, &x->view);
         if (r < 0)
                 return r;
@@ -84,16 +84,17 @@ static int examine_cluster(Work *w, Examined *x, Error **reterr) {
 }
 
 static int open_chosen_backup(Work *w, Examined *x, Error **reterr) {
+        RestoreState *state;
         int r;
-
-        if (!w->request->options.backup)
-                return 0;
 
         r = restore_open_backup(w, reterr);
         if (r < 0)
                 return r;
 
-        x->view.job.backup_bytes = restore_backup(w)->bytes;
+        state = w->state;
+        state->previews = !w->request->options.confirmed;
+        if (state->backup)
+                x->view.job.backup_bytes = state->backup->bytes;
         return 0;
 }
 
@@ -111,10 +112,10 @@ static void warn_of_undecided_restore(Work *w, const HostFacts *own) {
             stuck.plan.decided || history_has_decision(own->lock.job))
                 return;
 
-        work_event(w, EVENT_RESCUE_PLAN, LOG_WARNING, NULL,
-                   "Job %s is a restore. If it has swapped this member's data, the rescue continues with the data of "
-                   "that backup, and later writes exist only in %s.dhetcd-%s.restore-stage",
-                   own->lock.job, own->data_directory.path ?: DH_ETCD_DATA_PARENT "/*", own->lock.job);
+        restore_say(w, PLAN_LOSS,
+                    "Job %s is a restore. If it has swapped this member's data, the rescue continues with the data of "
+                    "that backup, and later writes exist only in %s.dhetcd-%s.restore-stage.",
+                    own->lock.job, own->data_directory.path ?: DH_ETCD_DATA_PARENT "/*", own->lock.job);
 }
 
 /* ---- for later steps ---- */
@@ -159,8 +160,31 @@ static int remember_voters(Work *w, const Examined *x, Error **reterr) {
         return NOTE_LIST(w, rescue_notes, voters, voters, n, reterr);
 }
 
-static int conclude(Work *w, Examined *x, Error **reterr) {
+/* Stores the plan for the summary, and fails, so that the job ends as "refused". */
+static int end_preview(Work *w, Error **reterr) {
         _cleanup_free_ char *command = request_command(w->request, "yes-i-lose-quorum");
+        const RestoreState *state = w->state;
+        const PreviewNote preview = { state->plan[PLAN_FOUND], state->plan[PLAN_ACTION], state->plan[PLAN_LOSS] };
+        int r;
+
+        if (state->plan_error < 0)
+                return state->plan_error;
+        if (!command)
+                return -ENOMEM;
+
+        member_announce_dependents(w);
+        left_out_announce(w);
+
+        r = NOTE(w, job_notes, preview, &preview, reterr);
+        if (r < 0)
+                return r;
+
+        return fail(reterr, -ECANCELED, "only the plan was requested",
+                    advise_text("Start the lost members if you can, because that loses no data"),
+                    advise("Otherwise, to perform the rescue and accept the losses in its plan", "%s", command));
+}
+
+static int conclude(Work *w, Examined *x, Error **reterr) {
         int r;
 
         if (restore_backup(w)) {
@@ -175,13 +199,8 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!w->request->options.confirmed) {
-                member_announce_dependents(w);
-                left_out_announce(w);
-                return fail(reterr, -ECANCELED, "this was only the plan",
-                            advise("To carry it out, and accept the losses that it lists", "%s",
-                                   command ?: "dhetcd rescue --yes-i-lose-quorum"));
-        }
+        if (!w->request->options.confirmed)
+                return end_preview(w, reterr);
 
         w->roster.etcd_cluster_id = 0; /* a backup becomes another cluster */
         r = roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "unknown");

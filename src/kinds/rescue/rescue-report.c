@@ -1,25 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* What a rescue says to people: its plan. */
+/* The plan of a rescue: what it has found, what it will do, and what will be lost. A preview and a real rescue print the same sentences. */
 
 #include <inttypes.h>
-#include <stdarg.h>
 
 #include "disk/backup/backup-store.h"
 #include "engine/backup/proof.h"
+#include "kinds/restore/restore.h"
 #include "rescue.h"
-
-static void line(Work *w, const char *fmt, ...) _printf_(2, 3);
-
-static void line(Work *w, const char *fmt, ...) {
-        _cleanup_free_ char *text = NULL;
-        va_list ap;
-
-        va_start(ap, fmt);
-        text = format_args(fmt, ap);
-        va_end(ap);
-        work_event(w, EVENT_RESCUE_PLAN, LOG_NOTICE, NULL, "%s", text ?: fmt);
-}
 
 static const char *describe_sign(const ViewMember *m) {
         if (m->silent || !m->endpoint)
@@ -27,83 +15,84 @@ static const char *describe_sign(const ViewMember *m) {
         if (m->vote_unknown)
                 return "answers, and may be a learner";
         if (m->sign == SIGN_UNKNOWN)
-                return "runs, but serves no clients";
+                return "is running, but serves no clients";
         return m->learner ? "answers" : "answers, but has no leader";
 }
 
-static void report_found(Work *w, const Examined *x) {
-        const HostFacts *f = &x->own;
-        _cleanup_(stored_backups_done) StoredBackups stored = {};
-        const StoredBackup *newest;
-        char text[64];
+static void report_members(Work *w, const View *v) {
+        restore_say(w, PLAN_FOUND, "The quorum is lost: %zu of %zu members answer, and %zu are needed.",
+                    view_voters_alive(v), view_voters(v), view_voters(v) / 2 + 1);
 
-        line(w, "Found: this member is %s (%s), its data directory %s has %" PRIu64 " MiB, %s is %s.",
-             work_this_host(w)->name, work_this_host(w)->address, f->data_directory.path ?: "unknown",
-             (uint64_t) f->data_directory.used_bytes >> 20, DH_ETCD_UNIT, f->unit.active_state ?: "unknown");
-        FOREACH_VIEW_MEMBER (m, &x->view) {
+        FOREACH_VIEW_MEMBER (m, v) {
                 char index[64] = "";
 
                 if (member_answers(m))
-                        (void) snprintf(index, sizeof(index), "; it has applied raft entry %" PRIu64,
+                        (void) snprintf(index, sizeof(index), " (raft index %" PRIu64 ")",
                                         m->status.raft_applied_index);
-                line(w, "Found: %s %s %s%s.", m->learner ? "learner" : "member", member_label(m), describe_sign(m),
-                     index);
+                restore_say(w, PLAN_FOUND, "%s %s %s%s.", m->learner ? "Learner" : "Member", member_label(m),
+                            describe_sign(m), index);
         }
-        line(w, "Found: the quorum is lost, %zu of %zu members answer and %zu are needed.", view_voters_alive(&x->view),
-             view_voters(&x->view), view_voters(&x->view) / 2 + 1);
+}
+
+static void report_own_data(Work *w, const HostFacts *own) {
+        _cleanup_(stored_backups_done) StoredBackups stored = {};
+        const StoredBackup *newest;
+        char time[64];
+
+        restore_say(w, PLAN_FOUND, "This host is member %s (%s), with %" PRIu64 " MiB of data. " DH_ETCD_UNIT " is %s.",
+                    work_this_host(w)->name, work_this_host(w)->address,
+                    (uint64_t) own->data_directory.used_bytes >> 20, own->unit.active_state ?: "in an unknown state");
 
         (void) (backup_store_list(BACKUP_STORE(w->config), &stored) < 0);
         newest = stored_backups_newest(&stored, backup_is_good);
         if (newest)
-                line(w, "Found: the newest backup on this host is that of job %s, of %s.", newest->about.job,
-                     backup_time(newest->about.usec, text));
+                restore_say(w, PLAN_FOUND, "The newest backup on this host is %s, from %s.", newest->about.job,
+                            backup_time(newest->about.usec, time));
         else
-                line(w, "Found: this host has no backup.");
+                restore_say(w, PLAN_FOUND, "This host has no backup.");
 }
 
-static void report_work(Work *w, const Examined *x) {
-        const char *path = x->own.data_directory.path ?: "the data directory";
+static void report_actions(Work *w, const HostFacts *own) {
+        restore_say(w, PLAN_ACTION, "etcd will be stopped, and its data kept as %s.dhetcd-%s.rescue-data.",
+                    own->data_directory.path ?: "DIRECTORY", w->request->options.confirmed ? w->job : "JOB");
+        if (restore_backup(w)) {
+                restore_say(w, PLAN_ACTION, "etcd will start as a single-member cluster, with the data of %s.",
+                            restore_backup(w)->path);
+                return;
+        }
 
-        line(w,
-             "It would stop %s, and keep the current data of %s in a folder whose name ends with "
-             ".dhetcd-JOB.rescue-data.",
-             DH_ETCD_UNIT, path);
-        if (restore_backup(w))
-                line(w,
-                     "It would restore %s to a new data directory, and start etcd on it as a cluster of this member "
-                     "alone.",
-                     restore_backup(w)->path);
-        else
-                line(w, "It would start etcd on a copy of that data with force-new-cluster, as a cluster of this "
-                        "member alone, and then restart it without that setting.");
+        restore_say(w, PLAN_ACTION,
+                    "etcd will start as a single-member cluster, with a copy of that data. The Deephaven processes "
+                    "must be restarted afterwards.");
+        restore_say(w, PLAN_ACTION,
+                    "Before any later upgrade to etcd 3.6, update to 3.5.26 or later. After a rescue with etcd older "
+                    "than 3.5.22, the lost members would otherwise reappear.");
 }
 
-static void report_loss(Work *w, const Examined *x) {
+static void report_losses(Work *w, const View *v) {
         /* force-new-cluster drops the log entries above the commit index on disk, which lags the acknowledgements. */
-        if (!restore_backup(w) && view_voters(&x->view) <= 2)
-                line(w, "Lost: possibly the last writes before the quorum was lost, even acknowledged ones: etcd drops "
-                        "those that this member had not yet recorded as committed.");
-        else if (!restore_backup(w))
-                line(w, "Lost: the last writes that a majority without this member acknowledged, and those that this "
-                        "member had not yet recorded as committed. If several members survive, rescue the one with "
-                        "the highest INDEX in: dhetcd cluster");
+        if (!restore_backup(w))
+                restore_say(w, PLAN_LOSS, "The most recent writes may be lost, even if etcd has acknowledged them.%s",
+                            view_voters(v) <= 2 ? ""
+                                                : " If several members have survived, run the rescue on the one with "
+                                                  "the highest raft index.");
 
         if (w->request->options.compact)
-                line(w, "Lost: the history of all keys. Their current values stay.");
+                restore_say(w, PLAN_LOSS,
+                            "The old revisions of all keys will be discarded. Their current values are kept.");
 
-        FOREACH_VIEW_MEMBER (m, &x->view)
+        FOREACH_VIEW_MEMBER (m, v)
                 if (!streq(m->peer_url, work_this_host(w)->peer_url))
-                        line(w,
-                             "Lost: member %s and its data. Try to bring it back first, and make sure that it is off: "
-                             "members that are only unreachable from this host would continue as a second cluster.",
-                             member_label(m));
-        if (!restore_backup(w))
-                line(w, "Note: etcd before 3.5.22 keeps a record of the lost voters, which reappear as members on etcd "
-                        "3.6. Update to 3.5.26 or later before you go to 3.6.");
+                        restore_say(w, PLAN_LOSS, "Member %s will be removed, and its data will not be used.",
+                                    member_label(m));
+        restore_say(w, PLAN_LOSS,
+                    "Make sure that the members that do not answer are really off. If they are only unreachable from "
+                    "this host, they may continue as a second cluster.");
 }
 
 void rescue_report_plan(Work *w, const Examined *x) {
-        report_found(w, x);
-        report_work(w, x);
-        report_loss(w, x);
+        report_members(w, &x->view);
+        report_own_data(w, &x->own);
+        report_actions(w, &x->own);
+        report_losses(w, &x->view);
 }

@@ -94,7 +94,8 @@ static int plan_hosts(Work *w, Examined *x, Error **reterr) {
                                     member_label(m));
 
                 if (m->learner || m->vote_unknown || member_never_started(m)) {
-                        restore_say(w, "Left out: %s, which is not known to be a voting member.", m->address);
+                        restore_say(w, PLAN_ACTION,
+                                    "%s will be left out, because it is not known to be a voting member.", m->address);
                         r = left_out_add(w, m->address, m->peer_url, m->id);
                         if (r < 0)
                                 return r;
@@ -142,7 +143,8 @@ static size_t leave_silent_out(Work *w, View *v) {
                 if (member_answers(m) || member_runs_without_status(m) || quorum_peer_answers(w, h->peer_url))
                         continue;
 
-                restore_say(w, "Left out: %s, which does not answer. It is removed from the clients' endpoints.",
+                restore_say(w, PLAN_ACTION,
+                            "%s will be left out and removed from the client endpoints, because it does not answer.",
                             h->address);
                 leave_out(h, host);
                 n++;
@@ -170,7 +172,8 @@ static int leave_named_out(Work *w, View *v, Error **reterr) {
                         return fail(reterr, -EBUSY, "%s cannot be left out while its etcd runs", address,
                                     advise_on(address, "Run", "systemctl disable --now " DH_ETCD_UNIT));
 
-                restore_say(w, "Left out: %s, as requested. It is removed from the clients' endpoints.", address);
+                restore_say(w, PLAN_ACTION, "%s will be left out and removed from the client endpoints, as requested.",
+                            address);
                 leave_out(h, view_host(v, address));
         }
 
@@ -203,9 +206,9 @@ static void warn_of_failed_members(Work *w) {
                 _cleanup_free_ char *failure = start_failure_of(&h->facts);
 
                 if (failure && !host_data_is_damaged(&h->facts))
-                        restore_say(w,
-                                    "Found: etcd on %s does not start (%s). The job is refused unless it does with the "
-                                    "restored data.",
+                        restore_say(w, PLAN_FOUND,
+                                    "etcd on %s does not start (%s). If it does not start with the restored data "
+                                    "either, the job will be refused.",
                                     h->address, failure);
         }
 }
@@ -249,15 +252,16 @@ static int plan_fresh_hosts(Work *w, View *v, Error **reterr) {
                         continue;
 
                 if (same_cluster && configuration_node_number(restore_backup(w), h->address) > 0) {
-                        restore_say(w, "%s has no etcd configuration, and gets the backup's.", h->address);
+                        restore_say(w, PLAN_ACTION,
+                                    "%s has no etcd configuration, and gets the backup's configuration.", h->address);
                         host->role = ROLE_JOINING;
                 } else if (h->this_host)
                         return fail(reterr, -ENOENT,
                                     "this host has no etcd configuration, and the backup has none for %s", h->address);
                 else {
-                        restore_say(w,
-                                    "Left out: %s, because neither the host nor the backup has an etcd configuration "
-                                    "for it.",
+                        restore_say(w, PLAN_ACTION,
+                                    "%s will be left out, because neither the host nor the backup has an etcd "
+                                    "configuration for it.",
                                     h->address);
                         leave_out(h, host);
                 }
@@ -275,7 +279,7 @@ static void warn_of_unknown_members(Work *w, const View *v) {
                 for (size_t i = 0; i < entries->n; i++)
                         if (!view_member_by_peer(v, entries->items[i].peer_url))
                                 restore_say(
-                                        w,
+                                        w, PLAN_FOUND,
                                         "%s lists the member %s, and this host does not. It is neither restored nor "
                                         "stopped; if it is a member, run the restore on %s.",
                                         h->address, entries->items[i].peer_url, h->address);
@@ -380,14 +384,14 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
                 return r;
 
         if (view_login_is_refused(&x->view))
-                restore_say(w, "etcd refuses the login of this host's root client, so the current data cannot be saved "
-                               "as a backup.");
+                restore_say(w, PLAN_FOUND,
+                            "etcd refuses the login of this host's root client, so the current data cannot be saved "
+                            "as a backup.");
         else if (x->view.cluster.source != LIST_OF_QUORUM)
-                restore_say(w,
+                restore_say(w, PLAN_FOUND,
                             "No quorum is reachable from this host, so the current data cannot be saved as a backup.");
-        restore_say(
-                w,
-                "Each member's current data is kept beside its data directory until \"dhetcd prune-data\" deletes it.");
+        restore_say(w, PLAN_ACTION,
+                    "Each member keeps its current data until you delete it with \"dhetcd prune-data\".");
         if (!w->transaction)
                 return 0;
 

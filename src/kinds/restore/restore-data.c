@@ -22,14 +22,21 @@
 #define STAGE_TIMEOUT (3600 * USEC_PER_SEC)
 #define REVISION_MARGIN 10000000 /* for what clients write until the members are stopped */
 
-void restore_say(Work *w, const char *fmt, ...) {
+void restore_say(Work *w, PlanPart part, const char *fmt, ...) {
+        RestoreState *state = w->state;
         _cleanup_free_ char *text = NULL;
         va_list ap;
 
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
-        work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s", text ?: fmt);
+
+        if (state->previews && (!text || strv_append(&state->plan[part], text) < 0))
+                state->plan_error = -ENOMEM;
+
+        /* The summary of a preview contains the plan, so the command must not print it twice. */
+        work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_JOB_NOTE, state->previews ? LOG_DEBUG : LOG_NOTICE,
+                   NULL, "%s", text ?: fmt);
 }
 
 /* ---- before anything is changed ---- */
@@ -85,34 +92,37 @@ static void report_backup(Work *w, const View *v, bool bumps) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", "), *keys = backup_compare_keys(w, b, v);
         char time[64];
 
-        restore_say(w, "Found: %s %s: %" PRIu64 " KiB, revision %" PRId64 ".", b->path,
-                    b->proved_earlier ? "is unchanged since it was verified"
-                                      : "was restored into a throwaway etcd and read",
-                    b->bytes >> 10, b->revision);
+        restore_say(w, PLAN_FOUND, "The backup %s (%" PRIu64 " KiB, revision %" PRId64 ") %s.", b->path, b->bytes >> 10,
+                    b->revision, b->proved_earlier ? "is unchanged since it was verified" : "passed a test restore");
         if (keys)
-                restore_say(w, "%s", keys);
+                restore_say(w, PLAN_FOUND, "%s", keys);
         if (!b->has_manifest)
-                restore_say(w, "The backup has etcd's data only: no configuration, client folders, package or "
-                               "cluster.cnf. The hosts keep theirs.");
+                restore_say(w, PLAN_FOUND,
+                            "The backup has etcd's data only, so the hosts keep their configuration, client "
+                            "directories, package and cluster.cnf.");
         if (!b->has_checksum)
-                restore_say(w, "The backup is a copied database. It has no checksum, and lacks what etcd had only in "
-                               "its WAL when it was copied.");
-        restore_say(w,
-                    "Lost: everything that was written after %s%s, leases and changes of etcd's users and passwords "
-                    "included.",
+                restore_say(w, PLAN_FOUND,
+                            "The backup is a copied database. It has no checksum, and is missing any writes that were "
+                            "only in etcd's write-ahead log.");
+        restore_say(w, PLAN_LOSS,
+                    "Everything that was written after %s%s will be lost, including leases and changes to etcd users "
+                    "and passwords.",
                     backup_time(b->usec, time), b->has_manifest ? "" : " (the time of the file)");
 
         if (b->changes_passwords)
-                restore_say(w, "The client folders and the package on the job's hosts get the passwords of the backup. "
-                               "Other hosts of the installation are locked out until the installer has run.");
+                restore_say(w, PLAN_ACTION,
+                            "The client directories and the package on the job's hosts will get the passwords of the "
+                            "backup. Other Deephaven hosts cannot log in to etcd until the installer has run.");
         if (b->locked_out)
-                restore_say(w, "Locked out: the client folders %s, whose passwords are not valid in the backup's data.",
+                restore_say(w, PLAN_LOSS,
+                            "These client directories will be locked out, because the backup has other passwords: %s.",
                             locked_out ?: "?");
         if (bumps)
-                restore_say(w, "The revision is raised, so that watchers get an error instead of missing writes. "
-                               "Deephaven's processes must be restarted afterwards.");
+                restore_say(w, PLAN_ACTION,
+                            "The revision is raised, so that watchers get an error instead of silently missing "
+                            "changes. The Deephaven processes must be restarted afterwards.");
         else
-                restore_say(w,
+                restore_say(w, PLAN_ACTION,
                             "The revision falls to %" PRId64
                             ", because raising it needs etcd 3.4.27 or 3.5.10. Watchers miss writes without an error "
                             "until Deephaven's processes are restarted.",
@@ -147,17 +157,20 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
                 return fail_with(reterr, r, why);
 
         if (b->auth_off && mending.enables_auth)
-                restore_say(w,
-                            "Authentication is off in the backup. It is switched on before any member gets the data.");
+                restore_say(w, PLAN_ACTION,
+                            "Authentication is off in the backup. It will be enabled before any member gets the data.");
         else if (b->auth_off)
-                restore_say(w, "Authentication is off in the backup, and stays off: everybody can read and write "
-                               "without a password.");
+                restore_say(w, PLAN_ACTION,
+                            "Authentication is off in the backup, and stays off: everybody can read and write "
+                            "without a password.");
         if (b->has_alarm)
-                restore_say(w, "The backup has an alarm of etcd. It is cleared before any member gets the data.");
-        if (mending.shrinks)
                 restore_say(
-                        w,
-                        "Lost: the history of the backup's keys, because with it the database would be at its quota.");
+                        w, PLAN_ACTION,
+                        "The backup contains an etcd alarm, which will be cleared before any member gets the data.");
+        if (mending.shrinks)
+                restore_say(w, PLAN_LOSS,
+                            "The old revisions in the backup will be discarded, because the database would otherwise "
+                            "be full.");
         return 0;
 }
 

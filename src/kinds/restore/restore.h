@@ -38,12 +38,18 @@ typedef struct RestoreNotes {
 } RestoreNotes;
 DECLARE_RECORD_PART(RestoreNotes, restore_notes);
 
+/* The parts of PreviewNote. */
+typedef enum PlanPart { PLAN_FOUND, PLAN_ACTION, PLAN_LOSS, _PLAN_PART_MAX } PlanPart;
+
 typedef struct RestoreState {
         Backup *backup;
-        bool members_of_backup; /* this host knows no cluster, so the members are the backup's */
+        bool previews;               /* the job is a rescue that only shows its plan */
+        char **plan[_PLAN_PART_MAX]; /* with `previews`: the lines of restore_say() */
+        int plan_error;              /* a line could not be stored */
+        bool members_of_backup;      /* this host knows no cluster, so the members are the backup's */
 } RestoreState;
 
-/* Opens the backup that the options name, and makes a RestoreState the job's state. */
+/* Makes a RestoreState the job's state, and opens the backup if the options name one. */
 int restore_open_backup(Work *w, Error **reterr) _must_check_;
 void restore_state_free(void *state);
 
@@ -72,8 +78,8 @@ int restore_act(Work *w, Host *h, const char *step, const char *action, Error **
 const json_t *restore_passwords(const Work *w);
 /* Checks that the restored cluster has the backup's revision, and gives the client folders its ID. */
 int restore_adopt_cluster(Work *w, const EtcdStatus *status, Error **reterr) _must_check_;
-/* Logs a line of the plan; a probe returns it among its notes. */
-void restore_say(Work *w, const char *format, ...) _printf_(2, 3);
+/* Logs a line of the plan. A probe returns it among its notes, and a preview stores it for its summary. */
+void restore_say(Work *w, PlanPart part, const char *format, ...) _printf_(3, 4);
 
 /* ---- restore-try.c ---- */
 

@@ -25,11 +25,18 @@ int restore_open_backup(Work *w, Error **reterr) {
         if (!state)
                 return -ENOMEM;
 
+        if (!w->request->options.backup)
+                return 0;
+
         return proof_open_backup(w, w->request->options.backup, &state->backup, reterr);
 }
 
-void restore_state_free(void *state) {
-        backup_free(((RestoreState *) state)->backup);
+void restore_state_free(void *userdata) {
+        RestoreState *state = userdata;
+
+        for (PlanPart part = 0; part < _PLAN_PART_MAX; part++)
+                strv_free(state->plan[part]);
+        backup_free(state->backup);
         free(state);
 }
 

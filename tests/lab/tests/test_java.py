@@ -140,7 +140,7 @@ class ThreeMembers(JavaCase):
         backup = json.loads(self.job("backup", "--json=short", "--quiet"))["job"]
         late = self.start("late")
         said = self.job("restore", "--yes", backup)
-        self.assertRegex(said, "Lost: .* leases .* watchers get an error .* processes must be restarted")
+        self.assertRegex(said, "lost, including leases .* watchers get an error .* processes must be restarted")
         since = time.monotonic()
         self.start("new")
         self.assertFalse(late.has_lease())

@@ -122,9 +122,11 @@ class Rescue(RescueCase):
             self.lose_dh2()
             before = self.files()
             output = self.rescue(expect=REFUSED)
-            for word in (f"member {address(2)} does not answer", "1 of 2 members answer", "Lost: possibly the last",
-                         "this was only the plan", f"dhetcd rescue {YES}"):
-                self.assertIn(word, output)
+            shown = json.loads(self.dhetcd("--json=short", "show", self.newest_job()["job"]).stdout)
+            self.assertEqual([step["command"] for step in shown["next"]], [f"dhetcd rescue {YES}"])
+            self.assertIn(address(2), " ".join(shown["preview"]["losses"]))
+            for lines in shown["preview"].values():
+                self.assertEqual([output.count(line) for line in lines], [1] * len(lines))
             self.assertEqual(self.files(), before)
 
             killed = self.kill_at("run.rescue-config.after-intent")
@@ -172,7 +174,7 @@ class Rescue(RescueCase):
         self.assertEqual(self.files(), before)
 
         job = snapshot.split("/")[5]
-        self.assertIn("Lost: everything that was written after", self.rescue_from(job))
+        self.assertIn("that was written after", self.rescue_from(job))
         self.assertEqual(self.key("/after"), "")
         self.assertTrue(self.key("/schema/key-000000").startswith("value 0"))
 

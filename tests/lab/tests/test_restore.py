@@ -94,7 +94,7 @@ class Restore(RestoreCase):
 
         before = states(self.lab)
         plan = self.run_dhetcd("plan", "restore", backup)
-        for words in ("was restored into a throwaway etcd", "Lost: everything that was written after",
+        for words in ("passed a test restore", "that was written after",
                       "restore-swap", f"To start the job, run: dhetcd restore {backup}"):
             self.assertIn(words, plan)
         self.assertIn("Use --yes", self.run_dhetcd("restore", backup, expect=REFUSED))
@@ -185,7 +185,7 @@ class Restore(RestoreCase):
         event = At(self, "run.restore-swap.applied", lambda: self.lab.boot("dh2", wait=False))
         output = self.restore("--others-are-off", backup)
         event.done()
-        self.assertIn(f"Left out: {address(3)}", output)
+        self.assertIn(f"{address(3)} will be left out", output)
         self.assertEqual(self.lab.read("dh1", f"{CLIENTS}/schema/endpoints"), f"https://{address(1)}:2379\n")
 
         def is_stopped(number):
