@@ -28,9 +28,18 @@ static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
         return "the members and files were restored, but not every member is confirmed to be serving";
 }
 
+static bool is_first_phase(const JobView *view) {
+        FOREACH_ITEM (task, view, left)
+                if (streq(task->id, "renew"))
+                        return streq(view->record.order.kind, "renew");
+        return false;
+}
+
 static const char *find_verb(JobState state, const JobView *view) {
         if (state == JOB_REFUSED && view->preview)
                 return "was only a preview";
+        if (state == JOB_SUCCEEDED && is_first_phase(view))
+                return "has completed the first of two phases";
         return states[state].verb;
 }
 

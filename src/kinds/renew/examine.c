@@ -196,11 +196,11 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
                 return r;
         if (r == 0 && w->request->options.resumes)
                 return fail(reterr, -ENOENT, "no first phase of a renewal was done for the current members",
-                            advise("To begin one", "dhetcd renew"));
+                            advise("To start a renewal", "dhetcd renew"));
         if (r == 0)
                 return w->request->force ? NOTE(w, renew_notes, forced, true, reterr) : 0;
         if (!w->request->options.resumes && !expired)
-                return fail(reterr, -EALREADY, "job %s has done the first phase of a renewal",
+                return fail(reterr, -EALREADY, "job %s has already completed the first phase of a renewal",
                             history.last.unfinished->job,
                             advise("Once all clients have the new files, and Deephaven was restarted",
                                    "dhetcd renew --continue"),
@@ -232,10 +232,10 @@ static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
         if (outside && expired)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                            "If the generator creates a new CA, the clients on %s need new files afterwards", outside);
-        else if (outside && !w->request->options.resumes && !w->transaction)
+        else if (outside && !w->request->options.resumes && !w->request->options.pauses && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                            "If the generator creates a new CA, the job ends after its first phase: the clients on %s "
-                           "have to learn that CA first",
+                           "need that CA before the second phase",
                            outside);
         else if (!expired && !w->request->options.resumes && !w->request->options.pauses && !w->transaction)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,

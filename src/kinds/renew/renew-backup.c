@@ -29,7 +29,7 @@ static void backup_foresee(void *world, StepForecast *f) {
 
 const Step step_renew_backup = {
         .name = "backup",
-        .title = "Saving a backup of etcd's data",
+        .title = "Backing up the etcd data",
         .asks = CHANGES_THIS_HOST,
         .foresee = backup_foresee,
         .check = backup_check,

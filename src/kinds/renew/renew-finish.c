@@ -15,6 +15,9 @@
 #include "renew.h"
 
 #define NOT_EXPIRED "no certificate has expired"
+#define FIRST_PHASE_RESULT "the members trust the new certificates, but use their old ones until the second phase"
+#define NOT_REPLACED "the members still use their old certificates"
+#define OLD_CA_FOREIGN "with --force, the old CA may not be the generator's"
 
 static int restart_check(void *world, Error **reterr) {
         if (!renewal_is_expired(world))
@@ -139,14 +142,11 @@ int renewal_finish_host(Work *w, Host *h, Error **reterr) {
 
 /* ---- the files ---- */
 
+/* The result offers no command, because the second phase must wait for the other tasks of renewal_list_tasks(). */
 static int end_first_phase(Work *w, const char *why, Error **reterr) {
-        const char *when =
-                NOTES(w, renew_notes).new_ca ? "Restart the Deephaven processes first, and then run" : "Then run";
-
-        return note_summary(w, reterr,
-                            "only the first phase of the renewal is done: the members still have their old "
-                            "certificates, and trust the new ones too; %s",
-                            why, advise(when, "dhetcd renew --continue"));
+        if (w->request->options.pauses)
+                return note_summary(w, reterr, FIRST_PHASE_RESULT);
+        return note_summary(w, reterr, FIRST_PHASE_RESULT ". The job stopped there, because %s", why);
 }
 
 static int drop_added_trust(Work *w, Host *h, Error **reterr) {
@@ -209,7 +209,7 @@ static int finish_apply(void *world, Error **reterr) {
 
 const Step step_renew_finish = {
         .name = "renew-finish",
-        .title = "Updating the package, and noting what is left to do",
+        .title = "Updating the configuration package",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .apply = finish_apply,
 };
@@ -219,9 +219,9 @@ static int retire_check(void *world, Error **reterr) {
         const Work *w = world;
 
         if (NOTES(w, renew_notes).pauses)
-                return skip_step(reterr, "the members still have their old certificates");
+                return skip_step(reterr, NOT_REPLACED);
         if (NOTES(w, renew_notes).forced)
-                return skip_step(reterr, "with --force, the old CA may not be the generator's");
+                return skip_step(reterr, OLD_CA_FOREIGN);
         return 1;
 }
 
@@ -250,13 +250,18 @@ static int retire_apply(void *world, Error **reterr) {
 static void retire_foresee(void *world, StepForecast *f) {
         const Work *w = world;
 
-        f->skipped = w->request->force || (w->request->options.pauses && !w->request->options.resumes);
-        f->why = "a running etcd trusts it until its next restart; the CA of the client certificates is kept";
+        if (w->request->options.pauses && !w->request->options.resumes)
+                *f = (StepForecast){ .skipped = true, .why = NOT_REPLACED };
+        else if (w->request->force)
+                *f = (StepForecast){ .skipped = true, .why = OLD_CA_FOREIGN };
+        else
+                f->why = "a running etcd trusts the old CA until its next restart. The CA of the client certificates "
+                         "is kept";
 }
 
 const Step step_renew_retire = {
         .name = "renew-retire",
-        .title = "Dropping the old CA from the files of members and clients",
+        .title = "Removing the old CA from members and clients",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .foresee = retire_foresee,
         .check = retire_check,

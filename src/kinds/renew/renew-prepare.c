@@ -257,7 +257,7 @@ static int decide_pause(Work *w, Error **reterr) {
         if (r < 0 || !outside)
                 return r;
 
-        why = format("the clients on %s have to learn the new CA first", outside);
+        why = format("the clients on %s need the new CA first", outside);
         if (!why)
                 return -ENOMEM;
         return NOTE(w, renew_notes, pauses, why, reterr);
@@ -312,12 +312,12 @@ static int prepare_apply(void *world, Error **reterr) {
 
 static void prepare_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "the job is refused here if a new certificate has another issuer, or lacks a name of the old one";
+        f->why = "the job is refused if a new certificate has another issuer, or is missing a name of the old one";
 }
 
 const Step step_renew_prepare = {
         .name = "renew-prepare",
-        .title = "Unpacking the package on copies, and checking the new certificates",
+        .title = "Checking the new certificates on every host",
         .changes = CHANGES_MEMBERS,
         .asks = CHANGES_THIS_HOST,
         .scripts = (const char *const[]){ "unpackage-server", NULL },

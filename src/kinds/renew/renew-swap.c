@@ -133,15 +133,14 @@ static void swap_foresee(void *world, StepForecast *f) {
 
         f->skipped = w->request->options.pauses && !w->request->options.resumes;
         if (f->skipped)
-                f->why = "only the first phase is requested";
+                f->why = "only the first phase was requested";
 }
 
 static void members_foresee(void *world, StepForecast *f) {
         f->seconds = 2 * (unsigned) work_members(world);
         if (!renewal_is_expired(world))
-                f->why = "one at a time and without a restart; after each, every host tries its clients and its peers. "
-                         "After a new CA, a process that began before the renewal cannot reconnect until it is "
-                         "restarted; --first-phase leaves time for that";
+                f->why = "the members switch one at a time, without a restart. After each one, all clients and peers "
+                         "are tested";
         swap_foresee(world, f);
 }
 

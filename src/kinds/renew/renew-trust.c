@@ -182,7 +182,7 @@ static void trust_foresee(void *world, StepForecast *f) {
 
 const Step step_renew_trust = {
         .name = "renew-trust",
-        .title = "Making members and clients trust the new certificates in addition to the old ones",
+        .title = "Making members and clients trust the new certificates as well",
         .changes = CHANGES_THIS_HOST | CHANGES_MEMBERS,
         .undoes = "every host gets its old files back, without a restart",
         .foresee = trust_foresee,

@@ -53,12 +53,12 @@ static int renew_try_apply(void *world, Error **reterr) {
 
 static void renew_try_foresee(void *world, StepForecast *f) {
         f->seconds = 2;
-        f->why = "in a private network, with the clients of its host";
+        f->why = "each host tests its etcd and its clients in a private network";
 }
 
 const Step step_renew_try = {
         .name = "renew-try",
-        .title = "Trying each member's etcd with the new files",
+        .title = "Testing that each member starts with the new files",
         .asks = CHANGES_MEMBERS,
         .foresee = renew_try_foresee,
         .apply = renew_try_apply,

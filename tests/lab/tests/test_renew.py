@@ -140,8 +140,7 @@ class RenewThree(Renewing, LabCase):
 
         before = self.own_certificates()
         with self.lab.writer() as writer:
-            said, job = self.renew()
-            self.assertIn("only the first phase of the renewal is done", said)
+            job = self.renew()[1]
             self.assertEqual([t["command"] for t in job["left"]],
                              [f"cd {SYSCONFIG} && {PACKAGER} etcd unpackage-client", None, "dhetcd renew --continue"])
             self.assertEqual(self.own_certificates(), before)
