@@ -64,6 +64,9 @@ static char *describe_request(const JobView *view) {
         if (view->partial)
                 return strdup("partial rehearsal");
 
+        if (order->options.old && !streq(order->options.old, order->nodes[0]))
+                return format("%s %s with %s", kind->name, order->options.old, order->nodes[0]);
+
         /* Units and schedules choose between "add" and "grow" by themselves. */
         const char *verb = job_adds_members(kind) && !kind->removes ? "add" : kind->name;
 

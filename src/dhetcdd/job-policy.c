@@ -220,6 +220,16 @@ static JobState rollback_ending(const Job *j, const JobResult *result, Error **r
         }
 }
 
+static Error *removal_text(const Job *j) {
+        const char *node = j->nodes[0], *old = j->options.old;
+
+        if (!old)
+                return error_new("removed %s from the etcd cluster", node);
+        if (streq(old, node))
+                return error_new("replaced the etcd member on %s with a new one", node);
+        return error_new("replaced %s with %s in the etcd cluster", old, node);
+}
+
 static Error *success_text(const Job *j, const JobResult *result) {
         _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
@@ -229,6 +239,8 @@ static Error *success_text(const Job *j, const JobResult *result) {
                 return error_new("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
         if (job_adds_members(j->kind) && !j->kind->removes && !result->skipped_lock)
                 return error_new("added %s to the etcd cluster", nodes ?: "the nodes");
+        if (j->kind->removes && !result->skipped_lock)
+                return removal_text(j);
         return error_new("%s: %s", nodes ?: "nodes",
                          result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
 }

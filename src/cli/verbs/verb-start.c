@@ -185,6 +185,18 @@ static int print_earlier_removal(char *job, const char *node) {
         return EXIT_DONE;
 }
 
+/* Returns the sentences before the confirmation prompt. `successor` may be NULL. Caller frees. */
+static char *describe_removal(const char *node, const char *successor) {
+        if (streq(node, successor))
+                return format(
+                        "The etcd member on %s will be permanently removed, and the host will join as a new member.",
+                        node);
+
+        return format("%s will be permanently removed from the etcd cluster%s%s. If %s is reachable, its etcd will be "
+                      "stopped and disabled, and its data moved aside.",
+                      node, successor ? ", and replaced with " : "", successor ?: "", node);
+}
+
 int verb_start(int argc, char **argv) {
         const JobKind *kind = job_kind_from_string(argv[0]);
         char **nodes = argv + 1;
@@ -210,9 +222,7 @@ int verb_start(int argc, char **argv) {
                         return print_earlier_removal(job, argv[1]);
         }
         if (kind->removes) {
-                _cleanup_free_ char *what = format("%s will be permanently removed from the etcd cluster. Its etcd is "
-                                                   "stopped and disabled, and its data is moved aside.",
-                                                   argv[1]);
+                _cleanup_free_ char *what = describe_removal(argv[1], kind->adds ? nodes[0] : NULL);
 
                 return ask_and_start(argv[0], what ?: argv[1], nodes);
         }

@@ -62,10 +62,18 @@ static int remove_member_check(void *world, Error **reterr) {
                        : skip_step(reterr, "the member was already removed");
 }
 
+static void remove_member_foresee(void *world, StepForecast *f) {
+        const Work *w = world;
+
+        f->skipped = w->request->kind->adds && !host_is_member(work_old_member(w));
+        f->why = f->skipped ? "the dead member is removed before the new node is added" : NULL;
+}
+
 const Step step_remove_member = {
         .name = "remove-member",
         .title = "Removing the member from the cluster",
         .point_of_no_return = true,
+        .foresee = remove_member_foresee,
         .check = remove_member_check,
         .apply = remove_member_apply,
         .happened = remove_member_happened,
@@ -93,9 +101,14 @@ static int remove_stop_check(void *world, Error **reterr) {
         return w->request->kind->adds && host_is_lost(work_old_member(w)) ? skip_step(reterr, "the member is dead") : 1;
 }
 
+static void remove_stop_foresee(void *world, StepForecast *f) {
+        f->skipped = remove_stop_check(world, NULL) == 0;
+}
+
 const Step step_remove_stop = {
         .name = "remove-stop", /* MEMBER_RETIRE_STEP */
         .title = "Stopping the removed member's etcd, and moving its data aside",
+        .foresee = remove_stop_foresee,
         .check = remove_stop_check,
         .apply = remove_stop_apply,
 };

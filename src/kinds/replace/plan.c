@@ -67,7 +67,7 @@ static const Step step_remove_dead = {
 
 /* ---- before the restarts ---- */
 
-#define NO_QUORUM_SAVED "an earlier removal would not spare the clients an outage"
+#define NO_QUORUM_SAVED "removing the member before the restarts would not avoid an outage"
 
 /* Returns whether a restart costs the quorum only as long as the dead member counts. */
 static bool saves_quorum(const Work *w) {
