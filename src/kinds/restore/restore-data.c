@@ -232,7 +232,7 @@ static void report_delivery(void *userdata, uint64_t done, uint64_t total, uint6
         const Delivery *d = userdata;
 
         work_progress_of(d->work, d->host, &(Progress){ .done = done, .total = total, .rate = rate, .what = "bytes" },
-                         "%s has %" PRIu64 " of %" PRIu64 " MiB, at %" PRIu64 " MiB/s", d->host->address,
+                         "%s has received %" PRIu64 " of %" PRIu64 " MiB, at %" PRIu64 " MiB/s", d->host->address,
                          whole_mib(done), whole_mib(total), rate >> 20);
 }
 

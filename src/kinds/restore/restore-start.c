@@ -244,10 +244,11 @@ static int summarize(Work *w, Error **reterr) {
                 return -ENOMEM;
 
         return note_summary(w, reterr,
-                            "the backup %s is restored; etcd's cluster ID is now %" PRIx64
-                            ", with %zu member%s%s%s. Deephaven's processes must be restarted now",
-                            w->request->options.backup, w->roster.etcd_cluster_id, n, n == 1 ? "" : "s",
-                            silent ? "; unreachable, and started on their return: " : "", list);
+                            "restored the backup %s on %zu member%s, with the new cluster ID %" PRIx64
+                            "%s%s. The Deephaven processes on every host must be restarted",
+                            w->request->options.backup, n, n == 1 ? "" : "s", w->roster.etcd_cluster_id,
+                            silent ? ". These members are unreachable, and will be started when they return: " : "",
+                            list);
 }
 
 static int adopt_restored_cluster(Work *w, Error **reterr) {

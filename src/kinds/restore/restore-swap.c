@@ -72,8 +72,8 @@ static int restore_save_apply(void *world, Error **reterr) {
 static void restore_save_foresee(void *world, StepForecast *f) {
         step_backup.foresee(world, f);
         f->skipped = !has_quorum(world);
-        f->why = "restoring that backup undoes this restore; later writes are only in the old data directories, which "
-                 "are kept";
+        f->why = "to undo the restore, restore this backup. Writes after this step remain only in the old data "
+                 "directories";
 }
 
 const Step step_restore_save = {
@@ -97,7 +97,7 @@ static int restore_block_apply(void *world, Error **reterr) {
 
 const Step step_restore_block = {
         .name = "restore-block",
-        .title = "Blocking the start of every member, also across a reboot",
+        .title = "Preventing the members from starting, even after a reboot",
         .asks = CHANGES_MEMBERS,
         .undoes = "the members may be started again",
         .apply = restore_block_apply,

@@ -100,12 +100,12 @@ static int restore_try_apply(void *world, Error **reterr) {
 
 static void restore_try_foresee(void *world, StepForecast *f) {
         f->seconds = 2 + (unsigned) (restore_backup(world)->bytes >> 27);
-        f->why = "in a private network, on a copy; a member that would not start or serve refuses the job";
+        f->why = "the test runs on a copy, in a private network. If a member fails it, the job is refused";
 }
 
 const Step step_restore_try = {
         .name = "restore-try",
-        .title = "Trying each member's etcd with the restored data",
+        .title = "Testing that each member starts with the restored data",
         .asks = CHANGES_MEMBERS,
         .foresee = restore_try_foresee,
         .apply = restore_try_apply,

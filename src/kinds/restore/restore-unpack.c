@@ -9,6 +9,8 @@
 #include "engine/steps/nodes.h"
 #include "restore.h"
 
+#define ALL_CONFIGURED "every member has its own configuration"
+
 static int unpack_on_fresh_host(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *number = format("%u", configuration_node_number(restore_backup(w), h->address)),
                             *cluster = work_initial_cluster(w, NULL);
@@ -55,7 +57,7 @@ static bool has_fresh_host(const Work *w) {
 }
 
 static int restore_unpack_check(void *world, Error **reterr) {
-        return has_fresh_host(world) ? 1 : skip_step(reterr, "every member has its own configuration");
+        return has_fresh_host(world) ? 1 : skip_step(reterr, ALL_CONFIGURED);
 }
 
 static int restore_unpack_apply(void *world, Error **reterr) {
@@ -81,7 +83,8 @@ static int restore_unpack_prove(void *world, Error **reterr) {
 
 static void restore_unpack_foresee(void *world, StepForecast *f) {
         f->skipped = !has_fresh_host(world);
-        f->why = "members that have a configuration keep it, and their certificates";
+        f->why =
+                f->skipped ? ALL_CONFIGURED : "members that have a configuration keep it, including their certificates";
 }
 
 const Step step_restore_unpack = {

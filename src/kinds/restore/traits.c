@@ -25,12 +25,12 @@ const JobKind kind_restore = {
         .ignores_stuck = true,
         .takes_backup = true,
         .options = options,
-        .doing = "restoring a backup, from node",
-        .noun = "restore from node",
+        .doing = "restoring a backup, coordinated by node",
+        .noun = "restore, coordinated by node",
         .job_did = "restored the etcd cluster",
         .stuck_job_text = stuck_job_text,
-        .confirm = "Every member of the etcd cluster gets the data of this backup. Later writes are no longer served, "
-                   "and Deephaven's processes must be restarted.",
+        .confirm = "This backup will replace the data of every member. Later writes will be lost, and you must restart "
+                   "the Deephaven processes.",
         .synopsis = "restore BACKUP [JOB]",
         .help = "Restore the whole cluster from a job's backup or a file",
         .examples = { { "Restore the backup that a job made", "dhetcd restore 60a00d4f" },
