@@ -57,7 +57,7 @@ void left_out_announce(Work *w) {
 }
 
 void left_out_report(Work *w) {
-        const char *order = w->roster.examined_cluster_id != 0 ? ORDER_TO_STOP : "that is reported";
+        const char *order = w->roster.examined_cluster_id != 0 ? ORDER_TO_STOP : "dhetcd will only report it";
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->role == ROLE_LEFT)

@@ -14,6 +14,6 @@ char **left_out_addresses(const Work *w); /* NULL on OOM */
 void left_out_report(Work *w);
 
 /* A plan names each member that gets an order, and says what happens on its return. */
-#define ORDER_TO_STOP "its etcd is stopped, and its data moved aside"
+#define ORDER_TO_STOP "dhetcd will stop its etcd and move its data aside"
 void left_out_announce(Work *w);
 void left_out_announce_member(Work *w, const char *address, const MemberIdentity *identity, const char *order);

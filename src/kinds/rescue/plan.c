@@ -4,14 +4,14 @@
 
 static const Step step_rescue_lock = {
         .name = "rescue-lock",
-        .title = "Locking this host for this job, and saving its configuration",
+        .title = "Locking this host and saving its configuration",
         .refuses = true,
         .apply = lock_apply,
 };
 
 /* clang-format off */
 static const Step *const steps[] = {
-        STEP_EXAMINE(.name = "rescue-probe", .title = "Checking whether the quorum is lost, and what is left"),
+        STEP_EXAMINE(.name = "rescue-probe", .title = "Checking the quorum and this member"),
         &step_rescue_lock,    /* also from the job that is stuck */
         &step_rescue_try,     /* etcd runs on a copy of the data that it will have */
         &step_rescue_stop,    /* etcd */
@@ -19,7 +19,7 @@ static const Step *const steps[] = {
         &step_rescue_config,  /* initial-cluster = this member; force-new-cluster for one start */
         &step_rescue_start,   /* the point of no return: clients may write again */
         &step_rescue_release, /* without force-new-cluster again */
-        STEP_VERIFY(.name = "rescue-verify", .title = "Verifying that this member is a healthy cluster of its own"),
+        STEP_VERIFY(.name = "rescue-verify", .title = "Verifying the single-member cluster"),
         &step_unlock,
 };
 /* clang-format on */

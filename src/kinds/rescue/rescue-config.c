@@ -61,7 +61,7 @@ static int rescue_config_prove(void *world, Error **reterr) {
 
 const Step step_rescue_config = {
         .name = "rescue-config",
-        .title = "Leaving only this member in config.yaml",
+        .title = "Removing the other members from config.yaml",
         .changes = CHANGES_THIS_HOST,
         .apply = rescue_config_apply,
         .prove = rescue_config_prove,

@@ -33,7 +33,7 @@ static int rescue_data_apply(void *world, Error **reterr) {
 
 const Step step_rescue_data = {
         .name = "rescue-data",
-        .title = "Moving the data directory aside, and putting a copy or a backup in its place",
+        .title = "Replacing the data directory with a copy or a backup",
         .changes = CHANGES_THIS_HOST,
         .apply = rescue_data_apply,
 };

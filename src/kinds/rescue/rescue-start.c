@@ -109,7 +109,7 @@ static int rescue_start_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
-        work_progress(w, "asking the other members once more whether they have a quorum");
+        work_progress(w, "checking again that the other members have no quorum");
         r = is_still_lost(w);
         return r != 0 ? r
                       : fail(reterr, -EEXIST,
@@ -182,7 +182,7 @@ int rescue_stop_again(Work *w, Error **reterr) {
 
 const Step step_rescue_start = {
         .name = "rescue-start",
-        .title = "Starting etcd as a cluster of this member alone",
+        .title = "Starting etcd as a single-member cluster",
         .point_of_no_return = true,
         .check = rescue_start_check,
         .apply = rescue_start_apply,

@@ -78,7 +78,7 @@ static int rescue_try_apply(void *world, Error **reterr) {
 
 const Step step_rescue_try = {
         .name = "rescue-try",
-        .title = "Trying this member's etcd alone, on a copy and in a private network",
+        .title = "Testing on a copy that this member can start alone",
         .asks = CHANGES_THIS_HOST,
         .apply = rescue_try_apply,
 };

@@ -2,6 +2,7 @@
 
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
+#include "engine/notes.h"
 #include "engine/recover/left-out.h"
 #include "engine/steps/verify.h"
 #include "etcd/etcd-mend.h"
@@ -47,14 +48,15 @@ static int adopt_rescued_cluster(Work *w, Error **reterr) {
         return record_cluster(w, own, reterr);
 }
 
-static int report_left_out(Work *w, Error **reterr) {
+static int summarize(Work *w, Error **reterr) {
         left_out_report(w);
-        return 0;
+        return note_summary(w, reterr, "%s is now the only member of the etcd cluster, and accepts writes",
+                            work_this_host(w)->address);
 }
 
 /* A rescue has no baseline, so a finding is a warning. */
 const Verification rescue_verification = {
         .moment = MOMENT_SHRUNK,
         .before = adopt_rescued_cluster,
-        .after = report_left_out,
+        .after = summarize,
 };
