@@ -15,9 +15,10 @@ typedef struct Reporter {
         json_t *logged;      /* {TEXT: CLOCK_BOOTTIME} of what may be said again and again; owned */
         char *waits_for;     /* the text of work_waits(), first logged at waits_since; owned */
         uint64_t waits_since;
-        json_t *warnings; /* of a probe, which writes nothing to the journal; else NULL; owned */
-        json_t *remarks;  /* those of the warnings that ask nothing of the reader; owned */
-        char **commands;  /* the commands that the warnings advise; owned */
+        json_t *warnings;     /* of a probe, which writes nothing to the journal; else NULL; owned */
+        json_t *remarks;      /* those of the warnings that ask nothing of the reader; owned */
+        char **commands;      /* the commands that the warnings advise; owned */
+        bool needless_logged; /* a skipped step has shown Work.needless */
 } Reporter;
 
 void reporter_done(Reporter *reporter);

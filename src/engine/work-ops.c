@@ -109,6 +109,10 @@ static char *describe_phase(Work *w, const TxnReport *report, const char *why) {
         case TXN_PHASE_DONE:
                 span_to_string(now_boot() - w->reporter.step_begun, span);
                 return format("%s: done (%s)", title ?: report->step->name, span);
+        case TXN_PHASE_SKIPPED:
+                if (work_skips(w, report->step) && w->reporter.needless_logged)
+                        return strdup("skipped");
+                return format("skipped%s%s", colon, why ?: "");
         case TXN_PHASE_UNDO:
                 return strdup("rolling back the whole job");
         case TXN_PHASE_UNDONE:
@@ -173,6 +177,8 @@ static void log_phase(Work *w, const TxnReport *report) {
                 priority = LOG_INFO;
         work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
         show_step(w, report);
+        if (report->phase == TXN_PHASE_SKIPPED && work_skips(w, report->step))
+                w->reporter.needless_logged = true;
 }
 
 static void report(void *world, const TxnReport *report) {
