@@ -10,7 +10,7 @@
 #include "engine/hosts.h"
 #include "engine/notes.h"
 
-#define NOT_REQUESTED "the keys' old revisions are discarded only with --compact"
+#define NOT_REQUESTED "old revisions are discarded only with --compact"
 
 static int compact_check(void *world, Error **reterr) {
         const Work *w = world;
@@ -63,7 +63,7 @@ static int compact_apply(void *world, Error **reterr) {
                         return r;
         }
 
-        work_progress(w, "the keys' history before revision %" PRId64 " is discarded", newest);
+        work_progress(w, "discarded the history before revision %" PRId64, newest);
         return 0;
 }
 

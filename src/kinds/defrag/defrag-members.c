@@ -15,6 +15,7 @@
 
 #define SLOW_BYTES_PER_SEC (2 * MIB) /* for the deadline */
 #define BYTES_PER_SEC (50 * MIB)     /* for the forecast */
+#define SIZE_TEXT_MAX 32U
 
 static bool is_chosen(const Work *w, const Host *h) {
         return host_is_member(h) && !host_is_lost(h) && !h->spared;
@@ -45,7 +46,7 @@ static int defrag_check_apply(void *world, Error **reterr) {
 
 const Step step_defrag_check = {
         .name = "defrag-check",
-        .title = "Checking that each host can replace its database, and start its etcd again",
+        .title = "Checking that each member can be defragmented and restarted",
         .asks = CHANGES_MEMBERS,
         .refuses = true,
         .apply = defrag_check_apply,
@@ -78,7 +79,16 @@ static int find_largest(Work *w, void *userdata, Error **reterr) {
         return 0;
 }
 
+static const char *format_size(uint64_t bytes, char ret[static SIZE_TEXT_MAX]) {
+        if (bytes < MIB)
+                (void) snprintf(ret, SIZE_TEXT_MAX, "%" PRIu64 " KiB", bytes >> 10);
+        else
+                (void) snprintf(ret, SIZE_TEXT_MAX, "%.1f MiB", (double) bytes / MIB);
+        return ret;
+}
+
 static int defrag_apply(void *world, Error **reterr) {
+        char before[SIZE_TEXT_MAX], after[SIZE_TEXT_MAX];
         Work *w = world;
         uint64_t largest;
         int r;
@@ -91,9 +101,9 @@ static int defrag_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return note_summary(w, reterr,
-                            "defragmented %u of %zu members; the largest database went from %.1f MiB to %.1f MiB",
-                            count_chosen(w), work_members(w), (double) w->db_size / MIB, (double) largest / MIB);
+        return note_summary(w, reterr, "defragmented %u of %zu members; the largest database went from %s to %s",
+                            count_chosen(w), work_members(w), format_size(w->db_size, before),
+                            format_size(largest, after));
 }
 
 static void defrag_foresee(void *world, StepForecast *f) {

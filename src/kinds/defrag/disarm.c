@@ -97,7 +97,7 @@ static int disarm_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return note_summary(w, reterr, "%s. The alarm NOSPACE is cleared, and etcd takes writes again",
+        return note_summary(w, reterr, "%s. The alarm NOSPACE is cleared, and etcd accepts writes again",
                             NOTES(w, job_notes).summary ?: "defragmented");
 }
 
@@ -108,13 +108,13 @@ Error *disarm_missing(Work *w) {
 }
 
 static void disarm_foresee(void *world, StepForecast *f) {
-        f->why = "only if this alarm is raised, and no database is still at its quota";
+        f->why = "the alarm is cleared only if every database is below its quota";
 }
 
 const Step step_disarm = {
         .name = "disarm",
         .dispensable = true,
-        .title = "Clearing the alarm NOSPACE",
+        .title = "Clearing the NOSPACE alarm, if there is one",
         .asks = CHANGES_MEMBERS,
         .foresee = disarm_foresee,
         .apply = disarm_apply,

@@ -15,7 +15,7 @@
 
 #define GAIN_MIN (16 * MIB) /* and a tenth of the database */
 #define ROOM_MARGIN (16 * MIB)
-#define LITTLE_GAIN "no member would gain a tenth of its database and 16 MiB"
+#define LITTLE_GAIN "no member needs defragmenting"
 
 static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         View *v = &x->view;
@@ -84,7 +84,7 @@ static void warn_if_full(Work *w, const Host *h, const ViewMember *m) {
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                            "%s reports %" PRIu64 " MiB in use, and its quota is %" PRIu64 " MiB", h->address,
                            m->status.db_size_in_use / MIB, quota / MIB,
-                           advise("That shrinks only if the keys' history is discarded", "dhetcd defrag --compact"));
+                           advise("To free space by permanently discarding old revisions", "dhetcd defrag --compact"));
 }
 
 /* Returns how many members are to be defragmented. The others are marked as spared. */
@@ -140,8 +140,9 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
                 return chosen;
         if (chosen == 0 && x->view.cluster.alarms.n_items == 0) {
                 w->needless = LITTLE_GAIN;
-                return note_summary(w, reterr, "nothing was changed, because " LITTLE_GAIN,
-                                    advise("To discard the keys' history first", "dhetcd defrag --compact"));
+                return note_summary(
+                        w, reterr, "nothing was changed, because no database would shrink by at least 10%% and 16 MiB",
+                        advise("To free space by permanently discarding old revisions", "dhetcd defrag --compact"));
         }
 
         if (chosen == 0)

@@ -5,7 +5,7 @@
 /* clang-format off */
 static const Step *const steps[] = {
         STEP_EXAMINE(.name = "defrag-probe",
-                     .title = "Checking the quorum, the disk space, and what each member would gain"),
+                     .title = "Checking the quorum, disk space and database sizes"),
         STEP_LOCK(.name = "lock"),
         &step_defrag_check, /* each host could do it */
         &step_backup,
