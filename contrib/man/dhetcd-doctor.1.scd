@@ -41,7 +41,7 @@ means that something is likely to stop working, or could not be checked. A _note
 ## The cluster
 
 *cluster-silent* (error)
-	The cluster has no quorum, no member responds, or etcd rejects the login.
+	The cluster has no quorum, no member responds, or etcd rejects the login. The cause says which.
 
 *alarm* (error)
 	etcd has raised an alarm, such as NOSPACE. An alarm does not call for a rescue.

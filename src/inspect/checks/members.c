@@ -83,7 +83,7 @@ static bool any_has_expired(const View *v) {
         return false;
 }
 
-void check_cluster_silent(Examiner *e) {
+static void report_silent_cluster(Examiner *e) {
         const ViewHost *own = view_this_host(e->view);
         Finding *f;
 
@@ -101,6 +101,26 @@ void check_cluster_silent(Examiner *e) {
                 advise_on_lost_quorum(e->view, f);
         else
                 finding_command(f, NULL, "dhetcd cluster", advise_text("shows what each member answers"));
+}
+
+/* Expired certificates make running members look lost to this host. */
+static bool has_lost_quorum(const View *v) {
+        return !view_login_is_refused(v) && !any_has_expired(v) && view_quorum_is_lost(v);
+}
+
+void check_quorum_lost(Examiner *e) {
+        if (has_lost_quorum(e->view))
+                report_silent_cluster(e);
+}
+
+void check_login_refused(Examiner *e) {
+        if (view_login_is_refused(e->view))
+                report_silent_cluster(e);
+}
+
+void check_cluster_silent(Examiner *e) {
+        if (!has_lost_quorum(e->view) && !view_login_is_refused(e->view))
+                report_silent_cluster(e);
 }
 
 static void report_strangers(Examiner *e) {

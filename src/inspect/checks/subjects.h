@@ -39,8 +39,8 @@ bool a_job_may_be_at_work(const View *v);
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why);
 
 /* members.c */
-ClusterCheck check_cluster_silent, check_split, check_split_undecided, check_alarm, check_auth, check_removal_quorum,
-        check_data, check_data_unknown;
+ClusterCheck check_quorum_lost, check_login_refused, check_cluster_silent, check_split, check_split_undecided,
+        check_alarm, check_auth, check_removal_quorum, check_data, check_data_unknown;
 MemberCheck check_data_damaged, check_data_directory_unknown, check_dead_learner, check_learner_left, check_new_learner,
         check_phantom_voter, check_voter_silent, check_voter_behind;
 
