@@ -53,6 +53,13 @@ static void print_first_expiry(const ClusterStatus *cluster) {
                (long long) ((first - (int64_t) now_real()) / (int64_t) (86400 * USEC_PER_SEC)), SHORT(name));
 }
 
+static void print_list_source(const ClusterStatus *cluster) {
+        if (streq(cluster->list, "none"))
+                puts("The member list is unknown; these are the members named in this host's files.");
+        else if (!streq(cluster->list, "quorum"))
+                puts("The member list is from a single member, and may be outdated.");
+}
+
 static int64_t spare_voters(const ClusterStatus *cluster) {
         return (int64_t) cluster->working_voters - cluster->quorum;
 }
@@ -77,7 +84,7 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
 
         printf("%u of %u voters healthy, quorum %u: ", cluster->healthy_voters, cluster->voters, cluster->quorum);
         if (cluster->lost)
-                puts("it is LOST; nothing can be written. Start the members that do not answer. If they are "
+                puts("the quorum is LOST, so etcd accepts no writes. Start the members that do not answer. If they are "
                      "permanently lost, see \"dhetcd rescue\".");
         else if (cluster->login_refused)
                 puts("etcd refuses the login of this host's root client; see \"dhetcd doctor\".");
@@ -98,10 +105,6 @@ static void print_cluster_summary(const ClusterStatus *cluster) {
                 print_clean(stdout, cluster->alarms_explained ?: cluster->alarms);
                 puts(".");
         }
-        if (!streq(cluster->list, "quorum"))
-                printf("The member list is %s.\n", streq(cluster->list, "none")
-                                                           ? "unknown; these are the members named in this host's files"
-                                                           : "from a single member, and may be outdated");
 }
 
 bool cluster_is_healthy(const ClusterStatus *cluster) {
@@ -131,6 +134,7 @@ int cluster_print(const ClusterStatus *cluster) {
         k = table_show(columns, ELEMENTSOF(columns), rows);
         putchar('\n');
         print_causes(cluster);
+        print_list_source(cluster);
         print_first_expiry(cluster);
         print_cluster_summary(cluster);
         return k;

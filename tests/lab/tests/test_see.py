@@ -149,7 +149,7 @@ class See(LabCase):
         self.assertEqual({n: m["health"] for n, m in rows.items()}, {"etcd-1": "no leader", "etcd-2": "no answer"})
         self.assertEqual(len([line for line in table.splitlines() if "etcd-2 " in line and "no answer" in line]), 1)
         for text in (table, bare):
-            self.assertIn("it is LOST", text)
+            self.assertIn("LOST", text)
             self.assertRegex(text, r"(?m)^etcd-2: .")
         self.assertNotIn("HEALTH", bare)
         self.assertNotIn("SEVERITY", found)
