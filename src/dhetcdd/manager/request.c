@@ -25,7 +25,7 @@ void job_request_done(JobRequest *q) {
         *q = (JobRequest){};
 }
 
-static int check_node(const char *node, char **nodes, bool may_be_own, Error **reterr) {
+static int check_node(const char *node, char **nodes, const JobKind *kind, bool leaves, Error **reterr) {
         int r = address_check(node);
 
         if (r == -EADDRNOTAVAIL)
@@ -40,10 +40,14 @@ static int check_node(const char *node, char **nodes, bool may_be_own, Error **r
         r = address_is_local(node);
         if (r < 0)
                 return fail(reterr, r, "This host's own addresses cannot be read: %s", strerror(-r));
-        if (r > 0 && !may_be_own)
-                return fail(reterr, -EINVAL, "%s is this host's own address", node,
-                            advise_text("Name only other hosts, and run the command on a member of the cluster"));
-        return 0;
+        if (r == 0 || kind->names_any_host)
+                return 0;
+        if (leaves)
+                return fail(reterr, -EINVAL, "%s is this host's own address, and a member cannot %s itself", node,
+                            kind->name, advise_text("Run the command on another member"));
+        return fail(reterr, -EINVAL, "%s is this host's own address, and a host cannot add itself", node,
+                    advise_text("Give the address of the new node, or run the command on a member if this host is the "
+                                "new node"));
 }
 
 static int read_nodes(sd_bus_message *message, JobRequest *q, Error **reterr) {
@@ -59,7 +63,7 @@ static int read_nodes(sd_bus_message *message, JobRequest *q, Error **reterr) {
                         node = address;
                 if (strv_length(q->nodes) >= max)
                         return fail(reterr, -EINVAL, "A job can have at most %u nodes", max);
-                r = check_node(node, q->nodes, q->kind->names_any_host, reterr);
+                r = check_node(node, q->nodes, q->kind, /* leaves= */ q->kind->removes && !q->kind->adds, reterr);
                 if (r >= 0)
                         r = strv_append(&q->nodes, node);
         }
@@ -178,7 +182,7 @@ static int check_options(const JobKind *kind, const JobOptions *options, Error *
         for (const JobOption *o = kind->options; o && o->name; o++)
                 if (o->required && !json_object_get(options->json, o->name))
                         return fail(reterr, -EINVAL, "Option '%s' is missing", o->name);
-        if (options->old && check_node(options->old, NULL, /* may_be_own= */ false, reterr) < 0)
+        if (options->old && check_node(options->old, NULL, kind, /* leaves= */ true, reterr) < 0)
                 return -EINVAL;
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))

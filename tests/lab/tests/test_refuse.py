@@ -124,7 +124,7 @@ class Refuse(LabCase):
 
     def test_own_address(self):
         self.refused(address(1), says=[
-            f"{address(1)} is this host's own address. Name only other hosts"])
+            f"{address(1)} is this host's own address"])
 
     def test_twice(self):
         self.refused(address(3), address(3), says=[f"{address(3)} is named twice"])
