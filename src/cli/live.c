@@ -12,6 +12,7 @@
 
 #define STEPS_MAX 80U /* more than a job of 16 nodes has */
 #define HOSTS_MAX 32U
+#define STEP_WIDTH_MIN 13U
 #define BAR_WIDTH_MAX 60U
 #define BAR_WIDTH_MIN 12U
 
@@ -177,6 +178,15 @@ static void draw_line(const Canvas *c, Colour colour, const char *fmt, ...) {
         fprintf(c->f, "%s%s%s\n", colour_on(c->fd, colour), cut ?: "", colour_off(c->fd));
 }
 
+static int step_column_width(const Live *l) {
+        size_t width = STEP_WIDTH_MIN;
+
+        for (size_t i = 0; i < l->n; i++)
+                if (strlen(l->rows[i].step) > width)
+                        width = strlen(l->rows[i].step);
+        return (int) width;
+}
+
 static void draw_row(const Live *l, const Canvas *c, const Row *row, uint64_t now) {
         uint64_t ended = row->ended > 0 ? row->ended : now;
         _cleanup_free_ char *hosts = strv_join(row->hosts, " ");
@@ -184,8 +194,8 @@ static void draw_row(const Live *l, const Canvas *c, const Row *row, uint64_t no
 
         span_to_string(ended > row->begun ? ended - row->begun : 0, took);
         /* A row that is over needs no sentence, unless it says why. */
-        draw_line(c, marks[row->mark].colour, "%s %2u/%u %-13s %8s  %s%s%s", marks[row->mark].sign, row->index,
-                  l->count, row->step, took, hosts ?: "", hosts && *hosts && row->mark != MARK_DONE ? "  " : "",
+        draw_line(c, marks[row->mark].colour, "%s %2u/%u %-*s %8s  %s%s%s", marks[row->mark].sign, row->index,
+                  l->count, step_column_width(l), row->step, took, hosts ?: "", hosts && *hosts && row->mark != MARK_DONE ? "  " : "",
                   row->mark == MARK_DONE ? "" : row->last ?: "");
 }
 
