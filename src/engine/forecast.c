@@ -228,7 +228,7 @@ int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
                 /* Such a job has one node, so its promotion is final. */
                 items[i].rollback =
                         !revertible && (decided || (s->each_node && s->point_of_no_return)) ? NULL : s->undoes;
-                ret->seconds += f.skipped ? 0 : items[i].seconds;
+                ret->seconds += items[i].seconds;
                 ret->outage_seconds += f.perhaps ? 0 : items[i].outage_seconds;
                 dead_counts = dead_counts && !f.removes_dead;
                 decided = decided || s->point_of_no_return;
