@@ -892,6 +892,29 @@ static void test_doctor(void **state) {
         }
 }
 
+static void test_cause_of_silent_cluster(void **state) {
+        static const struct {
+                const char *cause;
+                Change set[CHANGES_MAX];
+        } cases[] = {
+                { "lost its quorum", { { "list", "'one member'" }, { M "health", "'no answer'" } } },
+                { "refuses the login", { { "list", "'none'" }, { "login_refused", "true" } } },
+                { "gets no answer", { { "list", "'one member'" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
+                size_t n = 0;
+
+                apply(facts, cases[i].set);
+                findings = examine(facts);
+                for (size_t k = 0; k < json_array_size(findings); k++)
+                        n += streq(json_get_string(json_array_get(findings, k), "id"), "cluster-silent");
+                assert_int_equal(n, 1);
+                assert_non_null(strstr(json_get_string(find(findings, "cluster-silent"), "cause"), cases[i].cause));
+        }
+}
+
 static void test_working_member_is_left_alone(void **state) {
         static const struct {
                 const char *id; /* is not found */
@@ -1847,6 +1870,7 @@ int main(void) {
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_every_row),
+                cmocka_unit_test(test_cause_of_silent_cluster),
                 cmocka_unit_test(test_working_member_is_left_alone),
                 cmocka_unit_test(test_ended_job),
                 cmocka_unit_test(test_long_line),

@@ -170,6 +170,26 @@ static void test_ending(void **state) {
         }
 }
 
+static void test_result_of_removal(void **state) {
+        static const struct {
+                const char *kind, *old, *text;
+        } cases[] = {
+                { "remove", NULL, "removed 10.0.0.2 from the etcd cluster" },
+                { "replace", "10.0.0.3", "replaced 10.0.0.3 with 10.0.0.2 in the etcd cluster" },
+                { "replace", "10.0.0.2", "replaced the etcd member on 10.0.0.2 with a new one" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(job_queue_done) JobQueue q = {};
+                _cleanup_free_ Error *text = NULL;
+                Job *j = make(&q, cases[i].kind, JOB_RUNNING);
+
+                j->options.old = cases[i].old;
+                assert_int_equal(job_ending(j, &(JobResult){ TXN_SUCCEEDED }, &text), JOB_SUCCEEDED);
+                assert_string_equal(text_of(text), cases[i].text);
+        }
+}
+
 static void test_displaced(void **state) {
         _cleanup_(job_queue_done) JobQueue q = {};
         Job *stuck = make(&q, "add", JOB_STUCK), *rescue = make(&q, "rescue", JOB_RUNNING);
@@ -288,11 +308,17 @@ static void test_stop(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_admission),   cmocka_unit_test(test_behind_a_stuck_job),
-                cmocka_unit_test(test_next_verb),   cmocka_unit_test(test_cancel),
-                cmocka_unit_test(test_ending),      cmocka_unit_test(test_displaced),
-                cmocka_unit_test(test_recover_all), cmocka_unit_test(test_rollback),
-                cmocka_unit_test(test_stop),        cmocka_unit_test(test_stop_and_cancel_with_installer),
+                cmocka_unit_test(test_admission),
+                cmocka_unit_test(test_behind_a_stuck_job),
+                cmocka_unit_test(test_next_verb),
+                cmocka_unit_test(test_cancel),
+                cmocka_unit_test(test_ending),
+                cmocka_unit_test(test_result_of_removal),
+                cmocka_unit_test(test_displaced),
+                cmocka_unit_test(test_recover_all),
+                cmocka_unit_test(test_rollback),
+                cmocka_unit_test(test_stop),
+                cmocka_unit_test(test_stop_and_cancel_with_installer),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -196,6 +196,7 @@ void fixture_view(json_t *description, View *ret) {
                         .source = (ListSource) index_of(json_get_string(description, "list"), sources),
                         .list = calloc(1, sizeof(EtcdMembers)),
                         .error = read_error(description, "list_error"),
+                        .error_code = json_is_true(json_object_get(description, "login_refused")) ? -EACCES : 0,
                         .id_is_own = json_is_true(json_object_get(description, "id_is_own")),
                         .members = calloc(json_array_size(members) + 1, sizeof(ViewMember)),
                         .n_members = json_array_size(members),

@@ -51,7 +51,7 @@ class OddBackups(BadDayCase):
         self.etcdctl("auth", "enable")
         self.etcdctl("put", KEY, "later")
 
-        self.assertIn("It is switched on", self.restore("/root/odd"))
+        self.assertIn("It will be enabled", self.restore("/root/odd"))
         self.assertEqual((self.value(KEY), self.etcdctl("alarm", "list"), self.is_open()), ("", "", False))
         self.etcdctl("put", KEY, "afterwards")
 

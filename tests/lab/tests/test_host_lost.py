@@ -72,7 +72,7 @@ class LostCase(RealHostCase):
             typed.append(command)
             said = self.type(at, command)
             print(f"{host}: {command}\n{said}")
-            if "rescued: a cluster of one" in said:  # a living node that was left out is stopped only after the job
+            if "is now the only member" in said:  # a living node that was left out is stopped only after the job
                 self.wait("the nodes that were left out are stopped",
                           lambda: not re.search("cluster-split|client-left-over|host-awaited", self.dhetcd("doctor", host=at).stdout))
         self.fail(f"{address(int(host[2:]))} is still missed after {typed}: {said}")

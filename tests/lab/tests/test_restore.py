@@ -151,7 +151,7 @@ class Restore(RestoreCase):
             self.assertEqual(fingerprint.undone(state, now[name]), [], name)
 
         event = At(self, "run.restore-decide.after-commit", lambda: self.lab.cut_power("dh3"))
-        self.assertIn(f"started on their return: {address(3)}", self.restore(backup))
+        self.assertIn(f"started when they return: {address(3)}", self.restore(backup))
         event.done()
         self.assertEqual(self.value("/since"), "")
         self.lab.boot("dh3")
@@ -255,7 +255,7 @@ class VerifiedEarlier(RestoreCase):
         self.lab.etcdctl("dh1", "auth", "disable")
         backup = self.verified()
         self.lab.etcdctl("dh1", "auth", "enable")
-        self.assertIn("It is switched on", self.restore(backup))
+        self.assertIn("It will be enabled", self.restore(backup))
         self.assert_restored(1)
 
 
