@@ -140,7 +140,7 @@ static void members_foresee(void *world, StepForecast *f) {
         f->seconds = 2 * (unsigned) work_members(world);
         if (!renewal_is_expired(world))
                 f->why = "the members switch one at a time, without a restart. After each one, all clients and peers "
-                         "are tested";
+                         "are tested. A process that is missing a new CA cannot reconnect until it is restarted";
         swap_foresee(world, f);
 }
 
