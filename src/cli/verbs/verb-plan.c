@@ -87,11 +87,19 @@ static unsigned outage_at_most(const Forecast *forecast) {
         return sum;
 }
 
+static unsigned seconds_without_skipped(const Forecast *forecast) {
+        unsigned sum = 0;
+
+        FOREACH_ITEM (s, forecast, steps)
+                sum += s->skipped ? 0 : s->seconds;
+        return sum;
+}
+
 static void print_totals(const Forecast *forecast) {
         unsigned outage = forecast->outage_seconds;
         unsigned most = outage_at_most(forecast);
 
-        printf("\nEstimated duration: %u s. ", forecast->seconds);
+        printf("\nEstimated duration: %u s. ", seconds_without_skipped(forecast));
         if (outage > 0 && most > outage)
                 printf("Writes pause for up to %u s, or %u s if the generator creates a new CA.\n", outage, most);
         else if (outage > 0)
