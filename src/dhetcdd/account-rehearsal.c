@@ -59,7 +59,7 @@ static int add_group(JobView *view, const char *label, char *const *lines) {
         int r = 0;
 
         STRV_FOREACH (line, lines)
-                RET_GATHER(r, job_view_add_line(view, label, "%s", *line));
+                RET_GATHER(r, job_view_add_line(view, line == lines ? label : NULL, "%s", *line));
         return r;
 }
 
