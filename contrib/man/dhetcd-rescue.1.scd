@@ -17,6 +17,8 @@ changes. *dhetcd rescue* turns one surviving member into a working single-member
 to clients. If you can bring a lost member back with its data, do that instead. Otherwise, run the rescue on
 the survivor with the most recent data.
 
+Restart the Deephaven processes afterwards. The summary of the job lists the commands.
+
 If a stuck job has locked this host, pass its ID as _JOB_. The rescue supersedes that job.
 
 A rescue is refused unless all of the following are true:
