@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The plan of a rescue: what it has found, what it will do, and what will be lost. A preview and a real rescue print the same sentences. */
+/* The plan of a rescue: what it has found, what it will do, and what will be lost. A preview and a real rescue
+ * print the same sentences. */
 
 #include <inttypes.h>
 
