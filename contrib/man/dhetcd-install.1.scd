@@ -342,6 +342,9 @@ Each step has one of these IDs:
 	The job has failed or was refused. The step contains all hints of the error. They are often
 	alternatives, and some discard data, so read their conditions. The step has no command of its own.
 
+*decide*
+	The job was the preview of a rescue. Like *fix-cause*, the step lists alternatives.
+
 *repeat*
 	The job has to be run again, or a schedule has to be created again.
 

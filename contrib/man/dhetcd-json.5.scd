@@ -513,7 +513,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 		The host on which to run the command, if the step applies to one particular host.
 
 	*hints* (array, optional)
-		For the step "fix-cause", the hints that *text* lists; see PROBLEMS.
+		For the steps "fix-cause" and "decide", the hints that *text* lists; see PROBLEMS.
 
 *give_up_steps* (array)
 	The steps that give the addition up instead of completing it, in the same format. It is empty if

@@ -60,6 +60,7 @@ int account_add_steps(JobView *view, const Error *problem) {
                 .problem = problem,
                 .canceled = view->canceled,
                 .reverted = view->record.revert,
+                .preview = view->preview,
                 .installer_outdated = view->older_installer,
         };
         bool has_ended =

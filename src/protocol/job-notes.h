@@ -19,7 +19,7 @@ typedef struct LeftTask {
         const char *id, *text;
         const char *command; /* may be NULL */
         const char *host;    /* where to run the command; NULL if that is the job's host, or only the text says it */
-        const Hint *hints;   /* only of the task "fix-cause", whose text repeats them */
+        const Hint *hints;   /* alternatives, which the text repeats */
         size_t n_hints;
 } LeftTask;
 DECLARE_RECORD_PART(LeftTask, left_task);

@@ -23,7 +23,7 @@ static void print_hints(const FieldLayout *layout, size_t indent, const LeftTask
 
                 if (!first)
                         fprintf(layout->f, "%*s", (int) indent, "");
-                line = format("%s%s", first ? TASK_FIX_CAUSE_TITLE ". " : "", text ?: "?");
+                line = first ? format("%s. %s", task_hints_title(task), text ?: "?") : TAKE_PTR(text);
                 field_print_text(layout, indent, line ?: "?", hint->command);
         }
 }

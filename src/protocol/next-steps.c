@@ -37,6 +37,10 @@ static bool went_wrong(const JobOutcome *job) {
                (job->state == JOB_ROLLED_BACK && !job->reverted);
 }
 
+const char *task_hints_title(const LeftTask *task) {
+        return streq(task->id, "decide") ? "Decide how to continue" : "Fix the cause";
+}
+
 /* Selects the hints that no later step repeats. A failure without any hint gets the command that shows its log. */
 static int select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, LeftTask *task) {
         const Error *problem = job->problem ?: PLAIN("");
@@ -61,11 +65,14 @@ static int select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, 
 /* Hints are often alternatives, and some discard data. They stay together with their conditions, and the step has no
  * command of its own that a program could run blindly. */
 static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps) {
-        LeftTask task = { .id = TASK_FIX_CAUSE, .text = TASK_FIX_CAUSE_TITLE };
+        LeftTask task = {};
         int r;
 
         if (!job || !went_wrong(job) || job->order->options.missed)
                 return 0;
+
+        task.id = job->preview ? "decide" : "fix-cause";
+        task.text = task_hints_title(&task);
 
         r = select_hints(job, later, &steps->pool, &task);
         if (r < 0 || task.n_hints == 0)
@@ -86,8 +93,9 @@ static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps
 /* ---- the fields that are older than the lists ---- */
 
 static bool is_left_task(const char *id) {
-        char *const others[] = { "start-etcd",   "check-etcd", "start-services", "check-services",
-                                 TASK_FIX_CAUSE, "repeat",     "show",           NULL };
+        char *const others[] = { "start-etcd",     "check-etcd", "start-services",
+                                 "check-services", "fix-cause",  "decide",
+                                 "repeat",         "show",       NULL };
 
         return !strv_contains(others, id);
 }

@@ -10,8 +10,6 @@
 #include "job-record.h"
 #include "tasks.h"
 
-#define TASK_FIX_CAUSE "fix-cause"
-#define TASK_FIX_CAUSE_TITLE "Fix the cause"
 #define START_ETCD_COMMAND "systemctl start " DH_ETCD_UNIT
 
 /* How a cluster.cnf differs from the member list. The lists are those of CnfStatus. */
@@ -55,6 +53,7 @@ typedef struct JobOutcome {
         const Error *problem; /* may be NULL */
         bool canceled;        /* a request to cancel has ended it, rather than a failure */
         bool reverted;        /* "dhetcd rollback" was run for it */
+        bool preview;         /* it was refused because only its plan was requested */
 
         const char *retry_time;  /* for a scheduled job: the time to suggest for a new schedule */
         bool installer_outdated; /* Deephaven is now newer than the job's installer */
@@ -81,6 +80,9 @@ void next_steps_done(NextSteps *steps);
 
 /* Reads no file and makes no call. The result borrows from the situation. */
 int next_steps_find(const Situation *s, NextSteps *ret) _must_check_;
+
+/* Returns the sentence that precedes the hints of a step. */
+const char *task_hints_title(const LeftTask *task);
 
 /* Returns "dhetcd cnf VERB --installer-dir='DIR' HOST…", which without a directory edits the installed file. Caller
  * frees; NULL on OOM. */

@@ -60,6 +60,9 @@ static const struct {
         { "the installer of a schedule is outdated",
           { JOB(GROW(.scheduled_for = "x"), .state = JOB_REFUSED, .retry_time = "Sat", .installer_outdated = true) },
           FIX "repeat: dhetcd schedule --installer-dir='DIR' --on=Sat b c\n" },
+        { "a rescue was only previewed",
+          { JOB(ORDER("rescue"), .state = JOB_REFUSED, .preview = true, .problem = HINTS({ "Run", "dhetcd rescue" })) },
+          "decide\n" },
         { "a job was canceled", { JOB(GROW(), .state = JOB_ROLLED_BACK, .canceled = true) } },
 
         { "an addition failed before the installer, and cluster.cnf was restored",
