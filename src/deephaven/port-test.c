@@ -115,6 +115,7 @@ int port_test_judge(const PortTarget *targets, size_t n, const char *output, Poo
         /* A server that reaches no member at all does not use etcd directly, or has a problem that is not about the
          * addition. */
         if (reaches_member && unreachable) {
+                strv_sort(unreachable);
                 server->unreachable = pool_take_strv(pool, TAKE_PTR(unreachable));
                 return server->unreachable ? 0 : -ENOMEM;
         }

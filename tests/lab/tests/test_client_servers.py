@@ -15,7 +15,7 @@ ENDPOINTS = [f"{node}:2379" for node in NEW]
 
 def results(job):
     """Maps each server to the endpoints that it cannot reach, or to None if it was not checked."""
-    return {server["host"]: None if "not_checked" in server else sorted(server.get("unreachable", []))
+    return {server["host"]: None if "not_checked" in server else server.get("unreachable", [])
             for server in job["client_servers"]}
 
 
