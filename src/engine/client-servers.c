@@ -2,6 +2,7 @@
 
 #include "client-servers.h"
 
+#include "aftermath.h"
 #include "basic/threads.h"
 #include "cnf-status.h"
 #include "deephaven/port-test.h"
@@ -326,7 +327,8 @@ void client_servers_check_before(Work *w) {
         check_or_warn(w, list_targets_before, obstacle);
 }
 
-void client_servers_check_after(Work *w, Aftermath aftermath) {
+void client_servers_check_after(Work *w) {
+        const Aftermath aftermath = job_aftermath(w);
         bool added = job_adds_members(w->request->kind) && aftermath.changed_members;
         const char *obstacle = NULL;
 

@@ -4,7 +4,6 @@
 /* Checks whether the nodes of cluster.cnf that are only etcd clients can reach every member. They have no dhetcd, so
  * the test needs the installer's login. The result is the note JobNotes.client_servers. It never fails a job. */
 
-#include "left-to-do.h"
 #include "protocol/tasks.h"
 #include "work.h"
 
@@ -12,7 +11,7 @@
 void client_servers_check_before(Work *w);
 
 /* Checks the members at the end of a successful job, if that job has added members or completed the installation. */
-void client_servers_check_after(Work *w, Aftermath aftermath);
+void client_servers_check_after(Work *w);
 
 /* Adds the task "client-unreachable" if the latest check has found a server that cannot reach a member. */
 void client_servers_add_tasks(Work *w, Tasks *tasks);

@@ -2,12 +2,12 @@
 
 #include "job-site.h"
 
+#include "aftermath.h"
 #include "cnf-status.h"
 #include "deephaven/downgrade.h"
 #include "gather.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
-#include "left-to-do.h"
 #include "notes.h"
 
 void job_site_done(JobSite *site) {

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # A job: its roster, the steps that all kinds share, and recovery. librt has the timers before glibc 2.34.
 engine_sources = files(
+  'aftermath.c',
   'client-servers.c',
   'cnf-status.c',
   'etcd-access.c',

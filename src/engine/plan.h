@@ -54,7 +54,7 @@ typedef struct Plan {
         /* The same for a job that another host has completed, with only the steps up to "unlock". */
         Error *(*missing_after_takeover)(struct Work *w);
         bool (*is_refusal)(const struct Work *w);                                /* as TxnOps has it */
-        void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see left-to-do.h */
+        void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see aftermath.h */
         /* Adds the tasks of a job that has gone forward, and calls restarts_add_tasks() where those belong. */
         void (*list_tasks)(struct Work *w, struct Tasks *left);
         /* Returns whether the job may start those of Deephaven's processes that it has stopped. If not, *ret_why may

@@ -4,10 +4,11 @@
 
 #include <inttypes.h>
 
+#include "aftermath.h"
 #include "hosts.h"
-#include "left-to-do.h"
 #include "notes.h"
 #include "protocol/displaced.h"
+#include "protocol/tasks.h"
 #include "steps/skeleton.h"
 
 #define REMAINS_MAX 14U

@@ -2,6 +2,7 @@
 
 /* What surrounds the steps of a job: snapshots before each, and the journal. */
 
+#include "aftermath.h"
 #include "basic/error.h"
 #include "client-servers.h"
 #include "engine/cluster/quorum.h"
@@ -265,7 +266,7 @@ static int conclude(void *world, TxnState state, Error **reterr) {
 
         /* The job has stopped waiting for Deephaven by now, so this check does not count as downtime. */
         if (state == TXN_SUCCEEDED)
-                client_servers_check_after(w, job_aftermath(w));
+                client_servers_check_after(w);
         return 0;
 }
 

@@ -4,7 +4,7 @@
 
 #include "ask.h"
 #include "compare.h"
-#include "engine/left-to-do.h"
+#include "engine/aftermath.h"
 #include "engine/notes.h"
 #include "inspect/installation.h"
 #include "restarts.h"

@@ -4,9 +4,9 @@
 
 #include "conclude.h"
 
+#include "engine/aftermath.h"
 #include "engine/cnf-status.h"
 #include "engine/gather.h"
-#include "engine/left-to-do.h"
 #include "engine/notes.h"
 #include "protocol/next-steps.h"
 #include "systemd/host-state.h"

@@ -10,7 +10,6 @@
 #include "engine/history/exchange.h"
 #include "engine/history/job-entry.h"
 #include "engine/history/tell.h"
-#include "engine/left-to-do.h"
 #include "engine/notes.h"
 #include "engine/processes/ask.h"
 #include "engine/processes/restarts.h"

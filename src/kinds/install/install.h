@@ -3,7 +3,7 @@
 
 /* The vendor's installer, also for a kind that runs it before and after other steps. */
 
-#include "engine/left-to-do.h"
+#include "engine/aftermath.h"
 
 /* Of the first two, one is skipped: the installer is only prepared if every new node is ready. */
 extern const Step step_prepare_installer, step_install, step_install_again;

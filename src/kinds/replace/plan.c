@@ -6,11 +6,11 @@
  * the quorum, and in any case after the vendor's scripts have made the new node's files. */
 
 #include "basic/advice.h"
+#include "engine/aftermath.h"
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
-#include "engine/left-to-do.h"
 #include "engine/recover/lost-host.h"
 #include "kinds/add/add.h"
 #include "kinds/remove/remove.h"

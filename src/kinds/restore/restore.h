@@ -10,8 +10,8 @@
  * The job's own host goes forward once its log has the intent to decide. A host that takes the job over goes forward if
  * any host has the decision, and else back. */
 
+#include "engine/aftermath.h"
 #include "engine/backup/proof.h"
-#include "engine/left-to-do.h"
 #include "engine/steps/skeleton.h"
 #include "engine/steps/trial.h"
 #include "engine/work.h"
