@@ -209,17 +209,16 @@ static void complete_first_run(const SiteFacts *site, Tasks *tasks) {
 
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
 static void complete_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
-        const char *old = cnf->missing[0], *new = cnf->others[0];
-        _cleanup_free_ char *keep = cnf_command("add", installer_dir(site), cnf->missing);
+        const char *old = cnf->missing[0];
         JobCommand command = { "replace", { .old = old }, cnf->others };
 
         complete_first_run(site, tasks);
-        tasks_add_on(
-                tasks, site->member_host, "replace",
-                format("Replace %s, which does not answer and is no longer in cluster.cnf. This cannot be rolled back. "
-                       "To keep it instead, bring it back, and run \"%s\" and \"dhetcd add %s\". To replace it",
-                       old, keep ?: "dhetcd cnf add", new),
-                job_command(&command));
+        tasks_add_on(tasks, site->member_host, "replace",
+                     format("%s does not answer, and is no longer in cluster.cnf. To keep that member, bring it back "
+                            "and run "
+                            "\"dhetcd doctor\". Otherwise replace it, which cannot be rolled back",
+                            old),
+                     job_command(&command));
         run_installer(site, tasks);
 }
 
