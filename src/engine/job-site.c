@@ -6,6 +6,7 @@
 #include "cnf-status.h"
 #include "deephaven/downgrade.h"
 #include "gather.h"
+#include "hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
 #include "notes.h"
@@ -60,6 +61,21 @@ static int find_outdated_hosts(const Work *w, const CnfNodes *nodes, JobSite *si
         return site->facts.outdated ? 0 : -ENOMEM;
 }
 
+/* Returns whether each missing member has reported its addresses, and none of them is among the other nodes. */
+static bool are_different_hosts(Work *w, const CnfDifference *cnf) {
+        STRV_FOREACH (member, cnf->missing) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+
+                if (describe_address(w, *member, &facts) <= 0)
+                        return false;
+
+                STRV_FOREACH (node, cnf->others)
+                        if (strv_contains(facts.addresses, *node))
+                                return false;
+        }
+        return true;
+}
+
 /* A file that cannot be read stays unknown. */
 static int compare_file(Work *w, const char *path, JobSite *site, CnfDifference *ret) {
         _cleanup_(cnf_status_done) CnfStatus cnf = {};
@@ -84,6 +100,8 @@ static int compare_file(Work *w, const char *path, JobSite *site, CnfDifference 
 
         if (ret == &site->facts.edited && cnf_replaces_dead_member(w, &cnf))
                 site->facts.silent = ret->missing;
+        else if (ret->uncertain) /* With --expect=, the operator has declared that the file lists new nodes. */
+                ret->uncertain = !site->facts.awaits_nodes && !are_different_hosts(w, ret);
         if (ret == &site->facts.installed && site->facts.members_changed)
                 return find_outdated_hosts(w, cnf.nodes, site);
         return 0;
