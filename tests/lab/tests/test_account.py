@@ -117,7 +117,7 @@ class Account(LabCase):
     def test_3_missed_schedule(self):
         job = miss_schedule(self, address(2))["job"]
         self.check(job, None, "refused", "missed its scheduled time", "this host was booted at",
-                   f"dhetcd add {address(2)}")
+                   "dhetcd schedule --on=")
         self.sh(f"dhetcd unschedule {address(2)}")
 
     def test_4_success(self):

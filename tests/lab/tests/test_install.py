@@ -174,7 +174,7 @@ class Install(InstallerCase):
         self.assertIn("failed, as expected", said)
         self.assertRegex(said, f": dhetcd add {address(2)} {address(3)}\n.*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
-        said = self.ends("failed", "are not members", f"{address(2)} {address(3)}", argv=("--expect=success",))
+        said = self.ends("failed", f"are not members: {address(2)} and {address(3)}", argv=("--expect=success",))
         self.assertIn("FAILED: etcd_configure.sh.setup_check", said)
 
         self.lab.break_script("dh1", "master_install", "fail")

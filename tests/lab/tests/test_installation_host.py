@@ -153,7 +153,7 @@ class EtcdJobs(InstallationHostCase):
         for argv in (["add", *NEW], ["add", "dh2"], ["grow", AT, *NEW], ["plan", AT, *NEW], ["rehearse", *NEW],
                      ["schedule", on, AT, *NEW], ["schedule", on, "--no-check", *NEW], ["backup"], ["cluster"],
                      ["remove", "--yes", address(1)], ["renew", "--yes"], ["rescue"],
-                     ["restore", "--yes", "/root/etcd.snapshot"], ["setup", "--yes", *NEW], ["doctor"]):
+                     ["restore", "--yes", "/etc/hostname"], ["setup", "--yes", *NEW], ["doctor"]):
             with self.subTest(argv=argv):
                 done = self.dhetcd(*argv, host=HOST)
                 said = done.stdout + done.stderr

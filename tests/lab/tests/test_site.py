@@ -121,7 +121,8 @@ class LeftToDo(SiteCase):
 
     def test_2_remove_add_rollback(self):
         self.ends("cnf", "remove", f"--installer-dir={DIR}", "dh4")  # it stays a query node
-        self.assertNotIn("Next steps", self.ends("install", f"--installer-dir={DIR}"))
+        self.ends("install", f"--installer-dir={DIR}")
+        self.assertFalse(self.newest("show")["left"])
 
         said = self.ends("remove", "--yes", address(3))
         self.assertNotIn("incomplete", said)
@@ -137,7 +138,8 @@ class LeftToDo(SiteCase):
         said = self.add(address(4))
         job = self.newest_job()["job"]
         self.do_what_is_left(said, "cnf-add", "installer", "clients", "restart")
-        self.assertNotIn("Next steps", self.add(address(4)))
+        self.add(address(4))
+        self.assertFalse(self.newest("show")["left"])
 
         said = self.ends("rollback", "--yes", job)
         self.assertIn(f"dhetcd cnf remove --installer-dir='{DIR}' {address(4)}\n", said)

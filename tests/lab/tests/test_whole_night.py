@@ -347,7 +347,7 @@ class ProcessesAtNight(NightCase):
 
     def test_crash_after_the_cnf_is_installed(self):
         """The installer has not started Deephaven yet."""
-        self.lab.exec("dh1", ["sed", "-i", "/^as_root install -m 0644/a sleep 2000", f"{DIR}/master_install.sh"])
+        self.lab.exec("dh1", ["sed", "-i", "/ as_root install -m 0644/a sleep 2000", f"{DIR}/master_install.sh"])
         job = self.said("grow", AT, "--no-block", address(2)).split()[0]
         self.wait("the installer hangs", lambda: self.pids("^sleep 2000"), 300)
         self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}")
