@@ -391,7 +391,7 @@ class See(LabCase):
             self.assertEqual(self.job(job)["state"], "running")
             own.key("C-c")
             self.wait_showing("it is put back", lambda: "code=10" in own.screen(), own)
-            self.assertIn(f"Canceling job {job}", own.screen())
+            self.assertIn(f"Canceling job {job}", own.screen("-S", "-"))
         finally:
             own.close()
             other.close()
