@@ -42,10 +42,9 @@ class RescueCase(LabCase):
         kept = [p.name for p in self.lab.host("dh1").path("/var/lib/etcd/dh").iterdir()]
         self.assertTrue([n for n in kept if f"dhetcd-{job['job']}" in n], kept)
         self.assertNotIn("is incomplete", output)
-        self.assertIn("from the etcd nodes of cluster.cnf", output)
         self.assertNotIn("next maintenance", output)
         left = json.loads(self.dhetcd("show", "--json=short", job["job"]).stdout)["left"]
-        self.assertIn("restart", [task["id"] for task in left])
+        self.assertLessEqual({"cnf-remove", "restart"}, {task["id"] for task in left})
         self.lab.check_clients("dh1", complete=True)
         self.lab.check_packages("dh1")
 
