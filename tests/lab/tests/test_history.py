@@ -317,7 +317,7 @@ class UpgradeWhileWatching(HistoryCase, UpgradeCase):
         self.wait("dh1 reports both", lambda: len(self.state("dh1").get("rivals", [])) == 2)
         self.assertEqual([self.unit(host)[1] for host in self.gone], ["enabled"] * 2)
         said = " ".join(self.said("abandon", "--yes", address(2)).split())
-        self.assertIn(f"etcd of {address(3)} was not stopped", said)
+        self.assertIn(f"Stop etcd on {address(3)}", said)
         self.assertIn("systemctl disable --now dh-etcd", said)
         self.lab.exec("dh2", ["systemctl", "disable", "--now", "dh-etcd"])
         self.upgrade("dh3")
