@@ -13,7 +13,7 @@ typedef struct Tasks {
 } Tasks;
 
 #define FOREACH_TASK(task, tasks)                                                                                      \
-        for (const LeftTask *task = (tasks)->items; task < (tasks)->items + (tasks)->n; task++)
+        for (const LeftTask *task = (tasks)->items; task && task < (tasks)->items + (tasks)->n; task++)
 
 void tasks_done(Tasks *tasks);
 

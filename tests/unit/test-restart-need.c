@@ -262,7 +262,7 @@ static char *describe_report(const View *v, bool changed_members) {
         if (warning)
                 assert_int_equal(strv_append(&lines, warning), 0);
 
-        for (const LeftTask *task = report.tasks.items; task < report.tasks.items + report.tasks.n; task++) {
+        FOREACH_TASK (task, &report.tasks) {
                 _cleanup_free_ char *line = format("%s: %s [%s]", task->id, task->text, task->command ?: "");
 
                 assert_int_equal(strv_append(&lines, line), 0);
