@@ -2,6 +2,7 @@
 """Debian packages of earlier releases, made from the history, and of this tree: for tests of an upgrade."""
 
 import hashlib
+import os
 import pathlib
 import shutil
 from collections.abc import Callable
@@ -31,7 +32,7 @@ def check(version: str) -> None:
 
 
 def package(version: str) -> pathlib.Path:
-    """The package of a release, built by that release's own script, once."""
+    """The package of a release, built once by that release's own script. It is not optimized, which builds faster."""
     def export(tree: pathlib.Path) -> None:
         archive = run(["git", "-C", paths.TREE, "archive", COMMITS[version]], text=False).stdout
         run(["tar", "-x", "-C", tree], input=archive, text=False)
@@ -43,7 +44,8 @@ def package(version: str) -> pathlib.Path:
 
 
 def present_package() -> pathlib.Path:
-    """The package of this tree as it is now; built again when a file of it has changed."""
+    """The package of this tree as it is now; built again when a file of it has changed. It is optimized like the one
+    that users install, unless DHETCD_LAB_OPTIMIZATION is 0."""
     listed = run(["git", "-C", paths.TREE, "ls-files", "-z", "-co", "--exclude-standard"]).stdout.split("\0")
     files = sorted(name for name in listed if (paths.TREE / name).is_file())
     digest = hashlib.sha256()
@@ -61,15 +63,17 @@ def present_package() -> pathlib.Path:
 
     name = "package-" + hashlib.sha256(bytes(paths.TREE)).hexdigest()[:8]
     if not coverage.enabled():
-        return build(name, digest.hexdigest(), export)
+        optimized = os.environ.get("DHETCD_LAB_OPTIMIZATION") != "0"
+        return build(f"{name}-optimized" if optimized else name, digest.hexdigest(), export, optimized=optimized)
 
     deb = build(f"{name}-marked", digest.hexdigest(), export_marked, with_lines=True)
     coverage.register(coverage.programs_in(deb.with_name("unpacked")))
     return deb
 
 
-def build(name: str, content: str, export: Callable[[pathlib.Path], None], with_lines: bool = False) -> pathlib.Path:
-    """The cached package of that name, built unless it is of this content already. Not optimized, which is faster.
+def build(name: str, content: str, export: Callable[[pathlib.Path], None], *, with_lines: bool = False,
+          optimized: bool = False) -> pathlib.Path:
+    """The cached package of that name, built unless it is of this content already.
     With `with_lines` its programs keep their line numbers, and it is unpacked beside itself."""
     where = paths.cache() / name
     deb, stamp, work = where / "dhetcd.deb", where / "content", where / "work"
@@ -86,7 +90,7 @@ def build(name: str, content: str, export: Callable[[pathlib.Path], None], with_
             "PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "TMPDIR": str(work), "DEB_CFLAGS_APPEND": debug,
             "CCACHE_DIR": str(paths.cache() / "ccache"), "CCACHE_MAXSIZE": "1G", "CCACHE_BASEDIR": str(work),
             "DEB_BUILD_MAINT_OPTIONS": "reproducible=-fixfilepath,-fixdebugpath",  # they name a temporary folder
-            "DEB_BUILD_OPTIONS": f"nocheck noopt noautodbgsym parallel=2 {strip}"})
+            "DEB_BUILD_OPTIONS": f"nocheck noautodbgsym parallel=2 {strip} {'' if optimized else 'noopt'}"})
         stamp.unlink(missing_ok=True)
         next(work.glob("dhetcd_*.deb")).replace(deb)
         if with_lines:
