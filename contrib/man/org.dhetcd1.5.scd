@@ -253,6 +253,9 @@ The daemon may add these to the options in a job record.
 	The end of the maintenance window, in microseconds since the epoch. It is calculated from *until* or
 	*window*, or from the schedule.
 
+*overrides-restart*
+	The request chose another value for *restart* than the configuration did.
+
 *scheduled-for*
 	The scheduled time for which the job was created.
 

@@ -18,6 +18,11 @@ static const char *find_until(const JobCommand *c) {
         return c->on || c->options.deadline > now_real() ? c->options.until : NULL;
 }
 
+/* A job's options include the configured defaults. The usual default is left out, to keep the command short. */
+static const char *find_restart(const JobOptions *options) {
+        return options->overrides_restart || streq(options->restart, "always") ? options->restart : NULL;
+}
+
 static void write_options(FILE *f, const JobCommand *c) {
         const JobOptions *o = &c->options;
         bool installs = streq(c->verb, "install"), replaces = streq(c->verb, "replace");
@@ -31,7 +36,7 @@ static void write_options(FILE *f, const JobCommand *c) {
         } table[] = {
                 { "no-ssh-check", !only_etcd, o->no_ssh_check },
                 { "expect", installs, .value = o->expect },
-                { "restart", adds, .value = streq(o->restart, "always") ? o->restart : NULL },
+                { "restart", adds, .value = find_restart(o) },
                 { "move-data-aside", adds, o->move_data_aside },
                 { "require-odd", adds, o->require_odd },
                 { "no-wait", adds, o->no_wait },

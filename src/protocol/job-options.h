@@ -27,7 +27,8 @@ typedef struct JobOptions {
         bool incomplete;           /* a unit that was started together with the others has failed */
 
         /* Additions */
-        const char *restart; /* NULL: as configured */
+        const char *restart;    /* NULL: as configured */
+        bool overrides_restart; /* the request has asked for another value than the configured one */
         bool move_data_aside, require_odd;
         const char *old;    /* the member that is replaced */
         const char *policy; /* of release 0.1.0 */

@@ -17,6 +17,8 @@ static void test_commands(void **state) {
                 const char *verb, *options, *node, *extra, *on, *expected;
         } cases[] = {
                 { "add", "{\"restart\": \"needed\", \"wait\": true}", "10.0.0.2", .expected = "add 10.0.0.2" },
+                { "add", "{\"restart\": \"needed\", \"overrides-restart\": true}", "10.0.0.2",
+                  .expected = "add --restart=needed 10.0.0.2" },
                 { "grow", GROW, "10.0.0.2",
                   .expected = "grow " AT_DIR " --no-ssh-check --restart=always --no-wait 10.0.0.2" },
                 { "add", GROW, "10.0.0.2", .expected = "add --restart=always --no-wait 10.0.0.2" },

@@ -143,7 +143,7 @@ static void print_command(const char *kind, const PlanAnswer *v) {
         _cleanup_free_ char *text = NULL;
 
         /* These options were typed just now, so neither is a default or has expired. */
-        command.extra = streq(args.options.restart, "needed") ? "restart=needed" : NULL;
+        command.options.overrides_restart = true;
         command.options.until = args.until;
         command.options.deadline = UINT64_MAX;
 

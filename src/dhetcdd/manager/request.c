@@ -235,6 +235,13 @@ static int read_installer_dir(sd_bus_message *message, JobRequest *q) {
         return job_options_set(&q->options, "installer-dir", json_string(dir));
 }
 
+/* The command that repeats the job must contain --restart= if the configuration would choose another value. */
+static int note_restart_override(const Config *config, JobOptions *options) {
+        if (!options->restart || streq(options->restart, config->restart))
+                return 0;
+        return job_options_set(options, "overrides-restart", json_true());
+}
+
 static int parse_job_request(sd_bus_message *message, const Config *config, RequestParts parts, JobRequest *q,
                              Error **reterr) {
         uint64_t flags;
@@ -261,6 +268,9 @@ static int parse_job_request(sd_bus_message *message, const Config *config, Requ
         if (flags != 0)
                 return fail(reterr, -EINVAL, "Flags must be 0");
         r = check_options(q->kind, &q->options, reterr);
+        if (r < 0)
+                return r;
+        r = note_restart_override(config, &q->options);
         if (r < 0)
                 return r;
         q->gather = q->options.gather;
