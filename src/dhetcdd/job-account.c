@@ -19,9 +19,8 @@ static bool has_state(const JobView *view, JobState state) {
         return streq(view->record.state, job_state_to_string(state));
 }
 
-static bool went_wrong(const JobView *view) {
-        return has_state(view, JOB_REFUSED) || has_state(view, JOB_FAILED) || has_state(view, JOB_STUCK) ||
-               (has_state(view, JOB_ROLLED_BACK) && !view->record.revert);
+static bool went_wrong(const JobRecord *record) {
+        return job_went_wrong(job_state_from_string(record->state), record->revert);
 }
 
 /* ---- the problem ---- */
@@ -92,7 +91,7 @@ static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints)
         }
 
         *ret_has_hints = stored.n_hints > 0;
-        if (stored.next.n_items == 0 && went_wrong(view) && !view->host)
+        if (stored.next.n_items == 0 && went_wrong(&view->record) && !view->host)
                 problem = pool_take(&view->pool, add_journal_hint(view, &stored));
         else
                 problem = pool_take(&view->pool, error_copy(&stored));
@@ -106,8 +105,7 @@ static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints)
 
 /* After a refused rollback the problem is not the job's own. */
 const char *job_find_cause(const JobRecord *record, Pool **pool) {
-        if (!went_wrong(&(JobView){ .record = *record }) || !record->problem ||
-            !streq(record->problem->text, record->text))
+        if (!went_wrong(record) || !record->problem || !streq(record->problem->text, record->text))
                 return NULL;
         return error_cause(record->problem, pool);
 }
@@ -126,7 +124,7 @@ static const JobStep *find_failed_step(const JobView *view) {
 }
 
 static int add_failed_step(JobView *view) {
-        const JobStep *step = went_wrong(view) && !view->record.revert ? find_failed_step(view) : NULL;
+        const JobStep *step = went_wrong(&view->record) && !view->record.revert ? find_failed_step(view) : NULL;
         const char *host = view->record.problem->host;
 
         if (!step || view->preview)
@@ -262,7 +260,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         RET_GATHER(r, account_add_client_servers(view));
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Left behind", task));
-        if (went_wrong(view))
+        if (went_wrong(&view->record))
                 RET_GATHER(r, add_causes(view));
         if (view->unfinished_installation)
                 RET_GATHER(r, account_add_installation(view));

@@ -28,6 +28,11 @@ static inline bool job_state_is_open(JobState s) {
         return s == JOB_QUEUED || s == JOB_RUNNING;
 }
 
+/* A rollback that the operator has requested (`reverted`) is not a failure. */
+static inline bool job_went_wrong(JobState s, bool reverted) {
+        return s == JOB_REFUSED || s == JOB_FAILED || s == JOB_STUCK || (s == JOB_ROLLED_BACK && !reverted);
+}
+
 /* Who asked for something. */
 typedef struct Requester {
         const char *user; /* NULL: no person is known */

@@ -32,11 +32,6 @@ static void add_further_tasks(const Situation *s, bool urgent, Tasks *tasks) {
 
 /* ---- the cause ---- */
 
-static bool went_wrong(const JobOutcome *job) {
-        return job->state == JOB_REFUSED || job->state == JOB_FAILED || job->state == JOB_STUCK ||
-               (job->state == JOB_ROLLED_BACK && !job->reverted);
-}
-
 const char *task_hints_title(const LeftTask *task) {
         return streq(task->id, "decide") ? "Decide how to continue" : "Fix the cause";
 }
@@ -68,7 +63,7 @@ static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps
         LeftTask task = {};
         int r;
 
-        if (!job || !went_wrong(job) || job->order->options.missed)
+        if (!job || !job_went_wrong(job->state, job->reverted) || job->order->options.missed)
                 return 0;
 
         task.id = job->preview ? "decide" : "fix-cause";
