@@ -5,8 +5,8 @@
 #include "deephaven/installation-host.h"
 #include "engine/hosts.h"
 #include "engine/processes/login.h"
-#include "folder.h"
 #include "inspect/cnf-compare.h"
+#include "install.h"
 #include "node-replies.h"
 #include "state.h"
 #include "systemd/host-state.h"
@@ -84,15 +84,10 @@ static void warn_of_failures(Work *w, char *const *failures) {
 
 int install_query_cluster(Work *w, ClusterStatus *ret) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        _cleanup_(installer_done) Installer i = {};
         _cleanup_strv_ char **failures = NULL;
         int r;
 
-        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, NULL);
-        if (r < 0)
-                return r;
-
-        r = cluster_cnf_nodes(i.cnf, &cnf_system_resolver, &nodes);
+        r = install_list_nodes(w, &nodes, /* reterr= */ NULL);
         if (r < 0)
                 return r;
 
