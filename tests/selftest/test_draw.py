@@ -33,6 +33,10 @@ class RealTests(unittest.TestCase):
         self.assertEqual(tested, folders, "each kind belongs to a class of tests/lab/tests/test_kinds.py")
         self.assertEqual(set(importlib.import_module("kinds").KINDS), folders, "see tests/lab/tests/kinds.py")
 
+    def test_the_core_stops_a_unit_runs_a_timer_and_follows_the_next_steps(self):
+        modules = {test.split(".")[0] for test in self.core - draw.quick(self.classes)}
+        self.assertLessEqual({"test_unit_stop", "test_timers", "test_next_steps"}, modules)
+
     def test_every_draw_keeps_the_budget(self):
         for seed in range(1, 11):
             drawn = draw.rotation(self.classes, self.core, seed)

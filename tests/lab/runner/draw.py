@@ -26,12 +26,15 @@ CORE = {
     "rights": "test_rights.Rights",
     "the unit": "test_unit.WholePage",
     "first page": "test_setup.FiveCommands",
+    "stopping a unit": "test_unit_stop.StopWithInstaller.test_before_and_between_the_runs",
+    "timer": "test_timers.OnlyWhenDue.test_edit_and_restart_after_the_time",
+    "next steps": "test_next_steps.FailedAddition.test_between_the_runs_finished",
 }
 ROTATION = 15  # so many tests are drawn beside the core, or a few more
 
 # Seconds on a fresh machine with two cores and LABS labs at a time. No draw has an estimate beyond BUDGET.
 LABS = 4
-BUDGET = 690
+BUDGET = 900
 RESERVE = 6  # of the budget, for each test that is still to be drawn
 LAB_SECONDS = 10  # to start a lab
 ROOT_SECONDS = 30  # to unpack a root file system
