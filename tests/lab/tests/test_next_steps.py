@@ -41,6 +41,9 @@ class StepsCase(ProcessesCase):
             self.assertIn(step["command"] or "", mail)
 
         self.operator.follow_steps("dh1", job[key], repair=self.repair)
+        self.assert_site_is_complete(voters, expected)
+
+    def assert_site_is_complete(self, voters, expected=()):
         self.assert_deephaven_works()
 
         members = {member["peerURLs"][0] for member in self.lab.members(status=False)["members"]}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""From 1.0.0, 1.1.0 and 1.2.0: what they stored stays usable, and hosts may be upgraded one by one."""
+"""What earlier releases stored stays usable, and hosts may be upgraded one by one."""
 
 import json
 import re
@@ -67,6 +67,11 @@ class UpgradeFrom120(Upgrade):
     packages = (release, "present")
 
 
+class UpgradeFrom170(Upgrade):
+    release = "1.7.0"
+    packages = (release, "present")
+
+
 class ScheduleOf150(UpgradeCase):
     release = "1.5.0"
     packages = (release, "present")
@@ -105,6 +110,11 @@ class TimersOf160(UpgradeCase):
         self.wait("both jobs have succeeded",
                   lambda: [json.loads(job)["state"] for job in self.job_files("dh1")] == ["succeeded"] * 2, 400)
         self.assert_voters(3)
+
+
+class TimersOf170(TimersOf160):
+    release = "1.7.0"
+    packages = (release, "present")
 
 
 class HistoryOf120(UpgradeCase):

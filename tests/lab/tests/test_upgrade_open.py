@@ -101,6 +101,13 @@ class OpenNight160(OpenNight140):
     packages = (release, "present")
 
 
+class OpenNight170(OpenNight140):
+    """Its log has no next steps, and its record of the installer run has no options."""
+
+    release = "1.7.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 

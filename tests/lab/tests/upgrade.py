@@ -57,12 +57,16 @@ class UpgradeCase(LabCase):
 
     @classmethod
     def setUpClass(cls):
+        cls.build_packages()
+        cls.new_lab()
+
+    @classmethod
+    def build_packages(cls):
         try:
             cls.old = releases.package(cls.release)
         except CannotRun as e:
             raise unittest.SkipTest(str(e)) from e
         cls.new = releases.present_package()
-        cls.new_lab()
 
     def setUp(self):
         self.lab.all(self.downgrade)
