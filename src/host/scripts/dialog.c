@@ -22,6 +22,7 @@
 #define EOF_USEC (USEC_PER_SEC / 2)
 #define LINGER_USEC USEC_PER_SEC /* for the processes that a script leaves behind */
 #define LINGER_PAUSE_USEC 5000U
+#define DISCARD_AFTER_STOP_SEC 5U /* shorter than the stop timeouts of the units */
 #define UNANSWERED_MAX 20U
 #define REPEATS_MAX 20U /* how often one answer is typed in a row */
 #define ANSWER_SIZE_MAX 4096U
@@ -328,9 +329,15 @@ static int attend_script(Dialog *d) {
         }
 }
 
+static void exit_after_grace_period(int signal_number) {
+        (void) alarm(DISCARD_AFTER_STOP_SEC);
+}
+
 /* A daemon that the program has started may still have the pipe as its output, and would die of SIGPIPE without a
- * reader. The child discards that output, and exits with the last writer. */
+ * reader. The child discards that output, and exits with the last writer. Stopping the unit sends SIGTERM to both, so
+ * the child stays a little longer while the daemon shuts down. */
 static void keep_reading(Dialog *d) {
+        const struct sigaction on_stop = { .sa_handler = exit_after_grace_period, .sa_flags = SA_RESTART };
         char data[4096];
         sigset_t none;
 
@@ -338,6 +345,7 @@ static void keep_reading(Dialog *d) {
                 return;
 
         sigemptyset(&none);
+        (void) sigaction(SIGTERM, &on_stop, NULL);
         (void) sigprocmask(SIG_SETMASK, &none, NULL);
         (void) fcntl(d->output, F_SETFL, 0);
         (void) prctl(PR_SET_NAME, "dhetcd-discard");

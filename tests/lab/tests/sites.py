@@ -190,11 +190,12 @@ END
 done
 """
 
-# The script changes a file through a link, and leaves a child that writes only when it is told to stop.
+# The script changes a file through a link, and leaves a child that prints and writes only when it is told to stop.
 ENABLE_LEAVES_A_CHILD = r"""
 mkdir /var/opt/site; cd /var/opt/site; echo old >file; ln -s file link
 before $ENABLE '^cat >' 'chown irisadmin /var/opt/site/link; chmod 600 /var/opt/site/link
-    (trap "sleep 1 || :; echo late >/var/opt/site/late; exit" TERM; trap "" HUP; while :; do sleep 1 || :; done) &'
+    (trap "sleep 1 || :; echo stopping; echo late >/var/opt/site/late; exit" TERM; trap "" HUP
+     while :; do sleep 1 || :; done) &'
 """
 
 SUDO_LOGS_ITS_SESSIONS = r"""
