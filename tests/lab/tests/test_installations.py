@@ -28,8 +28,10 @@ class InstallationCase(RealHostCase):
         return [self.sh(host.name, text) for host in self.lab.hosts]
 
     def follow_advice(self):
-        said = self.add(address(2), expect=ROLLED_BACK)
-        self.everywhere(re.search(r"Every node needs this change. Run(?: on \S+)?: (.*)", said)[1])
+        self.add(address(2), expect=ROLLED_BACK)
+        job = json.loads(self.dhetcd("--json=short", "show", self.newest_job()["job"]).stdout)
+        cause = next(step for step in job["next_steps"] if step["id"] == "fix-cause")
+        self.everywhere(next(hint["command"] for hint in cause["hints"] if hint.get("command")))
 
     def allow_writes(self, paths):
         self.lab.all(lambda host: host.write(CONF, f"[scripts]\nWritePaths={paths}\n"))

@@ -136,7 +136,7 @@ class Pages(PagesCase):
         self.assertIn("is empty", self.dhetcd("cnf", "add", "--installer-dir=", address(4)).stderr)
         self.assertEqual(self.dhetcd("trust", "--yes", address(4)).returncode, SUCCEEDED)  # completes its manual setup
         said = self.type(*REPLACING)
-        self.assertIn(f"take its place: dhetcd replace {address(3)} {address(4)}", said)
+        self.assertIn(f"dhetcd replace {address(3)} {address(4)}", said)
         self.assertIn(f"replace {address(4)} ({address(3)} left)", self.dhetcd("history").stdout)
         self.assertIn("No problems found", self.dhetcd("doctor").stdout)
 

@@ -11,6 +11,8 @@ from support import REFUSED, ROLLED_BACK, USAGE, LabCase, address
 from dhlab import by_hand
 from dhlab.layout import unwrap
 
+COMMAND = re.compile(r":\n(?: {7}| {18})(\S.*)")  # on its own line, in a next step or after a label
+
 
 class PlainCase(LabCase):
     def shell(self, script, host="dh1", check=True):
@@ -47,7 +49,7 @@ class Failures(PlainCase):
         self.assertRegex(unwrap(said), r"Cause: .*status 3\)\n +\| .*broken for a test\n +Afterwards: ")
         self.assertLessEqual(max(map(len, said[said.index("Cause:"):].splitlines())), 80, said)
 
-        prune, journal, again = re.findall(r"(?m)^ {18}(\S.*)", said)
+        prune, journal, again = COMMAND.findall(said)
         self.assertEqual(again, f"dhetcd add {address(2)} {address(3)}")
         self.assertIn("broken for a test", self.shell(journal, host="dh3"))
         self.assertNotIn("continued without", self.shell(f"{prune} --yes"))
@@ -60,8 +62,8 @@ class Failures(PlainCase):
         self.shell("systemctl mask dh-etcd", host="dh2")
         self.wait("the mail",
                   lambda: "Current state" in by_hand.mail(self.lab, "dh1").partition("dhetcd-scheduled@")[2])
-        unmask, again = re.findall(r"(?m)^ {18}(\S.*)", self.lab.read("dh1", by_hand.MAILBOX))[-2:]
-        self.assertRegex(again, r"--restart='always' --on='[\d-]+ [\d:]+' --until=")
+        unmask, again = COMMAND.findall(self.lab.read("dh1", by_hand.MAILBOX))[-2:]
+        self.assertRegex(again, r"--restart=always --on='[\d-]+ [\d:]+' --until=")
         self.shell(unmask, host="dh2")
         self.assertIn("Window: ", self.shell(again))
         self.said("unschedule", address(2))

@@ -239,9 +239,12 @@ class EtcdUnderMonit(SiteCase):
 
     def test_advice_after_a_restore_spares_etcd(self):
         job = self.ends("restore", "--yes", self.ends("backup")["job"])
-        commands = " ".join(task["command"] or "" for task in job["left"] if task["id"] == "restart")
+        restarts = [task for task in job["left"] if task["id"] == "restart" and task["command"]]
+        commands = " ".join(task["command"] for task in restarts if task.get("host") in (None, address(1)))
         self.assertIn("for name in configuration_server authentication_server", commands)
         self.assertNotRegex(commands, "restart all|etcd")
+        self.assertEqual([task["host"] for task in restarts if "restart all" in task["command"]],
+                         [address(2), address(3), address(4)])
 
     def test_changed_member_gets_only_a_command(self):
         self.clients_work = False
