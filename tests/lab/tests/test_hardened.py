@@ -201,7 +201,7 @@ class FailingUnits(HardenedCase):
         self.check("dh1", "exec", "add", address(2), expect=ROLLED_BACK)
 
     def test_installer(self):
-        self.check("dh1", "installer", "install", f"--installer-dir={INSTALLER}")
+        self.check("dh1", "installer", "install", f"--installer-dir={INSTALLER}", "--expect=success")
 
     def test_daemon(self):
         self.sh("dh2", STOP_DAEMON)
