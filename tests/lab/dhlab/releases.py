@@ -31,8 +31,8 @@ def check(version: str) -> None:
                         hint="git fetch --unshallow")
 
 
-def package(version: str) -> pathlib.Path:
-    """The package of a release, built once by that release's own script. It is not optimized, which builds faster."""
+def package(version: str, *, optimized: bool = False) -> pathlib.Path:
+    """The package of a release, built once by that release's own script. An unoptimized one builds faster."""
     def export(tree: pathlib.Path) -> None:
         archive = run(["git", "-C", paths.TREE, "archive", COMMITS[version]], text=False).stdout
         run(["tar", "-x", "-C", tree], input=archive, text=False)
@@ -40,7 +40,7 @@ def package(version: str) -> pathlib.Path:
             run(["sed", "-i", "/^option('failpoints'/s/value : false/value : true/", tree / "meson_options.txt"])
 
     check(version)
-    return build(f"release-{version}", COMMITS[version], export)
+    return build(f"release-{version}", COMMITS[version], export, optimized=optimized)
 
 
 def present_package() -> pathlib.Path:
@@ -63,8 +63,7 @@ def present_package() -> pathlib.Path:
 
     name = "package-" + hashlib.sha256(bytes(paths.TREE)).hexdigest()[:8]
     if not coverage.enabled():
-        optimized = os.environ.get("DHETCD_LAB_OPTIMIZATION") != "0"
-        return build(f"{name}-optimized" if optimized else name, digest.hexdigest(), export, optimized=optimized)
+        return build(name, digest.hexdigest(), export, optimized=os.environ.get("DHETCD_LAB_OPTIMIZATION") != "0")
 
     deb = build(f"{name}-marked", digest.hexdigest(), export_marked, with_lines=True)
     coverage.register(coverage.programs_in(deb.with_name("unpacked")))
@@ -75,7 +74,7 @@ def build(name: str, content: str, export: Callable[[pathlib.Path], None], *, wi
           optimized: bool = False) -> pathlib.Path:
     """The cached package of that name, built unless it is of this content already.
     With `with_lines` its programs keep their line numbers, and it is unpacked beside itself."""
-    where = paths.cache() / name
+    where = paths.cache() / (f"{name}-optimized" if optimized else name)
     deb, stamp, work = where / "dhetcd.deb", where / "content", where / "work"
     with paths.lock(where / "lock", BUILD_SECONDS, name):
         if stamp.exists() and stamp.read_text() == content:
