@@ -10,6 +10,7 @@ import shlex
 import time
 import typing
 
+from . import terminal
 from .cluster import PACKAGE
 from .errors import LabError
 from .host import Host
@@ -103,13 +104,14 @@ class Operator:
             raise BadAdvice(f"a job is {answer.state} without a next command: {answer.text}", at.name)
         return answer
 
-    def paste(self, host: Host, command: str) -> None:
-        """Pastes a command unchanged into a root shell on a terminal, and confirms if it asks. It has to succeed."""
-        terminal = ["env", "SYSTEMD_PAGER=cat", "PAGER=cat", "TERM=dumb", "script", "-qec", command, "/dev/null"]
-        done = host.exec(terminal, input="yes\n", check=False, timeout=self.timeout)
+    def paste(self, host: Host, command: str) -> str:
+        """Pastes a command unchanged into a root shell on a terminal, confirms if it asks, and returns its output.
+        The command has to succeed."""
+        done = terminal.converse(host, command, terminal.CONFIRM, self.timeout)
         self.log(f"{host.name}# {command} -> {done.returncode}")
         if done.returncode != 0:
-            raise BadAdvice(f"'{command}' has failed: {done.stdout}", host.name)
+            raise BadAdvice(f"'{command}' has failed with status {done.returncode}: {done.stdout}", host.name)
+        return done.stdout
 
     def follow_steps(self, host: str, steps: list[dict], repair: typing.Callable[[], None]) -> None:
         """Works through a list of next steps from the top. `host` ran the job, and `repair` fixes its cause."""

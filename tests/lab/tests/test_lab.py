@@ -5,6 +5,7 @@
 import copy
 import os
 import pathlib
+import shlex
 import shutil
 import subprocess
 import sys
@@ -19,7 +20,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parent.parent),
 # pylint: disable=wrong-import-position
 import vendor_steps as vendor  # noqa: E402
 from dhlab import CannotRun, Lab, LabError, cgroup, check, fingerprint, paths, provision, rootfs  # noqa: E402
-from dhlab import compile as compile_tree, by_hand, deephaven, night, vendor_site  # noqa: E402
+from dhlab import compile as compile_tree, by_hand, deephaven, night, terminal, vendor_site  # noqa: E402
 from dhlab.run import wait_until  # noqa: E402
 
 COMMAND = str(paths.LAB / "lab")
@@ -65,6 +66,12 @@ class OneLab(unittest.TestCase):
         cls.lab = Lab(name("one"), hosts=3, members=1)
         cls.lab.up()
         cls.addClassCleanup(cls.lab.down)
+
+    def test_terminal_types_only_after_a_question(self):
+        """A status above 128 means that read has timed out, so it got neither a key nor the end of the input."""
+        script = """read -t 0.5; [ $? -gt 128 ] && read -p 'Type "yes": ' answer && [ "$answer" = yes ] && exit 7"""
+        done = terminal.converse(self.lab.host("dh1"), shlex.join(["bash", "-c", script]), terminal.CONFIRM, 30)
+        self.assertEqual(done.returncode, 7, done.stdout)
 
     def test_up(self):
         self.assertEqual([h.address for h in self.lab.hosts],

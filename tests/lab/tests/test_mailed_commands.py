@@ -6,6 +6,7 @@ import unittest
 
 from support import address
 from dhlab import by_hand
+from dhlab.operator import Operator
 from test_schedule import clock
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT
@@ -26,8 +27,7 @@ class MailedCommands(SiteCase):
         self.assertEqual(len(commands), len(expected), mail)
         for (host, command), beginning in zip(commands, expected):
             self.assertTrue(command.startswith(beginning), mail)
-            terminal = ["env", "SYSTEMD_PAGER=cat", "script", "-qec", command, "/dev/null"]
-            yield self.lab.exec(self.lab.host(host or address(1)).name, terminal, input="yes\n", timeout=600).stdout
+            yield Operator(self.lab).paste(self.lab.host(host or address(1)), command)
 
     def test_rehearsal_failure_and_success(self):
         self.lab.make_ready()

@@ -11,7 +11,7 @@ import unittest
 
 from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, LabCase, address
 
-from dhlab import provision, releases, run
+from dhlab import provision, releases, run, terminal
 from dhlab.client import Client
 from dhlab.grpc import field
 
@@ -60,10 +60,8 @@ class PagesCase(LabCase):
         said = ""
         for command, code in itertools.zip_longest(commands.splitlines(), codes, fillvalue=SUCCEEDED):
             script = f"cd; export SYSTEMD_PAGER=cat; {command}"
-            argv = ["script", "-qec", shlex.join(["bash", "-eo", "pipefail", "-c", script]), "/dev/null"]
-            if user:
-                argv = ["runuser", "-u", user, "--", *argv]
-            done = run.run(self.lab.host(host).enter(argv, 300), timeout=330, input="yes\n" * 2, check=False)
+            done = terminal.converse(self.lab.host(host), shlex.join(["bash", "-eo", "pipefail", "-c", script]),
+                                     terminal.CONFIRM, 300, prefix=["runuser", "-u", user, "--"] if user else [])
             print(f"{host}# {command}\n{done.stdout[-1500:]}")
             self.assertEqual(done.returncode, code, f"{host}# {command}\n{done.stdout}")
             said += done.stdout

@@ -2,10 +2,8 @@
 """dhetcd setup, on hosts where root cannot log in and an operator has sudo; and the access of a host that leaves."""
 
 import json
-import os
 import pathlib
 import re
-import select
 import shlex
 import shutil
 import subprocess
@@ -16,7 +14,7 @@ import unittest
 from support import FOUND, REFUSED, SUCCEEDED, USAGE, LabCase, address
 
 import repositories
-from dhlab import extras, paths, provision, releases, run
+from dhlab import extras, paths, provision, releases, run, terminal
 
 PASSWORD = "correct horse"
 KEYS = "/var/lib/dhetcd-ssh/.ssh/authorized_keys"
@@ -82,26 +80,18 @@ class SetupCase(LabCase):
     def type(self, command, expect=SUCCEEDED, answers=None, host="dh1", seconds=400):
         """alice types a command at a terminal, and answers its questions. Returns what she reads."""
         shell = shlex.join(["bash", "-c", f"cd; export SSH_AUTH_SOCK=~/agent SYSTEMD_PAGER=cat; {command}"])
-        argv = ["runuser", "-l", "alice", "-c", shlex.join(["script", "-qec", shell, "/dev/null"])]
-        said, answered, deadline = "", 0, time.monotonic() + seconds
-        with subprocess.Popen(self.lab.host(host).enter(argv, seconds), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, bufsize=0) as terminal:
-            while select.select([terminal.stdout], [], [], max(0, deadline - time.monotonic()))[0]:
-                more = os.read(terminal.stdout.fileno(), 65536).decode(errors="replace")
-                if not more:
-                    break
-                said += more.replace("\r", "")
-                for question, answer in {**ANSWERS, **(answers or {})}.items():
-                    if answer is not None and re.search(question, said[answered:]):
-                        if "AUTHENTICATING FOR" in said[answered:]:
-                            self.wait_until_echo_is_off(host)
-                        terminal.stdin.write(answer.encode() + (b"" if answer in ("\x03", "\x1a") else b"\n"))
-                        answered = len(said)
-            terminal.wait(30)
-        print(f"alice@{host}$ {command}\n{said[-3500:]}")
-        self.assertEqual(terminal.returncode, expect, said)
-        self.assertNotIn(PASSWORD, said)
-        return said
+
+        def before_answer(question):
+            if "AUTHENTICATING FOR" in question:
+                self.wait_until_echo_is_off(host)
+
+        as_alice = ["runuser", "-l", "alice", "-c", 'exec "$0" "$@"', "--"]
+        done = terminal.converse(self.lab.host(host), shell, {**ANSWERS, **(answers or {})}, seconds, as_alice,
+                                 before_answer)
+        print(f"alice@{host}$ {command}\n{done.stdout[-3500:]}")
+        self.assertEqual(done.returncode, expect, done.stdout)
+        self.assertNotIn(PASSWORD, done.stdout)
+        return done.stdout
 
     def files(self):
         """What setup may write, with inodes and times."""
