@@ -38,7 +38,7 @@ class MixedErrorsCase(UpgradeCase):
         self.assertEqual([(one["host"], one["command"]) for one in job["next"]],
                          [(address(2), f"journalctl DHETCD_JOB={job['job']}")])
         self.assertEqual(job["problem"]["evidence"][0]["host"], address(2))
-        self.assertRegex(self.ok("show", job["job"]), f"Fix the cause.*on {address(2)}.*: journalctl")
+        self.assertRegex(self.ok("show", job["job"]), f"on {address(2)}.*: journalctl DHETCD_JOB={job['job']}")
 
         self.lab.fix("dh2")
         self.add_mixed(node_is_old, SUCCEEDED)

@@ -95,7 +95,10 @@ class UpgradeCase(LabCase):
         if isinstance(old, dict):
             for name, value in old.items():
                 self.assertIn(name, new, where)
-                self.assert_contains(new[name], value, f"{where}.{name}")
+                if name == "account" and isinstance(value, list):
+                    self.assert_summary_is_kept(new, value, where)
+                else:
+                    self.assert_contains(new[name], value, f"{where}.{name}")
         elif where == "config":
             self.assertEqual([setting for setting in old if setting not in new], [])
         elif isinstance(old, list):
@@ -104,6 +107,15 @@ class UpgradeCase(LabCase):
                 self.assert_contains(one, other, f"{where}[]")
         else:
             self.assertEqual(new, old, where)
+
+    def assert_summary_is_kept(self, job, old_lines, where):
+        """The summary may be reworded, and its advice may move to the next steps. No command may be lost."""
+        steps = job["next_steps"] + job["give_up_steps"]
+        hints = [hint for step in steps for hint in step.get("hints") or []]
+        offered = {one.get("command") for one in job["account"] + steps + hints}
+        for line in old_lines:
+            if line.get("command"):
+                self.assertIn(line["command"], offered, where)
 
     def listed(self, host="dh1"):
         return {job["job"]: job["state"] for job in self.ask("list", host=host)}
