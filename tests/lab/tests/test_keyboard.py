@@ -59,8 +59,10 @@ class KeyboardCase(LabCase):
         return done.stderr + done.stdout
 
     def fails(self, *words):
-        """The addition is rolled back, and its output ends with these words."""
-        end = "\n".join(self.said("add", address(2), expect=ROLLED_BACK).splitlines()[-7:])
+        """The addition is rolled back, and the summary at the end of its output has these words."""
+        _, label, rest = self.said("add", address(2), expect=ROLLED_BACK).rpartition("Cause:")
+        self.assertTrue(label, rest)
+        end = label + rest
         print(end)
         for word in words:
             self.assertIn(word, end)
