@@ -5,7 +5,8 @@ a healthy cluster again, and can go on."""
 import re
 import unittest
 
-from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members, run
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members
+from dhlab import terminal
 
 STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", "start", "sync", "promote", "add-learner-2",
          "start-2", "sync-2", "promote-2", "finish", "verify", "unlock")
@@ -85,8 +86,7 @@ class LostCase(RealHostCase):
 
     def type(self, at, command):
         """At a terminal, where a question is answered with yes."""
-        return run.run(self.lab.host(at).enter(["env", "TERM=dumb", "script", "-qec", command, "/dev/null"], 200), timeout=240, input="yes\n",
-                       check=False).stdout
+        return terminal.converse(self.lab.host(at), command, terminal.CONFIRM, 200).stdout
 
 
 @each_phase("dh2", "dh3")
