@@ -302,7 +302,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 		never undone.
 
 	*started_usec* (number)
-		When the step started.
+		When the step had passed its checks and began its work. The journal entry for the start of the
+		step is written before the checks, which can take a while if they wait for the cluster.
 
 	*ended_usec* (number)
 		When the step finished.

@@ -173,7 +173,8 @@ _JOB_
 *show* _JOB_
 	Show the state and summary of a job, who requested it, its options and steps, and the members before
 	and after. The output also gives the locations of the backup, the snapshots and the original
-	configuration package.
+	configuration package. The start and duration of a step exclude the checks that precede its work,
+	whereas the duration in the journal includes them.
 
 	Root and operators also see the last output lines of a failed script, and the files that a successful
 	job changed. Changes to _config.yaml_, _endpoints_ and _dh-etcd.service_ are shown as a diff, without
