@@ -16,7 +16,9 @@ import typing
 from .host import ENVIRONMENT, Host
 
 # The confirmations of dhetcd, ssh and apt.
-CONFIRM = {r'Type "yes": $|\(yes/no\S*\)\? $|\[Y/n\] $': "yes"}
+QUESTION = r'Type "yes": $|\(yes/no\S*\)\? $|\[Y/n\] $'
+CONFIRM = {QUESTION: "yes"}
+DECLINE = {QUESTION: "no"}
 CONTROL_KEYS = ("\x03", "\x1a")  # these are typed without a newline
 EXIT_SECONDS = 30
 

@@ -5,7 +5,9 @@ import json
 import re
 import unittest
 
-from support import CONF, FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, USAGE, LabCase, address, run
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, USAGE, LabCase, address
+
+from dhlab import terminal
 
 KEY, KNOWN, PINNED = "/etc/dhetcd/ssh/id_ed25519", "/etc/ssh/ssh_known_hosts", "/etc/dhetcd/known_hosts"
 ALLOWED = "/root/.ssh/authorized_keys"
@@ -37,10 +39,9 @@ class Hints(LabCase):
         self.assertTrue(found, text)
         return found[-1]
 
-    def type(self, command, host="dh1", answer=""):
+    def type(self, command, host="dh1", answers=terminal.CONFIRM):
         """At a terminal; returns what is shown."""
-        return run.run(self.lab.host(host).enter(["script", "-qec", command, "/dev/null"], 60), timeout=90, input=answer,
-                       check=False).stdout
+        return terminal.converse(self.lab.host(host), command, answers, 60).stdout
 
     def assert_fixed(self):
         done = self.dhetcd("plan", address(3))
@@ -101,7 +102,7 @@ class Hints(LabCase):
         self.addCleanup(self.lab.write, "dh1", KNOWN, known)
         self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", PINNED])
         self.lab.write("dh1", KNOWN, "".join(x for x in known.splitlines(True) if address(3) not in x))
-        self.type(self.hint("Its ssh host key is unknown"), answer="yes\n")
+        self.type(self.hint("Its ssh host key is unknown"))
         self.assert_fixed()
 
         # The host is installed again, and has another key.
@@ -109,8 +110,8 @@ class Hints(LabCase):
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "mv /root/keys/* /etc/ssh; systemctl restart ssh"])
         self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
         trust = self.hint("Its ssh host key has changed")
-        self.type(self.command(self.type(trust)).strip())
-        self.type(trust, answer="yes\n")
+        self.type(self.command(self.type(trust, answers=terminal.DECLINE)).strip())
+        self.type(trust)
         self.assert_fixed()
 
     def test_unit_masked(self):

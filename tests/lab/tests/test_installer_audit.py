@@ -5,6 +5,7 @@ import json
 import unittest
 
 from support import REFUSED, ROLLED_BACK
+from dhlab import terminal
 from test_install import CNF, INSTALLED
 from test_schedule import clock
 from test_unit import Units
@@ -70,7 +71,7 @@ class InstallerAudit(Units, SiteCase):
         job = self.grow()
         self.assertRegex(self.said("show", job["job"]), f"Edited: {CNF}.*Installer: .* are not listed")
         self.assertRegex(self.dhetcd("history").stdout, f"{job['job']}.*succeeded")
-        question = self.lab.exec("dh1", ["script", "-qc", f"dhetcd rollback {job['job']}", "/dev/null"], input="no\n")
+        question = terminal.converse(self.lab.host("dh1"), f"dhetcd rollback {job['job']}", terminal.DECLINE, 120)
         self.assertIn("installer are not undone", " ".join(question.stdout.split()))
 
         after = self.ends("rollback", "--yes", job["job"])

@@ -59,7 +59,7 @@ class PagesCase(LabCase):
 
         said = ""
         for command, code in itertools.zip_longest(commands.splitlines(), codes, fillvalue=SUCCEEDED):
-            script = f"cd; export SYSTEMD_PAGER=cat; {command}"
+            script = f"cd; {command}"
             done = terminal.converse(self.lab.host(host), shlex.join(["bash", "-eo", "pipefail", "-c", script]),
                                      terminal.CONFIRM, 300, prefix=["runuser", "-u", user, "--"] if user else [])
             print(f"{host}# {command}\n{done.stdout[-1500:]}")

@@ -2,12 +2,11 @@
 """After every job that changes the cluster, each Deephaven process can still use etcd, or the summary names it."""
 
 import json
-import shlex
 import unittest
 
 from kinds import CONFIG, KINDS
 from support import REFUSED, ROLLED_BACK, SUCCEEDED, address
-from dhlab import by_hand, night
+from dhlab import by_hand, night, terminal
 from dhlab.night import Process
 from test_renew import PACKAGE
 from test_whole_night import AT, NightCase
@@ -110,10 +109,9 @@ class Renewals(ProcessesCase):
 
     def prompt(self, command):
         """Declines on a terminal, and returns what follows the plan."""
-        done = self.lab.exec("dh1", ["sh", "-c", f"echo no | script -qec {shlex.quote(command)} /dev/null"],
-                             check=False, timeout=200)
+        done = terminal.converse(self.lab.host("dh1"), command, terminal.DECLINE, 200)
         self.assertEqual(done.returncode, REFUSED, done.stdout)
-        return done.stdout.replace("\r", "").strip().rpartition("\n\n")[2]
+        return done.stdout.strip().rpartition("\n\n")[2]
 
     def test_second_phase_without_a_restart(self):
         reachable = self.clients_on("dh1", "dh2", "dh3")

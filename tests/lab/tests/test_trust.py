@@ -5,7 +5,9 @@ import json
 import re
 import unittest
 
-from support import REFUSED, USAGE, LabCase, address, run
+from support import REFUSED, USAGE, LabCase, address
+
+from dhlab import terminal
 
 OWN, GLOBAL = "/etc/dhetcd/known_hosts", "/etc/ssh/ssh_known_hosts"
 
@@ -55,12 +57,11 @@ class Trust(LabCase):
 
     def test_asked(self):
         def answer(text):
-            return run.run(self.lab.host("dh1").enter(
-                ["script", "-qec", f"dhetcd trust {address(2)}", "/dev/null"], 30), timeout=40, input=text, check=False)
-        done = answer("no\n")
+            return terminal.converse(self.lab.host("dh1"), f"dhetcd trust {address(2)}", {terminal.QUESTION: text}, 30)
+        done = answer("no")
         self.assertIn(self.fingerprint, done.stdout)
         self.assertEqual((done.returncode, self.pinned()), (REFUSED, ""))
-        self.assertEqual(answer("yes\n").returncode, 0)
+        self.assertEqual(answer("yes").returncode, 0)
         self.assertIn(f"{address(2)} ssh-ed25519 ", self.pinned())
 
     def test_fingerprint_then_job_reaches_it(self):
