@@ -12,6 +12,7 @@ SETTINGS = "/etc/dhetcd/dhetcd.conf"
 
 
 class Upgrade(UpgradeCase):
+    summary_has_commands = False
     seconds = 75
     lab_options = {"hosts": 3, "members": 1, **SHAPE}
     maxDiff = None
@@ -32,6 +33,9 @@ class Upgrade(UpgradeCase):
         questions = [("list",), ("backup", "--list"), ("schedule",), ("config",), *(("show", job) for job in jobs)]
         answers = [self.ask(*question) for question in questions]
         of_another_host = self.listed("dh2")
+        if self.summary_has_commands:
+            summary = answers[questions.index(("show", undone))]["account"]
+            self.assertTrue([line for line in summary if line.get("command")], summary)
 
         self.upgrade()
         self.assertEqual(self.listed(), jobs)
@@ -69,6 +73,7 @@ class UpgradeFrom120(Upgrade):
 
 class UpgradeFrom170(Upgrade):
     release = "1.7.0"
+    summary_has_commands = True
     packages = (release, "present")
 
 
