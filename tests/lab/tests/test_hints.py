@@ -39,7 +39,7 @@ class Hints(LabCase):
         self.assertTrue(found, text)
         return found[-1]
 
-    def type(self, command, host="dh1", answers=terminal.CONFIRM):
+    def type(self, command, host="dh1", answers=terminal.DECLINE):
         """At a terminal; returns what is shown."""
         return terminal.converse(self.lab.host(host), command, answers, 60).stdout
 
@@ -102,7 +102,7 @@ class Hints(LabCase):
         self.addCleanup(self.lab.write, "dh1", KNOWN, known)
         self.addCleanup(self.lab.exec, "dh1", ["rm", "-f", PINNED])
         self.lab.write("dh1", KNOWN, "".join(x for x in known.splitlines(True) if address(3) not in x))
-        self.type(self.hint("Its ssh host key is unknown"))
+        self.type(self.hint("Its ssh host key is unknown"), answers=terminal.CONFIRM)
         self.assert_fixed()
 
         # The host is installed again, and has another key.
@@ -110,8 +110,8 @@ class Hints(LabCase):
         self.addCleanup(self.lab.exec, "dh3", ["sh", "-c", "mv /root/keys/* /etc/ssh; systemctl restart ssh"])
         self.lab.exec("dh3", ["systemctl", "restart", "ssh"])
         trust = self.hint("Its ssh host key has changed")
-        self.type(self.command(self.type(trust, answers=terminal.DECLINE)).strip())
-        self.type(trust)
+        self.type(self.command(self.type(trust)).strip())
+        self.type(trust, answers=terminal.CONFIRM)
         self.assert_fixed()
 
     def test_unit_masked(self):
