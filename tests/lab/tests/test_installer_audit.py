@@ -72,6 +72,7 @@ class InstallerAudit(Units, SiteCase):
         self.assertRegex(self.said("show", job["job"]), f"Edited: {CNF}.*Installer: .* are not listed")
         self.assertRegex(self.dhetcd("history").stdout, f"{job['job']}.*succeeded")
         question = terminal.converse(self.lab.host("dh1"), f"dhetcd rollback {job['job']}", terminal.DECLINE, 120)
+        self.assertEqual(question.returncode, REFUSED, question.stdout)
         self.assertIn("installer are not undone", " ".join(question.stdout.split()))
 
         after = self.ends("rollback", "--yes", job["job"])
