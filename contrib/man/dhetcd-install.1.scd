@@ -311,7 +311,8 @@ member that is down after the run, but does not start it.
 
 The summary of a job ends with a numbered list of the steps that remain for the operator. Follow it from the
 top, in a root shell, on the hosts that the steps name. The order is: restore etcd, start Deephaven, fix the
-cause, complete the change, restart processes, and clean up. If an addition can still be given up, a second
+cause, complete the change, restart processes, and clean up. If a member has failed to restart, the cause comes
+before the steps that need this member. If an addition can still be given up, a second
 list shows how. It replaces the steps that would complete the addition. In JSON, the lists are *next_steps* and
 *give_up_steps*. The doctor takes its commands for _cluster.cnf_ and for an unfinished installation from the
 same rules.

@@ -170,10 +170,12 @@ static int add_cause(JobView *view) {
 
 static int add_pause(JobView *view, const RestartNote *restart) {
         _cleanup_free_ char *from = time_of_day_to_string(restart->from_usec);
+        bool is_down = view->etcd_trouble && streq(view->etcd_trouble->state, ETCD_DOWN);
 
         if (restart->until_usec < restart->from_usec)
-                return job_view_add_line(view, "Writes paused", "from %s, in step %s; it is unknown when they resumed",
-                                         from ?: "?", restart->step ?: "?");
+                return job_view_add_line(
+                        view, "Writes paused", "from %s, in step %s; %s", from ?: "?", restart->step ?: "?",
+                        is_down ? "etcd was still down when the job ended" : "it is unknown when they resumed");
 
         return job_view_add_line(view, "Writes paused", "at most %.1f s, starting at %s, while etcd on %s restarted",
                                  (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?",

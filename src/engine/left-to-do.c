@@ -6,6 +6,7 @@
 
 #include "aftermath.h"
 #include "client-servers.h"
+#include "cluster/rolling-restart.h"
 #include "disk/job-outcome.h"
 #include "former-access.h"
 #include "job-site.h"
@@ -132,6 +133,7 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
                 .problem = why,
                 .canceled = record.cancel && !txn_has_failure(w->transaction),
                 .reverted = txn_is_reverted(w->transaction),
+                .restart_failed = cluster_has_open_restart(w, /* step= */ NULL),
                 .installer_outdated = notes.older_installer,
         };
 

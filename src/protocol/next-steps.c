@@ -148,8 +148,11 @@ static bool repeats_job(const Tasks *tasks) {
                tasks_have_id(tasks, "replace");
 }
 
+/* Ending an outage comes first, unless the cause of the failure blocks that. A member that has failed to restart would
+ * fail again, and Deephaven cannot start without a quorum. */
 static int list_in_order(const Situation *s, const Tasks *change, NextSteps *steps) {
-        _cleanup_(tasks_done) Tasks later = {};
+        _cleanup_(tasks_done) Tasks blocked = {}, later = {};
+        bool etcd_is_blocked = s->etcd && s->job && s->job->restart_failed;
         int r;
 
         add_all(&later, change);
@@ -158,13 +161,15 @@ static int list_in_order(const Situation *s, const Tasks *change, NextSteps *ste
         add_further_tasks(s, /* urgent= */ false, &later);
 
         add_further_tasks(s, /* urgent= */ true, &steps->next);
-        steps_restore_etcd(s->etcd, tasks_have_id(change, "replace") ? s->site->silent : NULL, &steps->next);
-        steps_start_deephaven(s, &steps->next);
+        steps_restore_etcd(s->etcd, tasks_have_id(change, "replace") ? s->site->silent : NULL,
+                           etcd_is_blocked ? &blocked : &steps->next);
+        steps_start_deephaven(s, etcd_is_blocked && streq(s->etcd->state, ETCD_DOWN) ? &blocked : &steps->next);
 
         r = fix_cause(s->job, &later, steps);
         if (r < 0)
                 return r;
 
+        add_all(&steps->next, &blocked);
         add_all(&steps->next, &later);
         return 0;
 }

@@ -54,6 +54,7 @@ typedef struct JobOutcome {
         bool canceled;        /* a request to cancel has ended it, rather than a failure */
         bool reverted;        /* "dhetcd rollback" was run for it */
         bool preview;         /* it was refused because only its plan was requested */
+        bool restart_failed;  /* a member that it restarted has not been seen to serve since */
 
         const char *retry_time;  /* for a scheduled job: the time to suggest for a new schedule */
         bool installer_outdated; /* Deephaven is now newer than the job's installer */

@@ -71,8 +71,8 @@ static int note_restart(Work *w, const char *step, const Host *h, size_t voters,
         return NOTE_APPEND(w, job_notes, restarts, &restart, NULL, reterr);
 }
 
-/* Completes the open entries of one host, or with NULL those of all. */
-static int note_rejoined(Work *w, const Host *h, Error **reterr) {
+/* Completes the open entries of one host, or with NULL those of all hosts that are not in `except`. */
+static int note_rejoined(Work *w, const Host *h, char *const *except, Error **reterr) {
         const JobNotes notes = NOTES(w, job_notes);
         _cleanup_free_ RestartNote *restarts = calloc(notes.n_restarts + 1, sizeof(RestartNote));
 
@@ -82,6 +82,8 @@ static int note_rejoined(Work *w, const Host *h, Error **reterr) {
         for (size_t i = 0; i < notes.n_restarts; i++) {
                 restarts[i] = notes.restarts[i];
                 if (restarts[i].until_usec != 0 || (h && !streq(restarts[i].host, h->address)))
+                        continue;
+                if (strv_contains(except, restarts[i].host))
                         continue;
 
                 restarts[i].until_usec = now_real();
@@ -142,7 +144,7 @@ static int restart_member(Work *w, const char *step, Host *h, HostWork stop_and_
         work_progress_of(w, h, &(Progress){ .phase = "restarted", .unit = DH_ETCD_UNIT },
                          "%s rejoined the cluster after %.1f s", h->address,
                          (double) (now_boot() - begun) / USEC_PER_SEC);
-        return note_rejoined(w, h, reterr);
+        return note_rejoined(w, h, /* except= */ NULL, reterr);
 }
 
 /* Another voter that is in quorum now. */
@@ -226,7 +228,7 @@ static int restart_unit(Work *w, Host *h, Error **reterr) {
         return host_unit_verb(h->client, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
 }
 
-static bool has_open_restart(const Work *w, const char *step) {
+bool cluster_has_open_restart(const Work *w, const char *step) {
         const JobNotes notes = NOTES(w, job_notes);
 
         FOREACH_ITEM (restart, &notes, restarts)
@@ -239,7 +241,7 @@ int cluster_note_outage(Work *w, Error **reterr) {
         const Host *first = roster_next(&w->roster, HOSTS_MEMBERS, NULL);
         int r;
 
-        if (has_open_restart(w, w->step->name))
+        if (cluster_has_open_restart(w, w->step->name))
                 return 0;
 
         /* It is one outage, so only one of the restarts counts as its cause. */
@@ -251,8 +253,11 @@ int cluster_note_outage(Work *w, Error **reterr) {
         return 0;
 }
 
-int cluster_note_running(Work *w, Error **reterr) {
-        return has_open_restart(w, /* step= */ NULL) ? note_rejoined(w, /* h= */ NULL, reterr) : 0;
+int cluster_note_running(Work *w, char *const *except, Error **reterr) {
+        if (!cluster_has_open_restart(w, /* step= */ NULL))
+                return 0;
+
+        return note_rejoined(w, /* h= */ NULL, except, reterr);
 }
 
 int cluster_restart_together(Work *w, Error **reterr) {
@@ -269,5 +274,5 @@ int cluster_restart_together(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return note_rejoined(w, NULL, reterr);
+        return cluster_note_running(w, /* except= */ NULL, reterr);
 }

@@ -10,9 +10,12 @@ int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, cons
                          Error **reterr) _must_check_;
 
 /* Note in the job's record that the present step stops all members, and that every member that the job has stopped runs
- * again. A repeated call notes nothing. */
+ * again, apart from those in `except`. A repeated call notes nothing. */
 int cluster_note_outage(Work *w, Error **reterr) _must_check_;
-int cluster_note_running(Work *w, Error **reterr) _must_check_;
+int cluster_note_running(Work *w, char *const *except, Error **reterr) _must_check_;
+
+/* Returns whether a member that this step (NULL: any step) has stopped has not been seen to serve since. */
+bool cluster_has_open_restart(const Work *w, const char *step);
 
 /* Restarts all members at once, without asking etcd anything. A repeated call restarts only those that have failed. */
 int cluster_restart_together(Work *w, Error **reterr) _must_check_;

@@ -5,6 +5,7 @@
 #include "conclude.h"
 
 #include "engine/aftermath.h"
+#include "engine/cluster/rolling-restart.h"
 #include "engine/cnf-status.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
@@ -78,6 +79,10 @@ void etcd_note_trouble(Work *w) {
                 trouble.state = ask_cluster(w, &silent);
         while (trouble.state && !streq(trouble.state, ETCD_UNKNOWN) && now_boot() < deadline &&
                work_sleep(w, VERIFY_INTERVAL) >= 0);
+
+        /* A pause of writes is over only when a quorum has answered. */
+        if (!trouble.state || streq(trouble.state, ETCD_DEGRADED))
+                (void) (cluster_note_running(w, silent, NULL) < 0);
 
         if (!trouble.state && !earlier)
                 return;

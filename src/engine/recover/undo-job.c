@@ -6,7 +6,6 @@
 
 #include "basic/error.h"
 #include "basic/fs.h"
-#include "engine/cluster/rolling-restart.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
 #include "engine/steps/steps.h"
@@ -54,8 +53,6 @@ int undo_hosts(Work *w, Error **reterr) {
         relay_scripts(w);
         if (undone == -ESTALE)
                 return undone;
-        if (undone == 0)
-                (void) (cluster_note_running(w, NULL) < 0); /* a rollback does not wait for a full disk */
         if (undone == 0 && work_is_reverted(w))
                 undone = verify_rollback(w, reterr);
 

@@ -151,7 +151,7 @@ static int restore_start_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return cluster_note_running(w, reterr);
+        return cluster_note_running(w, /* except= */ NULL, reterr);
 }
 
 const Step step_restore_start = {
