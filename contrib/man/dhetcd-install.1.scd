@@ -73,8 +73,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 	sets _DH_DOMAIN_ROOT_, or contains an unresolvable node that might be the same host.
 
 	_INSTALLER_ROUTE_ is written if the name does not resolve to the address, or if the first node has a
-	route. You can also use _NAME_=_ADDRESS_ to set the route of an existing node whose name does not
-	resolve.
+	route. _NAME_=_ADDRESS_ also sets the route of an existing node whose name does not resolve. The route
+	is used only for ssh, so add such a name to DNS or _/etc/hosts_ before you run the installer.
 
 *cnf remove* _HOST_...
 	Remove the etcd role from each _HOST_. A node that has other roles gets _ROLE_ETCD=false_. A node
@@ -98,7 +98,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 
 *--expect=success*
 	With *install*, run the installer even though the etcd nodes in _cluster.cnf_ do not appear to be the
-	members. Use this only if that check is mistaken, because a failed run can leave Deephaven stopped.
+	members, or in spite of a known obstacle. Use this only if the check is mistaken, because a failed run
+	can leave Deephaven stopped.
 
 *--file=*_FILE_
 	The file that *cnf* reads or edits. The default is _cluster.cnf_ in the directory given with
@@ -174,6 +175,31 @@ etcd nodes
 whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is
 already waiting for that run.
 
+## Known obstacles
+
+The following conditions would make a job fail after the installer has stopped Deephaven. A job checks them
+once, at its start. They cause only a warning if *--expect=* is given, or if Deephaven is stopped and waiting
+for the installer.
+
+A scheduled shutdown
+	*grow* and *install* are refused if this host or a node of _cluster.cnf_ is scheduled to shut down or
+	reboot before the end of the job's window, or within two hours if the job has no window. Automatic
+	updates often schedule such a reboot. A later shutdown causes a warning, as does any shutdown
+	in *plan*, *rehearse* and *schedule*. dhetcd sees what *shutdown*(8) has scheduled, but not a cron job
+	or a timer that will reboot the host.
+
+An unhealthy cluster
+	While Deephaven is running, *install* is refused if etcd has lost its quorum, or if a member that
+	_cluster.cnf_ lists is down. If the member list cannot be read, the job only warns.
+
+Scripts that root does not own
+	If a member needs *WritableByOthers=yes*, the installer will probably give the scripts on the new nodes
+	the same owners. *grow* is therefore refused if a new node has neither Deephaven nor that setting. If
+	the node already has Deephaven, and the installer runs before the addition, the job warns.
+
+Deephaven also requires that the name of every etcd node resolves on the installer's host, even if the node has
+an _INSTALLER_ROUTE_. A name that does not resolve causes a warning.
+
 ## The ssh agent
 
 If you own the installer directory, the installer uses your ssh agent, so stay logged in until the job has
@@ -245,7 +271,7 @@ down.
 
 *grow* and *install* check every node in _cluster.cnf_. To reach a node that is not part of the job, they use
 the installer's own ssh login, as the owner of the installer directory. On that node, they read
-_/usr/illumon/latest_ and the process IDs, and run "sudo -n -u _ADMIN_ dh_monit"
+_/usr/illumon/latest_, the process IDs and the time of a scheduled shutdown, and run "sudo -n -u _ADMIN_ dh_monit"
 with *status*, *summary*, *start* or *monitor*. _ADMIN_ is the user that was checked on the job's host.
 On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or else irisadmin.
 

@@ -9,22 +9,40 @@
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 
-int vendor_scripts_check(Error **reterr) {
+int vendor_scripts_check_owners(Error **reterr) {
         static const char *const trees[] = { DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR };
+
+        for (size_t i = 0; i < ELEMENTSOF(trees); i++) {
+                int r;
+
+                if (path_exists(trees[i]) == 0)
+                        continue;
+
+                r = root_owned_check(trees[i], reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+int vendor_scripts_check(Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ Error *why = NULL;
-        int r = config_load(NULL, &config, NULL, reterr);
+        int r;
 
+        r = config_load(NULL, &config, NULL, reterr);
         if (r < 0 || config->scripts_writable_by_others)
                 return r;
-        for (size_t i = 0; r >= 0 && i < ELEMENTSOF(trees); i++)
-                if (path_exists(trees[i]) != 0)
-                        r = root_owned_check(trees[i], &why);
-        if (r >= 0)
-                return 0;
-        return fail(reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),
-                    advise_text("Make it and everything below %s, %s and %s writable only by root (chown root:, chmod "
-                                "go-w), or accept the risk with WritableByOthers=yes in the section [scripts] of "
-                                "/etc/dhetcd/dhetcd.conf",
-                                DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR));
+
+        r = vendor_scripts_check_owners(&why);
+        if (r < 0)
+                return fail(
+                        reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),
+                        advise_text("If you trust that user with root access, set WritableByOthers=yes in the section "
+                                    "[scripts] of /etc/dhetcd/dhetcd.conf on every member and every new node"),
+                        advise_text("Otherwise make that path and everything below %s, %s and %s writable only by root "
+                                    "(chown root:, chmod go-w). The installer may undo that, and an addition then "
+                                    "fails after Deephaven has been stopped",
+                                    DH_INSTALL_DIR, DH_BIN_DIR, DH_LIB_DIR));
+        return 0;
 }

@@ -9,5 +9,8 @@
  * who can and what to do. */
 int vendor_scripts_check(Error **reterr) _must_check_;
 
+/* The same regardless of dhetcd.conf, and without a hint. */
+int vendor_scripts_check_owners(Error **reterr) _must_check_;
+
 /* Begins the line that dhetcd adds to a script's output for a question that Answer= does not cover. */
 #define DIALOG_UNANSWERED "dhetcd: Unanswered question: "

@@ -127,16 +127,31 @@ static int list_members_elsewhere(Work *w, EtcdMembers **ret) {
         return 0;
 }
 
-static bool member_is_dead_elsewhere(Work *w, const char *address) {
-        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+int cluster_query_status(Work *w, ClusterStatus *ret) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
+        int r;
 
-        if (w->plan->query_cluster(w, &cluster) < 0 || cluster.lost)
+        if (cluster_is_queried_elsewhere(w))
+                return w->plan->query_cluster(w, ret);
+
+        r = view_open(w, &own, NULL);
+        if (r < 0)
+                return r;
+
+        r = view_gather_cluster(w, &own, &v, NULL);
+        if (r < 0)
+                return r;
+
+        return view_cluster_status(&v, ret);
+}
+
+bool member_is_seen_down(Work *w, const MemberStatus *member) {
+        if (member->answers || streq(member->health, "no leader") || !member->peer_url)
                 return false;
 
-        FOREACH_ITEM (row, &cluster, members)
-                if (streq(row->address, address))
-                        return !row->answers;
-        return false;
+        /* A firewall may block only this host's connections to the client port. */
+        return cluster_is_queried_elsewhere(w) || !quorum_peer_answers(w, member->peer_url);
 }
 
 int cluster_list_members(Work *w, EtcdMembers **ret) {
@@ -162,18 +177,17 @@ int cluster_list_members(Work *w, EtcdMembers **ret) {
 }
 
 bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMember *old;
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
 
         if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
                 return false;
-        if (cluster_is_queried_elsewhere(w))
-                return member_is_dead_elsewhere(w, cnf->missing[0]);
-        if (cluster_list_members(w, &members) < 0)
+        if (cluster_query_status(w, &cluster) < 0 || !streq(cluster.list, "quorum"))
                 return false;
 
-        old = etcd_members_find_address(members, cnf->missing[0]);
-        return old && !quorum_peer_answers(w, old->peer_urls[0]);
+        FOREACH_ITEM (member, &cluster, members)
+                if (streq(member->address, cnf->missing[0]))
+                        return member_is_seen_down(w, member);
+        return false;
 }
 
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {

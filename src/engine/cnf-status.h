@@ -23,6 +23,10 @@ bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf);
 /* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
 bool cluster_is_queried_elsewhere(const Work *w);
 
+/* Gets what "dhetcd cluster" shows, with or without a quorum, and judges one member of that result. */
+int cluster_query_status(Work *w, ClusterStatus *ret) _must_check_;
+bool member_is_seen_down(Work *w, const MemberStatus *member);
+
 /* The member list that a quorum gives now, and its addresses. These connect to etcd if the job has not done so. A list
  * from Plan.query_cluster has only the peer URLs and `learner`. */
 int cluster_list_members(Work *w, EtcdMembers **ret) _must_check_;

@@ -112,6 +112,8 @@ typedef struct HostFacts {
         const char *vendor_scripts_refused; /* why root does not run them */
         const Error *problems;              /* the causes and hints of those texts in this record that give advice */
         size_t n_problems;
+        bool scripts_need_permission;  /* the scripts run only because of WritableByOthers=yes */
+        bool scripts_lack_permission;  /* that setting is off; releases up to 1.8.0 report neither fact */
         bool scripts_write_elsewhere;  /* WritePaths= is set */
         const char *deephaven_version; /* the name of the folder to which /usr/illumon/latest leads */
         const char *cluster_id;        /* to which the link "latest" leads */

@@ -8,6 +8,7 @@ systemd_sources = files(
   'host-state.c',
   'journal.c',
   'polkit.c',
+  'scheduled-shutdown.c',
   'stopped-member.c',
   'textfile.c',
   'timer-state.c',

@@ -50,9 +50,45 @@ static void test_awaits_last_run(void **state) {
                         cases[i].awaits);
 }
 
+static void test_deephaven_is_running(void **state) {
+#define HOST(...)                                                                                                      \
+        { .answered = true, .processes = &(DeephavenProcess){ __VA_ARGS__ }, .n_processes = 1 }
+        const DeephavenFacts server_up = HOST("configuration_server", .running = true);
+        const DeephavenFacts server_down = HOST("configuration_server", .stopped = true);
+        const DeephavenFacts query_up = HOST("db_query_server", .running = true);
+        const DeephavenFacts sshd_up = HOST("sshd", .running = true);
+        const DeephavenFacts silent = { .silent = true, .error = "no route to host" };
+        const struct {
+                DeephavenFacts hosts[2];
+                Fact running;
+        } cases[] = {
+                { { server_up, silent }, FACT_YES },  { { server_down, server_up }, FACT_YES },
+                { { silent, query_up }, FACT_YES },   { { server_down, query_up }, FACT_NO },
+                { { server_down, silent }, FACT_NO }, { { { .monit_down = true }, sshd_up }, FACT_NO },
+                { { silent, {} }, FACT_UNKNOWN },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++)
+                assert_int_equal(deephaven_is_running(cases[i].hosts, 2), cases[i].running);
+}
+
+static void test_shutdown_within_job(void **state) {
+        const uint64_t minute = 60 * USEC_PER_SEC, now = 1000000 * minute;
+
+        assert_false(shutdown_is_within_job(0, now, 0));
+        assert_false(shutdown_is_within_job(now - 60 * minute, now, 0));
+        assert_true(shutdown_is_within_job(now - minute, now, 0));
+        assert_true(shutdown_is_within_job(now + 119 * minute, now, 0));
+        assert_false(shutdown_is_within_job(now + 121 * minute, now, 0));
+        assert_true(shutdown_is_within_job(now + 200 * minute, now, now + 240 * minute));
+        assert_false(shutdown_is_within_job(now + 60 * minute, now, now + 30 * minute));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_obstacle),
+                cmocka_unit_test(test_deephaven_is_running),
+                cmocka_unit_test(test_shutdown_within_job),
                 cmocka_unit_test(test_awaits_last_run),
         };
 

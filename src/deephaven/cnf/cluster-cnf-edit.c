@@ -190,6 +190,12 @@ static bool strip_domain(const ClusterCnf *c, char *name) {
         return true;
 }
 
+static Advice *advise_name(const char *address) {
+        return advise_text("Add the node's name to DNS or /etc/hosts, because the installer has to resolve the name of "
+                           "every etcd node. If only the reverse lookup is missing, give the node as NAME=%s",
+                           address);
+}
+
 /* The NAME for an address: its name in the name service, if that resolves to the address again. */
 static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfResolver *resolver, const char *address,
                         char **ret, Error **reterr) {
@@ -212,12 +218,10 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
 
         if (unknown)
                 return fail(reterr, -ENXIO, "%s has no host name on this host, and may be node %u, because %s", address,
-                            unknown->number, unknown->unresolved,
-                            advise_text("Give the node's name with the address, as NAME=%s", address));
+                            unknown->number, unknown->unresolved, advise_name(address));
         if (cluster_cnf_domain(c))
                 return fail(reterr, -ENXIO, "%s has no host name on this host, and the installer needs one in %s",
-                            address, SHORT(cluster_cnf_domain(c)),
-                            advise_text("Give the node's name with the address, as NAME=%s", address));
+                            address, SHORT(cluster_cnf_domain(c)), advise_name(address));
         *ret = strdup(address);
         return *ret ? 0 : -ENOMEM;
 }

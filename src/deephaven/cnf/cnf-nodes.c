@@ -186,8 +186,10 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
                 _cleanup_strv_ char **found = NULL;
                 char buffer[ADDRESS_MAX];
                 const char *literal = cnf_address(*spelling, buffer);
+                bool is_host = spelling == node->spellings || streq(*spelling, node->host);
 
                 if (literal) {
+                        node->host_resolves = node->host_resolves || is_host;
                         r = append_once(&node->addresses, literal);
                         if (r < 0)
                                 return r;
@@ -207,6 +209,7 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
                 r = append_all(&node->addresses, found);
                 if (r < 0)
                         return r;
+                node->host_resolves = node->host_resolves || is_host;
                 if (domain && spelling == node->spellings)
                         has_qualified = true;
         }

@@ -15,15 +15,16 @@ typedef struct CnfResolver {
 extern const CnfResolver cnf_system_resolver;
 
 typedef struct CnfNode {
-        unsigned number;  /* the n of DH_NODE_n_… */
-        bool etcd;        /* ROLE_ETCD=true */
-        bool other_roles; /* any other role is true */
-        char *name;       /* NAME, or NULL */
-        char *host;       /* HOST, else NAME, else the key that a file without names has (ADDRESS); or NULL */
-        char *route;      /* INSTALLER_ROUTE, or NULL */
-        char **spellings; /* every name and address that the file has for the node */
-        char **addresses; /* what the spellings resolve to, in canonical form; NULL if none does */
-        char *unresolved; /* the reason, where there are no addresses */
+        unsigned number;    /* the n of DH_NODE_n_… */
+        bool etcd;          /* ROLE_ETCD=true */
+        bool other_roles;   /* any other role is true */
+        char *name;         /* NAME, or NULL */
+        char *host;         /* HOST, else NAME, else the key that a file without names has (ADDRESS); or NULL */
+        char *route;        /* INSTALLER_ROUTE, or NULL */
+        char **spellings;   /* every name and address that the file has for the node */
+        char **addresses;   /* what the spellings resolve to, in canonical form; NULL if none does */
+        char *unresolved;   /* the reason, where there are no addresses */
+        bool host_resolves; /* `host` is an address, or resolves with or without the domain; a route does not count */
 } CnfNode;
 
 typedef struct CnfNodes {

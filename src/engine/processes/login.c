@@ -3,11 +3,14 @@
 #include "login.h"
 
 #include "deephaven/monit-output.h"
+#include "systemd/scheduled-shutdown.h"
 
 #define VERSION_MARK "\nlatest="
 #define PID_MARK "\n/proc/"
 #define HAS_NO_DEEPHAVEN 3 /* the exit statuses of BEGIN_AS_ADMIN */
 #define HAS_NO_ADMIN 4
+
+#define PRINT_SHUTDOWN "echo; grep -s ^USEC= " SCHEDULED_SHUTDOWN_FILE "; "
 
 /* The name comes from another host, and might be root's on this one. */
 #define BEGIN_AS_ADMIN                                                                                                 \
@@ -79,7 +82,7 @@ static int run_as_admin(Work *w, const char *node, const char *admin, const char
         if (!monit_word_is_plain(admin))
                 return fail(reterr, -ENODATA, "the account for dh_monit could not be checked on the job's host");
 
-        script = format(BEGIN_AS_ADMIN "%s", admin, admin, commands);
+        script = format(PRINT_SHUTDOWN BEGIN_AS_ADMIN "%s", admin, admin, commands);
         if (!script)
                 return -ENOMEM;
 
@@ -96,6 +99,7 @@ int login_ask(Work *w, const char *node, const char *admin, DeephavenFacts *fact
         deephaven_facts_done(facts);
         *facts = (DeephavenFacts){ .host = node, .admin = admin, .by_login = true };
         r = run_as_admin(w, node, admin, ASK, &output, reterr);
+        facts->shutdown_usec = scheduled_shutdown_parse(output ?: "");
         if (r < 0 || r == HAS_NO_DEEPHAVEN)
                 return r;
 

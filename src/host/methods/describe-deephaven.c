@@ -13,6 +13,7 @@
 #include "deephaven/monit-output.h"
 #include "disk/installer-run.h"
 #include "host/monit.h"
+#include "systemd/scheduled-shutdown.h"
 
 #define STAT_SIZE_MAX 4096U
 #define START_TIME_FIELD 22U /* of /proc/PID/stat */
@@ -122,6 +123,7 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
                 facts.monit_down = facts.monit_down && r >= 0;
         }
 
+        facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();
         *ret = deephaven_facts_write(&facts);
         return *ret ? 0 : -ENOMEM;

@@ -86,7 +86,12 @@ static void add_scripts(HostFacts *facts) {
         _cleanup_free_ Error *refused = NULL;
         _cleanup_(config_freep) Config *config = NULL;
 
-        facts->scripts_write_elsewhere = config_load_lenient(NULL, &config) >= 0 && config->script_write_paths;
+        if (config_load_lenient(NULL, &config) >= 0) {
+                facts->scripts_write_elsewhere = config->script_write_paths;
+                facts->scripts_lack_permission = !config->scripts_writable_by_others;
+                facts->scripts_need_permission =
+                        config->scripts_writable_by_others && vendor_scripts_check_owners(NULL) == -EPERM;
+        }
         if (latest)
                 facts->deephaven_version = pool_text(&facts->pool, strrchr(latest, '/') + 1);
         facts->vendor_scripts = pool_take_json(

@@ -150,8 +150,9 @@ static int grow_examine_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (!w->transaction)
-                return w->shows_plan ? install_warn_of_monit(w, reterr) : 0;
+        r = install_examine_nodes(w, reterr);
+        if (r < 0 || !w->transaction)
+                return r;
 
         client_servers_check_before(w);
         w->state = TAKE_PTR(w->roster.examined);

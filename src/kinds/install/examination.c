@@ -73,7 +73,7 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
                 r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
                         return fail(reterr, r, "%s/" CNF_FILE ": %s", i->dir, CAUSE(why, r),
-                                    advise("To add the node, replace NAME with its host name and run",
+                                    advise("Once the node's name resolves on this host, replace NAME with it and run",
                                            "dhetcd cnf add --installer-dir=%s NAME=%s", SHELL_QUOTED(i->dir), address));
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,
@@ -164,6 +164,16 @@ static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *f
         }
 }
 
+/* INSTALLER_ROUTE only tells ssh where to connect. */
+static void warn_of_unresolved_names(Work *w, const CnfNodes *nodes) {
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
+                if (node->etcd && !node->host_resolves && node->spellings && cnf_host_is_valid(node->spellings[0]))
+                        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                                   "The name %s of an etcd node does not resolve on this host. The installer requires "
+                                   "that, and may fail after it has stopped Deephaven",
+                                   node->spellings[0], advise_text("Add the name to DNS or /etc/hosts"));
+}
+
 int install_examine(Work *w, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_(installer_done) Installer i = {};
@@ -205,6 +215,7 @@ int install_examine(Work *w, Error **reterr) {
                 return r;
 
         warn_of_dropped_nodes(w, &i, nodes);
+        warn_of_unresolved_names(w, nodes);
         if (w->request->options.no_ssh_check)
                 return 0;
 

@@ -26,9 +26,15 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
  * explicitly. */
 int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) _must_check_;
 
+/* ---- obstacles.c ---- */
+
+/* Refuses the job, or warns, if something is known that would make it fail while Deephaven is stopped. */
+int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **reterr) _must_check_;
+
 /* ---- processes.c ---- */
 
-/* Notes what monit monitors on every node before the job changes anything. */
+/* Notes what monit monitors on every node before the job changes anything. "dhetcd install" has no earlier step, so for
+ * that job this also calls obstacles_check(). */
 int install_note_processes(Work *w, Error **reterr) _must_check_;
 
 /* For Program.on_overdue: notes what is down, and has the job's notification sent at once. */

@@ -19,8 +19,9 @@ int install_examine_cluster(Work *w, Error **reterr) _must_check_;
 /* Returns a sentence on how often the installer runs, once install_examine_cluster() has decided that. */
 const char *install_describe_runs(const Work *w);
 
-/* For a plan or a rehearsal: names the nodes whose processes the job would not know. */
-int install_warn_of_monit(Work *w, Error **reterr) _must_check_;
+/* The last check of an addition: queries every node, and looks for obstacles such as a scheduled reboot. A plan or a
+ * rehearsal also names the nodes whose processes the job would not know. */
+int install_examine_nodes(Work *w, Error **reterr) _must_check_;
 
 /* Returns 1, and has the installer's steps skipped, if the installer has run to its end with the present members.
  * A timer's job skips them in any case. */

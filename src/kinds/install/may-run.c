@@ -2,6 +2,11 @@
 
 #include "may-run.h"
 
+#include "basic/string-util.h"
+
+#define ASSUMED_WINDOW_USEC (7200 * USEC_PER_SEC)
+#define OVERDUE_USEC (300 * USEC_PER_SEC) /* A shutdown that is later than this has evidently not taken place. */
+
 const char *installer_run_obstacle(const RunFacts *facts) {
         if (facts->interrupted)
                 return "the job was interrupted";
@@ -23,4 +28,29 @@ bool deephaven_awaits_last_run(bool first_run_started, bool installation_unfinis
                 if (processes_are_alive(before + i) || (before[i].error && !before[i].monit_down))
                         return false;
         return installation_unfinished;
+}
+
+Fact deephaven_is_running(const DeephavenFacts *hosts, size_t n) {
+        bool server_stopped = false, others_alive = false, answered = false;
+
+        for (size_t i = 0; i < n; i++) {
+                const DeephavenFacts *host = hosts + i;
+
+                answered = answered || host->answered || host->monit_down;
+                FOREACH_ITEM (process, host, processes) {
+                        bool is_server = process_rank(process->name) == RANK_CONFIGURATION;
+
+                        if (is_server && process_is_alive(process))
+                                return FACT_YES;
+                        if (is_server)
+                                server_stopped = true;
+                        if (process_is_client(process) && process_name_is_deephavens(process->name))
+                                others_alive = true;
+                }
+        }
+        return answered ? fact_of(others_alive && !server_stopped) : FACT_UNKNOWN;
+}
+
+bool shutdown_is_within_job(uint64_t shutdown, uint64_t now, uint64_t deadline) {
+        return shutdown + OVERDUE_USEC >= now && shutdown <= (deadline ?: now + ASSUMED_WINDOW_USEC);
 }

@@ -3,6 +3,7 @@
 
 /* Decides whether master_install.sh may start. These functions read no file and no clock. */
 
+#include "engine/history/verdicts.h"
 #include "protocol/deephaven-facts.h"
 
 typedef struct RunFacts {
@@ -21,3 +22,11 @@ const char *installer_run_obstacle(const RunFacts *facts);
  * has their state at that time. A host whose state is unknown may be running Deephaven. */
 bool deephaven_awaits_last_run(bool first_run_started, bool installation_unfinished, const DeephavenFacts *before,
                                size_t n_before);
+
+/* Returns whether Deephaven is running. It cannot work without a configuration server, so other services count only if
+ * no host lists one. */
+Fact deephaven_is_running(const DeephavenFacts *hosts, size_t n);
+
+/* Returns whether a shutdown is due before the end of the job's window, or within two hours if `deadline` is 0. All
+ * times are CLOCK_REALTIME. */
+bool shutdown_is_within_job(uint64_t shutdown, uint64_t now, uint64_t deadline);

@@ -10,6 +10,7 @@ kind_sources += files(
   'members.c',
   'node-queries.c',
   'node-replies.c',
+  'obstacles.c',
   'outcome.c',
   'plan.c',
   'processes.c',

@@ -95,23 +95,35 @@ int install_note_processes(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
+        if (!w->request->kind->adds) {
+                r = obstacles_check(w, hosts.facts, hosts.n, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         return processes_note_before(&hosts, reterr);
 }
 
-int install_warn_of_monit(Work *w, Error **reterr) {
+int install_examine_nodes(Work *w, Error **reterr) {
+        bool is_real = w->transaction && !w->request->kind->rehearses;
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
         int r;
 
-        r = ask_every_node(w, /* with_further= */ !w->request->options.no_ssh_check, &hosts, reterr);
+        /* The doctor examines schedules without the installer's login. */
+        if (!w->transaction && !w->shows_plan)
+                return obstacles_check(w, /* nodes= */ NULL, 0, reterr);
+
+        r = ask_every_node(w, /* with_further= */ is_real || !w->request->options.no_ssh_check, &hosts, reterr);
         if (r < 0)
                 return r;
 
         for (const DeephavenFacts *host = hosts.facts; host < hosts.facts + hosts.n; host++)
-                if (host->error)
+                if (host->error && !is_real)
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                                    "The job can neither check nor start Deephaven's processes on %s: %s", host->host,
                                    host->error);
-        return 0;
+
+        return obstacles_check(w, hosts.facts, hosts.n, reterr);
 }
 
 void install_report_overdue(Work *w) {

@@ -126,7 +126,7 @@ static int examine_all(Work *w, Error **reterr) {
 
         if (w->may_upgrade)
                 problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may install");
-        return install_warn_of_monit(w, reterr);
+        return install_examine_nodes(w, reterr);
 }
 
 static int preflight_apply(void *world, Error **reterr) {

@@ -78,10 +78,11 @@ class Addresses(Refusals, NightCase):
         self.assertEqual(self.run_and_count_warnings(), 1)
 
         self.name_second_node("no-such-host")
-        self.assertEqual(self.run_and_count_warnings(), 1)
+        self.assertEqual(self.run_and_count_warnings(), 2)  # The installer also needs the name itself.
 
         self.name_second_node(address(3))
-        self.typed("systemctl stop dh-etcd")
+        self.typed("echo wrong >/etc/sysconfig/deephaven/etcd/client/root/password")
+        self.clients_work = False
         self.assertEqual(self.run_and_count_warnings(), 1)
 
 
