@@ -58,6 +58,16 @@ class Mail(DeliveryCase):
             self.assertTrue(mail["Subject"].endswith(end), mail["Subject"])
             self.assertEqual(mail.get_content(), first + "\n")
 
+    def test_diagnostics_are_not_the_subject(self):
+        for status, subject in ((0, "Job 0badcafe is done"), (1, "Job 0badcafe")):
+            for name, text in {"dhetcd": f"echo 'ld.so: a warning' >&2; echo Job 0badcafe is done; exit {status}",
+                               "journalctl": "echo 'ld.so: a warning' >&2"}.items():
+                (self.dir / name).write_text(f"#!/bin/sh\n{text}\n")
+                (self.dir / name).chmod(0o755)
+            subprocess.run([self.dir / "notify", "0badcafe"], capture_output=True, timeout=30, check=True,
+                           env={"PATH": f"{self.dir}:{os.environ['PATH']}", "MAIL_TO": "root"})
+            self.assertRegex(self.mailbox.read_text(), rf"(?m)^Subject: \S+ {subject}$")
+
     def test_a_warning_is_not_cut(self):
         self.deliver("1-warning-job.mail", "word " * 40 + "end\n", MAIL_TO="root")
         self.assertRegex(self.mailbox.read_text(), r"(?m)^Subject: \S+ (word ){40}end$")
