@@ -612,7 +612,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 		it.
 
 	*configuration_server_down* (boolean, optional)
-		True if monit lists a configuration server, and none is running.
+		True if monit lists a configuration server, and reports none as running. A server that monit does
+		not monitor may still be running.
 
 	*downtime.from_usec* (number, optional)
 		The start of the period in which Deephaven may have been down.

@@ -60,7 +60,7 @@ static char *describe_services(const JobView *view) {
                 if (s.n_items > 1)
                         return count_services(&s, conditions[i].predicate);
         }
-        return deephaven_was_already_down(view->deephaven) ? strdup("Deephaven is down") : NULL;
+        return deephaven_was_already_down(view->deephaven) ? strdup("Deephaven may be down") : NULL;
 }
 
 static char *describe_outage(const JobView *view) {
@@ -168,8 +168,9 @@ int account_add_warnings(JobView *view) {
         RET_GATHER(r, add_doubt(view));
         if (deephaven_was_already_down(view->deephaven))
                 RET_GATHER(r,
-                           job_view_add_line(view, "Deephaven",
-                                             "down since before the job; monit reports no configuration_server as OK"));
+                           job_view_add_line(
+                                   view, "Deephaven",
+                                   "may be down; since before the job, monit reports no configuration_server as OK"));
 
         const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
 

@@ -82,10 +82,9 @@ void steps_start_deephaven(const Situation *s, Tasks *tasks) {
 
         /* The job does not know which services were running before somebody else stopped them. */
         if (deephaven_was_already_down(note))
-                tasks_add(
-                        tasks, "check-services",
-                        strdup("Start Deephaven, unless it is stopped on purpose; it was already down before this job. "
-                               "If an installer on another host has stopped it, the summary of that job has the "
-                               "commands. To list the services that are down"),
-                        strdup("dhetcd doctor"));
+                tasks_add(tasks, "check-services",
+                          strdup("Check whether Deephaven is running, and start it unless it is stopped on purpose. "
+                                 "If an installer on another host has stopped it, the summary of that job has the "
+                                 "commands. To list the services that monit does not report as OK"),
+                          strdup("dhetcd doctor"));
 }

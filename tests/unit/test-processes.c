@@ -89,15 +89,15 @@ static void test_many_services_share_a_line(void **state) {
                             " start \"$name\"; done\n");
 }
 
-/* An installer on another host may have stopped it. Any other service may be stopped on purpose. */
+/* An installer on another host may have stopped it, but monit shows the same after "unmonitor". Any other service may be stopped on purpose. */
 static void test_outage_from_before_the_job_leads(void **state) {
         const DeephavenFacts down = HOST("a", STOPPED("configuration_server"), RUNS("sshd"));
         const DeephavenFacts broken = HOST("a", BROKEN("configuration_server"));
         const DeephavenFacts intended = HOST("a", RUNS("configuration_server"), STOPPED("db_acl_write_server"));
         const DeephavenFacts standby[] = { down, HOST("b", RUNS("configuration_server")) };
 
-        free(account_of(&(Comparison){ &down, &down, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven is down"));
-        free(account_of(&(Comparison){ &broken, &broken, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven is down"));
+        free(account_of(&(Comparison){ &down, &down, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven may be down"));
+        free(account_of(&(Comparison){ &broken, &broken, 1 }, DEEPHAVEN_AS_BEFORE, "Deephaven may be down"));
         free(account_of(&(Comparison){ &intended, &intended, 1 }, DEEPHAVEN_AS_BEFORE, ""));
         free(account_of(&(Comparison){ standby, standby, 2 }, DEEPHAVEN_AS_BEFORE, ""));
 }
