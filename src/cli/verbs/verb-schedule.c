@@ -23,6 +23,7 @@
 #include "disk/add-timer.h"
 #include "disk/calendar.h"
 #include "disk/schedule-dates.h"
+#include "kinds/kinds.h"
 #include "systemd/host-state.h"
 #include "systemd/timer-state.h"
 #include "request-paths.h"
@@ -406,15 +407,16 @@ int verb_unschedule(int argc, char **argv) {
 /* ---- at the date ---- */
 
 static int check_cluster(const Schedule *schedule) {
+        const JobKind *kind = job_kind_from_string(schedule_kind(&schedule->options));
         const char *name;
         json_t *value;
 
-        /* The options of this command are those of a unit, which only an addition knows. */
+        /* The options of this command are those of a unit, which only an addition knows. The schedule also contains options that dhetcdd has added, and does not accept in a request. */
         job_options_done(&args.options);
         json_object_foreach ((json_t *) schedule->options.json, name, value)
-                if (json_is_string(value) || json_is_boolean(value))
+                if (job_find_option(kind, name) && (json_is_string(value) || json_is_boolean(value)))
                         request_set(name, json_incref(value));
-        return plan_job(schedule_kind(&schedule->options), (char **) schedule->nodes, 0, PLAN_REFUSAL);
+        return plan_job(kind->name, (char **) schedule->nodes, 0, PLAN_REFUSAL);
 }
 
 /* Returns true as soon as the blocked SIGTERM is pending. The signal stays pending for follow_job(). */

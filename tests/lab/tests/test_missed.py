@@ -126,7 +126,9 @@ class Missed(LabCase):
     def test_6_boots_within_the_window(self):
         self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/slow.conf", "[Service]\nExecStartPre=sleep 12\n")
         self.sh("echo NOTIFY_ON=problems >>/etc/dhetcd/notify.conf")
-        job = miss_schedule(self, NODE, "--until", clock(900))
+        began = time.time()
+        job = miss_schedule(self, NODE, "--restart=always", "--until", clock(900))
+        self.assertLess(job["queued_usec"] / 1e6 - began, 200)  # The wait for the cluster expires after 300 s.
         self.assertEqual(job["state"], "succeeded", job["text"])
         self.assert_voters(2)
         self.assert_told_once(job["job"])
