@@ -6,7 +6,7 @@
 #include "basic/string-util.h"
 
 static void write_word(FILE *f, const char *word) {
-        fputs(shell_word(word, NULL) ?: SHELL_QUOTED(word), f);
+        fputs(shell_word(word, NULL) || streq(word, "-") ? word : SHELL_QUOTED(word), f);
 }
 
 static bool is_replaced(const char *name, const char *extra) {
@@ -21,6 +21,11 @@ static const char *find_until(const JobCommand *c) {
 /* A job's options include the configured defaults. The usual default is left out, to keep the command short. */
 static const char *find_restart(const JobOptions *options) {
         return options->overrides_restart || streq(options->restart, "always") ? options->restart : NULL;
+}
+
+/* The copy of a piped backup is removed when its command ends, so the backup has to be piped in again. */
+static const char *find_backup(const JobOptions *options) {
+        return options->backup && strstr(options->backup, "/" SCRATCH_FILE_PREFIX) ? "-" : options->backup;
 }
 
 static void write_options(FILE *f, const JobCommand *c) {
@@ -47,7 +52,7 @@ static void write_options(FILE *f, const JobCommand *c) {
                 { "others-are-off", other, o->others_are_off },
                 { "leave-out", other, .value = o->leave_out },
                 { "without-authentication", other, o->without_auth },
-                { "from-snapshot", streq(c->verb, "rescue"), .value = o->backup },
+                { "from-snapshot", streq(c->verb, "rescue"), .value = find_backup(o) },
                 { "first-phase", other, o->pauses },
                 { "start-over", other, o->starts_over },
                 { "continue", other, o->resumes },
@@ -90,7 +95,7 @@ char *job_command(const JobCommand *c) {
         fprintf(f, "dhetcd %s%s%s", c->verb, c->extra ? " --" : "", c->extra ?: "");
         write_options(f, c);
         write_argument(f, streq(c->verb, "replace") ? c->options.old : NULL);
-        write_argument(f, streq(c->verb, "restore") ? c->options.backup : NULL);
+        write_argument(f, streq(c->verb, "restore") ? find_backup(&c->options) : NULL);
         write_argument(f, streq(c->verb, "restore") || streq(c->verb, "rescue") ? c->options.ends_job : NULL);
         STRV_FOREACH (node, c->nodes)
                 write_argument(f, *node);

@@ -5,6 +5,9 @@
 
 #include "job-options.h"
 
+/* Begins the name of a temporary copy of a backup, such as one that was read from a pipe. */
+#define SCRATCH_FILE_PREFIX ".scratch.dhetcd-"
+
 typedef struct JobCommand {
         const char *verb;   /* may differ from the kind of the original job, as "install" does after "grow" */
         JobOptions options; /* only the members are read, so a caller may change them */

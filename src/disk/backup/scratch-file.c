@@ -10,6 +10,7 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "protocol/job-command.h"
 
 #define MARGIN ((uint64_t) 192 << 20)
 
@@ -23,7 +24,7 @@ void scratch_file_done(ScratchFile *f) {
 }
 
 int scratch_file_open(const char *dir, ScratchFile *ret, Error **reterr) {
-        _cleanup_free_ char *path = format("%s/.scratch.dhetcd-XXXXXX", dir);
+        _cleanup_free_ char *path = format("%s/" SCRATCH_FILE_PREFIX "XXXXXX", dir);
         int fd;
 
         if (!path)

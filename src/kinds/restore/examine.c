@@ -17,6 +17,7 @@
 #include "engine/recover/lost-host.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
+#include "protocol/job-command.h"
 #include "restore.h"
 
 static RestoreState *state_of(const Work *w) {
@@ -290,15 +291,18 @@ static void warn_of_unknown_members(Work *w, const View *v) {
 static int check_locks(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 const char *job = h->facts.lock.job;
+                JobCommand command = { "restore", w->request->options };
 
+                command.options.ends_job = job;
                 if (job && !streq(job, w->request->options.ends_job) && !other_job_yields(w, &h->facts))
                         return fail(
                                 reterr, -EBUSY, "%s is locked by job %s of %s", h->address, job,
                                 h->facts.lock.coordinator ?: "?",
-                                advise_on(h->facts.lock.coordinator,
-                                          "If that job is stuck, copy an exported backup to its host if that has none, "
-                                          "and run",
-                                          "dhetcd restore %s %s", w->request->options.backup, job),
+                                advise_job(
+                                        h->facts.lock.coordinator,
+                                        "If that job is stuck, copy an exported backup to its host if that has none, "
+                                        "and run",
+                                        &command),
                                 advise("If that host is lost, first run here", "dhetcd recover --takeover %s", job));
         }
         return 0;
