@@ -210,6 +210,10 @@ static int add_running(JobView *view) {
                                  note->running, scope);
 }
 
+const char *account_period(const JobView *view) {
+        return view->record.revert ? "during the addition: " : "";
+}
+
 static int add_downtime(JobView *view) {
         uint64_t from = view->deephaven->downtime.from_usec, until = view->deephaven->downtime.until_usec;
         _cleanup_free_ char *began = time_of_day_to_string(from);
@@ -218,15 +222,17 @@ static int add_downtime(JobView *view) {
         if (from == 0)
                 return 0;
         if (until == from)
-                return job_view_add_line(view, "Downtime", "none; the installer did not stop any process");
+                return job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
+                                         account_period(view));
         if (until < from)
                 return job_view_add_line(view, "Downtime",
                                          "not over at the time of this report; the installer started at %s",
                                          began ?: "?");
 
         span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        return job_view_add_line(view, "Downtime", "Deephaven was down for at most %s, starting at %s%s", span,
-                                 began ?: "?", view->deephaven->n_unasked > 0 ? ", on the nodes that answer" : "");
+        return job_view_add_line(view, "Downtime", "%sDeephaven was down for at most %s, starting at %s%s",
+                                 account_period(view), span, began ?: "?",
+                                 view->deephaven->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
 static int add_upgrade(JobView *view) {
@@ -235,8 +241,8 @@ static int add_upgrade(JobView *view) {
 
         if (!note->upgrade.to)
                 return 0;
-        return job_view_add_line(view, "New version", "Deephaven went from %s to %s on %s", note->upgrade.from ?: "?",
-                                 note->upgrade.to, hosts ?: "?");
+        return job_view_add_line(view, "New version", "%sDeephaven went from %s to %s on %s", account_period(view),
+                                 note->upgrade.from ?: "?", note->upgrade.to, hosts ?: "?");
 }
 
 static int add_started(JobView *view) {

@@ -14,3 +14,6 @@ int account_add_warnings(JobView *view) _must_check_;
 /* Adds the rest. */
 int account_add_deephaven(JobView *view) _must_check_;
 int account_add_installation(JobView *view) _must_check_;
+
+/* "dhetcd rollback" shares the record of its addition. Returns the prefix for a line that is about the addition. */
+const char *account_period(const JobView *view);

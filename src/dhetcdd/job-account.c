@@ -177,7 +177,8 @@ static int add_pause(JobView *view, const RestartNote *restart) {
                         view, "Writes paused", "from %s, in step %s; %s", from ?: "?", restart->step ?: "?",
                         is_down ? "etcd was still down when the job ended" : "it is unknown when they resumed");
 
-        return job_view_add_line(view, "Writes paused", "at most %.1f s, starting at %s, while etcd on %s restarted",
+        return job_view_add_line(view, "Writes paused", "%sat most %.1f s, starting at %s, while etcd on %s restarted",
+                                 account_period(view),
                                  (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?",
                                  restart->host ?: "?");
 }
