@@ -508,6 +508,7 @@ static void print_summary(const JobView *job, const char *end) {
         if (!job->record.revert)
                 job_rollbacks(job, field_print, &layout);
         if (!ends_with_result && job_has_next_steps(job)) {
+                field_print(&layout, "Commands", JOB_COMMANDS_NEED_ROOT, NULL);
                 putchar('\n');
                 next_steps_print(stdout, job, layout.width);
         }

@@ -6,6 +6,7 @@
 #include "protocol/job-view.h"
 #include "txn/file-change.h"
 
+#define JOB_COMMANDS_NEED_ROOT "run those below in a root shell (sudo -i)"
 #define JOB_RESULT_LABEL "Result"
 
 /* Calls `on_field` for each known field of a job: "Requested by", "alice". `command` is as in field_print(). */

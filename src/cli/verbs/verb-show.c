@@ -150,7 +150,7 @@ static void print_brief(const char *id, const JobView *job) {
         if (!job->headline || !args.legend)
                 print_state(id, job);
         if (args.legend && asks_for_commands(job))
-                print_field(NULL, "Commands", "run those below in a root shell (sudo -i)", NULL);
+                print_field(NULL, "Commands", JOB_COMMANDS_NEED_ROOT, NULL);
 
         job_brief_fields(job, print_field, NULL);
         if (args.legend)

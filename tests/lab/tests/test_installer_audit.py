@@ -75,7 +75,11 @@ class InstallerAudit(Units, SiteCase):
         self.assertEqual(question.returncode, REFUSED, question.stdout)
         self.assertIn("installer are not undone", " ".join(question.stdout.split()))
 
-        after = self.ends("rollback", "--yes", job["job"])
+        done = terminal.converse(self.lab.host("dh1"), f"dhetcd rollback --yes {job['job']}", terminal.DECLINE, 300)
+        self.assertEqual(done.returncode, 0, done.stdout)
+        self.assertRegex(done.stdout, "(?s)Downtime: during the addition.*root shell.*Next steps")
+        self.lab.check_clients()
+        after = self.shown()
         self.assertEqual(after["deephaven"]["downtime"], job["deephaven"]["downtime"])
 
 
