@@ -18,6 +18,7 @@ host_sources = files(
   'next-boot.c',
   'outline.c',
   'places.c',
+  'plain-start.c',
   'put-back.c',
   'restart-obstacle.c',
   'run-unit.c',

@@ -27,5 +27,6 @@ DEFINE_RECORD(TrialAnswer, trial_answer,
         FIELD(untried),
         FIELD(revision),
         FIELD(alarms),
-        FIELD(survey));
+        FIELD(survey),
+        FIELD(represents_unit));
 /* clang-format on */

@@ -36,5 +36,6 @@ typedef struct TrialAnswer {
         int64_t revision;
         const char *alarms;   /* that the data came with */
         const json_t *survey; /* a SurveyAnswer */
+        bool represents_unit; /* dh-etcd.service would fail to start in the same way; never set by dhetcd 1.8 */
 } TrialAnswer;
 DECLARE_RECORD(TrialAnswer, trial_answer);

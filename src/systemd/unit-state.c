@@ -138,6 +138,87 @@ static int read_bool(sd_bus_message *m, bool *ret) {
         return 0;
 }
 
+static int read_has_items(sd_bus_message *m, const char *array_type) {
+        bool found = false;
+        int r;
+
+        r = sd_bus_message_enter_container(m, 'v', array_type);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_enter_container(m, 'a', NULL);
+        if (r < 0)
+                return r;
+
+        while (sd_bus_message_at_end(m, /* complete= */ false) == 0) {
+                r = sd_bus_message_skip(m, NULL);
+                if (r < 0)
+                        return r;
+                found = true;
+        }
+
+        r = sd_bus_message_exit_container(m);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_exit_container(m);
+        return r < 0 ? r : found;
+}
+
+/* Skips a variant. Returns 1 if it is a string or an array that is not empty, or a boolean or a mask that is not 0. */
+static int read_is_set(sd_bus_message *m) {
+        const char *type, *text = "";
+        uint64_t mask = 0;
+        int flag = 0, r;
+
+        r = sd_bus_message_peek_type(m, NULL, &type);
+        if (r <= 0)
+                return r;
+
+        if (*type == 'a')
+                return read_has_items(m, type);
+        if (*type == 's')
+                r = sd_bus_message_read(m, "v", "s", &text);
+        else if (*type == 't')
+                r = sd_bus_message_read(m, "v", "t", &mask);
+        else
+                r = sd_bus_message_read(m, "v", "b", &flag);
+        if (r < 0)
+                return r;
+
+        return *text || mask != 0 || flag;
+}
+
+/* With these properties, a start does more than run ExecStart= as User= on the host's files. */
+static bool prepares_start(const char *property) {
+        static char *const names[] = {
+                "ExecCondition",
+                "ExecStartPre",
+                "ExecStopPost",
+                "LoadCredential",
+                "LoadCredentialEncrypted",
+                "SetCredential",
+                "SetCredentialEncrypted",
+                "ImportCredential",
+                "BindPaths",
+                "BindReadOnlyPaths",
+                "MountImages",
+                "ExtensionImages",
+                "ExtensionDirectories",
+                "RootDirectory",
+                "RootImage",
+                "StateDirectory",
+                "DynamicUser",
+                "PAMName",
+                "AmbientCapabilities",
+                "NetworkNamespacePath",
+                "EnvironmentFiles",
+                NULL,
+        };
+
+        return strv_contains(names, property);
+}
+
 static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
         const struct {
                 const char *name;
@@ -167,6 +248,12 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                         *strings[i].value = strdup(text);
                         return *strings[i].value ? 0 : -ENOMEM;
                 }
+        if (prepares_start(name)) {
+                r = read_is_set(m);
+                if (r > 0)
+                        s->prepares_start = true;
+                return r;
+        }
         if (streq(name, "UID"))
                 return sd_bus_message_read(m, "v", "u", &s->uid);
         if (streq(name, "ExecMainStatus"))

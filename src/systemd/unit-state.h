@@ -40,6 +40,7 @@ typedef struct UnitState {
         char **stops;          /* the units to which systemd passes on a stop of this one */
         char **drop_ins;       /* those that systemd has read */
         bool stale;            /* its files have changed since systemd read them */
+        bool prepares_start;   /* it has a setting such as ExecStartPre= or LoadCredential= */
 } UnitState;
 
 void unit_state_done(UnitState *s);

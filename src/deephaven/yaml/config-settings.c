@@ -366,6 +366,31 @@ int config_settings_files(const json_t *settings, json_t **ret) {
         return 0;
 }
 
+int config_all_files(const char *text, size_t size, json_t **ret) {
+        _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
+        _cleanup_json_ json_t *flat = NULL;
+        const char *key;
+        json_t *value;
+        int r;
+
+        r = yaml_document_parse(text, size, &d, NULL);
+        if (r < 0)
+                return r;
+
+        flat = json_copy(d->value);
+        if (!flat)
+                return -ENOMEM;
+
+        for (const char *const *section = sections; *section; section++)
+                json_object_foreach (json_object_get(d->value, *section), key, value) {
+                        _cleanup_free_ char *name = format("%s.%s", *section, key);
+
+                        if (!name || json_object_set(flat, name, value) < 0)
+                                return -ENOMEM;
+                }
+        return config_settings_files(flat, ret);
+}
+
 int config_settings_set_file(json_t *settings, const char *id, const char *path) {
         const char *token = json_get_string(settings, AUTH_TOKEN), *old;
         json_t *changed;

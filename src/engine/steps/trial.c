@@ -37,6 +37,7 @@ static void trials_done(Trials *t) {
 }
 
 static int try_member(Work *w, Host *h, void *userdata, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
         const Trials *t = userdata;
         bool thorough = !t->kind->start_only && !w->request->force;
         uint64_t bytes = t->kind->staged_bytes;
@@ -63,9 +64,17 @@ static int try_member(Work *w, Host *h, void *userdata, Error **reterr) {
         if (bytes > BYTES_MAX)
                 bytes = BYTES_MAX;
 
-        return host_try_member(h->client, w->job, w->step->name, &request,
-                               TRIAL_TIMEOUT + bytes / SLOW_BYTES_PER_SEC * USEC_PER_SEC,
-                               t->answers + (h - w->roster.hosts), reterr);
+        r = host_try_member(h->client, w->job, w->step->name, &request,
+                            TRIAL_TIMEOUT + bytes / SLOW_BYTES_PER_SEC * USEC_PER_SEC,
+                            t->answers + (h - w->roster.hosts), &why);
+        if (r >= 0)
+                return 0;
+        if (!t->kind->lenient || (r != -EREMOTEIO && r != -EINVAL && r != -ETIMEDOUT))
+                return fail_with(reterr, r, why);
+
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h, "It is unknown whether etcd can be restarted: %s",
+                   CAUSE(why, r));
+        return 0;
 }
 
 /* ---- etcd itself ---- */
@@ -105,6 +114,20 @@ static int refuse_unknown(const Host *h, const TrialAnswer *answer, Error **rete
         return fail(reterr, -ETIME,
                     "%s: the trial of its etcd has no result: %s. That host may be short of memory, or busy",
                     h->address, why, advise_text("Repeat the command when it is not"));
+}
+
+static int warn_of_member(Work *w, const Host *h, const TrialAnswer *answer) {
+        _cleanup_free_ char *why = text_limit(answer->why ?: "no reason is known", WHY_SIZE_MAX, /* printable= */ true);
+
+        if (!why)
+                return -ENOMEM;
+
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
+                   "%s: etcd did not start in a trial (%s). The trial may differ from " DH_ETCD_UNIT
+                   ", so the job continues",
+                   h->address, why,
+                   advise_on(h->address, "To see how the unit starts etcd, run", "systemctl cat " DH_ETCD_UNIT));
+        return 0;
 }
 
 static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
@@ -180,6 +203,8 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
 }
 
 static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
+        if (kind->lenient && !answer->started && (is_inconclusive(answer) || !answer->represents_unit))
+                return warn_of_member(w, h, answer);
         if (is_inconclusive(answer))
                 return refuse_unknown(h, answer, reterr);
         if (!answer->started || answer->error != 0)

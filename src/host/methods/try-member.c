@@ -22,6 +22,7 @@
 #include "host/command.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
+#include "host/plain-start.h"
 #include "protocol/method-files.h"
 #include "protocol/trial.h"
 #include "systemd/unit-state.h"
@@ -328,6 +329,7 @@ int try_member_run(const Call *c, json_t **ret, Error **reterr) {
                 return fail_prefix(reterr, r, "etcd could not be tried");
 
         answer.untried = untried;
+        answer.represents_unit = !answer.started && trial_represents_unit(&unit, text, size, answer.why ?: "");
         *ret = trial_answer_write(&answer);
         return *ret ? 0 : -ENOMEM;
 }

@@ -142,7 +142,7 @@ static int preflight_apply(void *world, Error **reterr) {
 /* ---- the vendor's scripts ---- */
 
 static int generate_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
+        return end_trial(world, TRIAL_GENERATE, step_generate_and_try.apply(world, reterr), reterr);
 }
 
 static int try_packager(Work *w, Error **reterr) {

@@ -1,0 +1,145 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "plain-start.h"
+
+#include <fcntl.h>
+#include <fnmatch.h>
+
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "deephaven/yaml/config-settings.h"
+#include "etcd-binary.h"
+
+#define UID_UNMAPPED 65534
+
+static bool matches_any(const char *const *patterns, const char *text) {
+        for (; *patterns; patterns++)
+                if (fnmatch(*patterns, text, FNM_EXTMATCH) == 0)
+                        return true;
+        return false;
+}
+
+/* These words may precede etcd in ExecStart=, because they affect only its scheduling and memory use. */
+static bool is_harmless_prefix(const char *word) {
+        static const char *const patterns[] = {
+                "?(/bin/|/usr/bin/)@(sh|bash|exec|env|nice|ionice|chrt|taskset)",
+                "?(-[cnfr])*([0-9,-])",
+                "@(GOMAXPROCS|GOGC|GOMEMLIMIT)=+([[:alnum:]])",
+                "GOMAXPROCS=+($)(nproc)",
+                NULL,
+        };
+
+        return matches_any(patterns, word);
+}
+
+static bool is_script(const char *path) {
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+        char start[2];
+
+        return fd >= 0 && read(fd, start, sizeof(start)) == sizeof(start) && start[0] == '#' && start[1] == '!';
+}
+
+static bool is_live_config(const char *path) {
+        struct stat given, live;
+
+        if (streq(path, DH_ETCD_CONFIG))
+                return true;
+        return path && *path == '/' && stat(path, &given) >= 0 && stat(DH_ETCD_CONFIG, &live) >= 0 &&
+               given.st_dev == live.st_dev && given.st_ino == live.st_ino;
+}
+
+/* With a configuration file, etcd ignores its other options. */
+static const char *find_config(const UnitState *unit, char *options) {
+        const char *path = NULL;
+        char *saved = NULL;
+
+        STRV_FOREACH (assignment, unit->environment)
+                if (fnmatch("ETCD_CONFIG_FILE=*", *assignment, 0) == 0)
+                        path = strchr(*assignment, '=') + 1;
+
+        for (char *word = strtok_r(options, " =", &saved); word; word = strtok_r(NULL, " =", &saved))
+                if (streq(word, "--config-file") || streq(word, "-config-file"))
+                        path = strtok_r(NULL, " =", &saved);
+        return path;
+}
+
+/* The prefixes "+" and "!" of ExecStart= override User=. */
+static bool runs_as_root_anyway(const UnitState *unit) {
+        _cleanup_free_ char *path = format("/proc/%u", (unsigned) unit->main_pid);
+        struct stat st;
+
+        return !streq(unit_user(unit), "root") && path && stat(path, &st) >= 0 && st.st_uid == 0;
+}
+
+bool unit_starts_etcd_plainly(const UnitState *unit) {
+        _cleanup_free_ char *command = strv_join(unit->arguments, " "), *etcd = NULL;
+        char *rest = command;
+        bool guessed;
+
+        if (unit->prepares_start || !unit_user(unit) || runs_as_root_anyway(unit))
+                return false;
+
+        etcd = etcd_binary_find(unit, &guessed);
+        if (!command || !etcd || guessed || is_script(etcd) || strpbrk(command, ";&|\n"))
+                return false;
+
+        (void) strsep(&rest, " "); /* argv[0] need not be the path of the program */
+        for (const char *word = unit->program; !streq(word, etcd); word = strsep(&rest, " "))
+                if (!word || !is_harmless_prefix(word))
+                        return false;
+
+        return is_live_config(find_config(unit, rest ?: (char[]){ "" }));
+}
+
+/* A trial has its own working directory, and its own /tmp, /var/tmp and /dev. */
+static bool trial_sees_path(const char *path) {
+        return *path == '/' && !strv_covers((char *const[]){ "/tmp", "/var/tmp", "/dev", NULL }, path);
+}
+
+bool trial_represents_unit(const UnitState *unit, const char *config, size_t size, const char *failure) {
+        /* A trial has no name server, may write no file of the host, and always creates a new cluster. */
+        static const char *const caused_by_trial[] = {
+                "*lookup *",
+                "*resolve*",
+                "*network is unreachable*",
+                "*no such device*",
+                "*[Rr]ead-only file system*",
+                "*[Oo]peration not permitted*",
+                "*[Nn]o space left*",
+                "*memory*",
+                "*killed by signal*",
+                "*discovery*",
+                "*initial?cluster*",
+                NULL,
+        };
+        _cleanup_json_ json_t *files = NULL;
+        const char *key;
+        json_t *path;
+
+        if (!unit_starts_etcd_plainly(unit) || !trial_sees_path(unit->program) || matches_any(caused_by_trial, failure))
+                return false;
+        if (config_all_files(config, size, &files) < 0)
+                return false;
+
+        json_object_foreach (files, key, path)
+                if (!trial_sees_path(json_string_value(path)))
+                        return false;
+        return true;
+}
+
+bool data_entry_is_denied(const char *path, const struct stat *st, uid_t uid) {
+        char *const written[] = { "", "member", "member/snap", "member/snap/db", "member/wal", NULL };
+        mode_t needed = S_IROTH, granted;
+
+        if (strv_contains(written, path))
+                needed |= S_IWOTH;
+        else if (fnmatch("member/wal/+([0-9a-f])-+([0-9a-f]).wal", path, FNM_EXTMATCH) != 0)
+                return false;
+
+        if (uid == 0 || st->st_uid == UID_UNMAPPED)
+                return false;
+
+        /* The group bits are also the upper limit of an ACL. */
+        granted = st->st_uid == uid ? st->st_mode >> 6 : st->st_mode >> 3 | st->st_mode;
+        return (granted & needed) != needed;
+}
