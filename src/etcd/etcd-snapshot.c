@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <sys/file.h>
 
+#include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -15,11 +16,15 @@
 
 #define SNAPSHOT ETCD_MAINTENANCE "Snapshot"
 
+/* If etcd cannot read its database, it sends empty messages without end, and each one would reset the timeout. */
+#define EMPTY_MESSAGES_MAX 1U
+
 typedef struct Download {
         SnapshotSink sink;
         EtcdProgress progress;
         void *userdata;
         int write_error, stopped;
+        unsigned empty_messages;
 } Download;
 
 static int on_blob(const uint8_t *data, size_t size, void *userdata) {
@@ -30,6 +35,9 @@ static int on_blob(const uint8_t *data, size_t size, void *userdata) {
         r = etcd_unpack(&pb__snapshot_response__descriptor, data, size, &answer);
         if (r < 0)
                 return r;
+        if (answer->blob.len == 0 && ++d->empty_messages > EMPTY_MESSAGES_MAX)
+                return -ENODATA;
+
         r = d->write_error = snapshot_sink_feed(&d->sink, answer->blob.data, answer->blob.len);
         if (r < 0)
                 return r;
@@ -57,6 +65,11 @@ static int download(EtcdClient *c, const char *endpoint, const char *path, uint6
         if (d->write_error < 0)
                 return fail(reterr, d->write_error, "Snapshot at %s: cannot write '%s': %s", endpoint, path,
                             strerror(-d->write_error));
+        if (d->empty_messages > EMPTY_MESSAGES_MAX)
+                return fail(reterr, -ENODATA, "Snapshot at %s: etcd stopped sending data after %" PRIu64 " bytes",
+                            endpoint, d->sink.bytes,
+                            advise("etcd may be unable to read its database. To check the owner of its data, run",
+                                   "dhetcd doctor"));
         if (d->stopped < 0)
                 return fail(reterr, d->stopped, "Snapshot at %s: failed after %" PRIu64 " bytes: %s", endpoint,
                             d->sink.bytes, strerror(-d->stopped));
