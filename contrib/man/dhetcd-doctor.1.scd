@@ -25,6 +25,8 @@ run it every hour and receive notifications, see *dhetcd-monitor*(8).
 	all checks. Finally, it removes a *dead-learner* that has never started, has no data and belongs to no
 	job. If any step fails, the whole job is rolled back.
 
+	The job also repairs *client-left-over* if the endpoint belongs to a member that a job has removed.
+
 *--test-notification*
 	Send a test notification instead of running the checks. Requires root.
 
@@ -250,6 +252,9 @@ directories per host, and up to 16 endpoints per directory.
 
 *client-left-over* (warning)
 	A client directory lists an endpoint that is not a member and does not respond.
+
+	If a job has removed that member, as a failed replacement does, *--fix* removes the endpoint from the
+	client directories and the package of that host. It leaves any other endpoint alone.
 
 *trust-missing* (error)
 	The _trusted-ca-file_ of a member does not verify another member or a working client. etcd reads this

@@ -5,6 +5,7 @@
 #include "basic/error.h"
 #include "engine/cluster/cluster.h"
 #include "engine/steps/finish.h"
+#include "engine/steps/nodes.h"
 #include "hosts.h"
 
 /* ---- etcd ---- */
@@ -266,6 +267,10 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
         }
 
         r = find_examined_hosts(w, &own, v, reterr);
+        if (r < 0)
+                return r;
+
+        r = nodes_removed_by_jobs(&v->removed);
         if (r < 0)
                 return r;
 

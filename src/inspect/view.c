@@ -62,6 +62,7 @@ void view_done(View *v) {
         view_cluster_done(&v->cluster);
         view_hosts_done(v);
         strv_free(TAKE_PTR(v->awaited_running));
+        membership_record_done(&v->removed);
         free(TAKE_PTR(v->installer_dir));
         next_steps_done(&v->installation_steps);
         v->unfinished_installation = NULL;

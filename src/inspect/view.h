@@ -173,8 +173,9 @@ typedef struct View {
         ViewHost *hosts;
         size_t n_hosts;
         ViewSide sides[4];
-        size_t n_sides;         /* 0: the cluster is not split */
-        char **awaited_running; /* the former members that have not been heard of, and whose peer port answers */
+        size_t n_sides;           /* 0: the cluster is not split */
+        char **awaited_running;   /* the former members that have not been heard of, and whose peer port answers */
+        MembershipRecord removed; /* `left` lists the hosts that jobs have removed; only for the doctor */
         ViewSchedule *schedules;
         size_t n_schedules;
         bool schedules_skipped;              /* a pending one was not examined to its end */

@@ -8,7 +8,8 @@ DEFINE_RECORD(FindingFix, finding_fix,
         FIELD(initial_cluster_state, .key = "initial-cluster-state"),
         FIELD(job),
         FIELD(coordinator),
-        FIELD(member));
+        FIELD(member),
+        FIELD(removed));
 
 DEFINE_RECORD(FindingRecord, finding_record,
         FIELD(id),

@@ -12,6 +12,7 @@ typedef struct FindingFix {
         const char *initial_cluster_state; /* config-state */
         const char *job, *coordinator;     /* lock-left */
         const char *member;                /* dead-learner; hexadecimal */
+        const char *removed;               /* client-left-over: the address of the former member */
 } FindingFix;
 DECLARE_RECORD(FindingFix, finding_fix);
 

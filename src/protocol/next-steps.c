@@ -5,6 +5,7 @@
 #include <assert.h>
 
 #include "basic/string-util.h"
+#include "job-command.h"
 #include "next-steps-parts.h"
 
 void next_steps_done(NextSteps *steps) {
@@ -103,8 +104,10 @@ static void list_left(NextSteps *steps) {
         if (tasks_have_id(&steps->next, "add"))
                 return;
 
+        /* After a failed replacement, the field has always had all steps that keep the smaller cluster. */
         FOREACH_TASK (task, &steps->give_up)
-                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check")) &&
+                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check") ||
+                     tasks_have_id(&steps->next, "repair")) &&
                     !tasks_have_command(&steps->next, task->command))
                         tasks_add_on(&steps->left, task->host, task->id,
                                      format("Only if you give up the addition: %s", task->text),
@@ -148,6 +151,40 @@ static bool repeats_job(const Tasks *tasks) {
                tasks_have_id(tasks, "replace");
 }
 
+/* Returns whether a replacement has removed the dead member, and then failed to add the new node. */
+static bool is_half_replacement(const Situation *s) {
+        const JobOutcome *job = s->job;
+
+        if (!job || !job->order->options.old || job->state != JOB_FAILED || job->reverted || !s->site)
+                return false;
+        return s->site->members_changed && s->site->members && !strv_contains(s->site->members, job->order->nodes[0]);
+}
+
+/* The installer fails while the files list the dead member, so both lists begin with their repair. Unless cluster.cnf
+ * already lists the new node, the steps in `change` keep the smaller cluster. */
+static void continue_replacement(const JobOrder *order, Tasks *change, NextSteps *steps) {
+        static const LeftTask repair = { "repair", "Remove the dead member from the files of the remaining members",
+                                         "dhetcd doctor --fix" };
+        Tasks finish = {}, keep = {};
+
+        tasks_add_copy(&finish, &repair);
+        tasks_add_copy(&keep, &repair);
+        if (tasks_have_id(change, "add")) {
+                add_all(&finish, change);
+                add_all(&keep, &steps->give_up);
+        } else {
+                tasks_add(&finish, "repeat",
+                          strdup("Add the new node, and then follow the steps in the summary of that job"),
+                          job_command(&(JobCommand){ "add", order->options, order->nodes }));
+                add_all(&keep, change);
+        }
+
+        tasks_done(change);
+        tasks_done(&steps->give_up);
+        *change = finish;
+        steps->give_up = keep;
+}
+
 /* Ending an outage comes first, unless the cause of the failure blocks that. A member that has failed to restart would
  * fail again, and Deephaven cannot start without a quorum. */
 static int list_in_order(const Situation *s, const Tasks *change, NextSteps *steps) {
@@ -185,6 +222,9 @@ static int find_steps(const Situation *s, NextSteps *steps) {
                 if (r < 0)
                         return r;
         }
+
+        if (is_half_replacement(s))
+                continue_replacement(s->job->order, &change, steps);
 
         if (s->job && s->job->state == JOB_STUCK)
                 r = list_for_stuck_job(s, steps);

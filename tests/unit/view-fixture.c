@@ -233,6 +233,9 @@ void fixture_view(json_t *description, View *ret) {
                         .refusal = read_error(description, "schedule_refusal"),
                 };
         }
+        if (json_object_get(description, "removed"))
+                assert_int_equal(membership_record_read(json_object_get(description, "removed"), &ret->removed, NULL),
+                                 0);
         ret->installer.unusable = pool_take(&ret->pool, read_error(description, "installer_unusable"));
         ret->installer.denied = json_is_true(json_object_get(description, "installer_denied"));
         ret->installer.cnf_fault = json_get_string(description, "installer_cnf");

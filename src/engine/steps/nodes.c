@@ -5,6 +5,7 @@
 #include "basic/fs.h"
 #include "deephaven/clients/endpoints.h"
 #include "deephaven/clients/membership.h"
+#include "disk/history/history.h"
 
 static bool is_loopback(const char *host) {
         return streq(host, "localhost") || streq(host, "::1") || strncmp(host, "127.", 4) == 0;
@@ -176,6 +177,34 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
                 r = add_tls(w, ret, node, h);
                 if (r < 0)
                         return r;
+        }
+        return 0;
+}
+
+int nodes_removed_by_jobs(MembershipRecord *ret) {
+        _cleanup_(history_done) History history = {};
+        _cleanup_json_ json_t *resolved = NULL;
+        int r;
+
+        *ret = (MembershipRecord){};
+        r = history_load(HISTORY_PATH, &history, NULL);
+        if (r < 0) /* A check reports a damaged history. */
+                return r == -ENOMEM ? r : 0;
+
+        r = make_room(ret, history.last.n_hosts);
+        if (r < 0)
+                return r;
+
+        FOREACH_ITEM (host, &history.last, hosts) {
+                _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+                if (!host->left_by || history_find_job(&history, host->left_by, 0, &entry) <= 0 ||
+                    streq(entry.kind, ENTRY_ADOPTION))
+                        continue;
+
+                resolved = resolved ?: resolve_endpoints();
+                if (!add_node(ret, host->address, /* left= */ true, resolved))
+                        return -ENOMEM;
         }
         return 0;
 }

@@ -18,7 +18,8 @@ typedef struct Faults {
         const ViewHost *host;
         json_t *folders; /* { "TEXT": [FOLDER] }, of the faults that are new and of those that are known */
         json_t *known;
-        Error *quoted; /* has the evidence of all faults, and no words */
+        json_t *removed; /* { "TEXT": ADDRESS }, of the faults that are about a member that a job has removed */
+        Error *quoted;   /* has the evidence of all faults, and no words */
 } Faults;
 
 static bool is_foreign(const View *v, const EndpointResult *endpoint) {
@@ -122,6 +123,8 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
                                 shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"),
                                 advise_text("%s", advice));
+                if (json_object_get(faults->removed, text))
+                        finding_fix(f, &(FindingFix){ .removed = json_get_string(faults->removed, text) });
                 if (f)
                         f->known = group == faults->known;
         }
@@ -129,8 +132,8 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
 
 static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faults *faults, const ClientResult *client),
                             const char *advice) {
-        _cleanup_json_ json_t *folders = json_object(), *known = json_object();
-        Faults faults = { e, h, folders, known };
+        _cleanup_json_ json_t *folders = json_object(), *known = json_object(), *removed = json_object();
+        Faults faults = { e, h, folders, known, removed };
 
         for (size_t i = 0; i < h->survey.n_clients; i++)
                 examine(&faults, h->survey.clients + i);
@@ -189,13 +192,37 @@ void check_logins_unknown(Examiner *e, const ViewHost *h) {
 
 /* ---- out of date ---- */
 
+/* Returns the address of the former member that the URL names, or NULL. Any other endpoint may be there on purpose. */
+static const char *find_removed(const View *v, const char *url) {
+        char host[HOST_MAX];
+        uint16_t port;
+
+        if (v->cluster.source != LIST_OF_QUORUM || host_from_url(url, host, &port) < 0)
+                return NULL;
+
+        FOREACH_ITEM (node, &v->removed, left)
+                if ((streq(node->address, host) || strv_contains(node->names, host)) &&
+                    !view_member_at(v, node->address))
+                        return node->address;
+        return NULL;
+}
+
+static void add_left_over(Faults *faults, const ClientResult *client, const char *url) {
+        Error *text = error_new("%s is not the address of a member, and does not answer", url);
+        const char *removed = find_removed(faults->examiner->view, url);
+
+        if (text && removed &&
+            json_object_set_new(faults->removed, error_first_cause(text, 0), json_string(removed)) < 0)
+                faults->examiner->out_of_memory = true;
+        add_fault(faults, client, url, text);
+}
+
 static void examine_left_over(Faults *faults, const ClientResult *client) {
         const View *v = faults->examiner->view;
 
         FOREACH_ITEM (at, client, endpoints)
                 if (is_left_over(v, at) && has_working_endpoint(v, client))
-                        add_fault(faults, client, at->url,
-                                  error_new("%s is not the address of a member, and does not answer", at->url));
+                        add_left_over(faults, client, at->url);
 }
 
 /* In a split, the endpoint may be that of a member on the side that stays. */

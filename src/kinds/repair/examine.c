@@ -2,6 +2,7 @@
 
 #include "basic/advice.h"
 #include "engine/gather.h"
+#include "engine/history/view-history.h"
 #include "engine/notes.h"
 #include "inspect/checks/check.h"
 #include "repair.h"
@@ -61,7 +62,16 @@ static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
                 return fail(reterr, -EHOSTDOWN, "nothing can be fixed without the cluster's member list (%s)",
                             v->cluster.error ?: PLAIN("no quorum"),
                             advise("To diagnose the cluster, run", "dhetcd doctor"));
-        return 0;
+
+        /* Only the repair of client directories needs the following facts. */
+        if (v->removed.n_left == 0)
+                return 0;
+
+        r = view_gather_survey(w, 0, v);
+        if (r < 0)
+                return r;
+
+        return view_gather_sides(w, v, reterr);
 }
 
 static int choose_repairs(Work *w, Examined *x, Error **reterr) {

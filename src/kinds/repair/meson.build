@@ -3,6 +3,7 @@ kind_traits += files('traits.c')
 kind_sources += files(
   'examine.c',
   'plan.c',
+  'repair-clients.c',
   'repair-config.c',
   'repair-learner.c',
   'repair-owner.c',

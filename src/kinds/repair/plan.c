@@ -7,6 +7,7 @@ static const Step *const steps[] = {
         STEP_EXAMINE(.name = "repair-probe", .title = "Finding what can be fixed"),
         STEP_LOCK(.name = "repair-lock"),
         &step_repair_config,  /* initial-cluster = the voters, state "new" */
+        &step_repair_clients,
         &step_repair_owner,   /* of data directories */
         &step_repair_try,     /* a failure rolls back */
         &step_repair_verify,  /* runs the doctor again; a failure rolls back */

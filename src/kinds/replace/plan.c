@@ -14,6 +14,7 @@
 #include "engine/recover/lost-host.h"
 #include "kinds/add/add.h"
 #include "kinds/remove/remove.h"
+#include "protocol/job-command.h"
 
 static const Step step_remove_dead_early;
 
@@ -119,10 +120,12 @@ static bool replace_removed_dead(Work *w) {
 }
 
 static Error *replace_missing(Work *w) {
+        const JobCommand add = { "add", w->request->options, w->request->nodes };
+
         if (!replace_removed_dead(w))
                 return NULL;
         return error_new("the dead member %s was removed from the cluster, but no new one was added",
-                         work_old_member(w)->address, advise("Add one", "dhetcd add NODE"));
+                         work_old_member(w)->address, advise_job(/* host= */ NULL, "To add the new node, run", &add));
 }
 
 static void describe_aftermath(Work *w, Aftermath *aftermath) {

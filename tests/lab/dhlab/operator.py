@@ -18,7 +18,7 @@ from .host import Host
 if typing.TYPE_CHECKING:
     from .lab import Lab
 
-USAGE, ROLLED_BACK, STUCK, TIMED_OUT = 2, 10, 11, 124
+USAGE, FOUND, ROLLED_BACK, STUCK, TIMED_OUT = 2, 3, 10, 11, 124
 COMMANDS_MAX = 16  # for one task
 ASKS = "no terminal to ask"
 ONLY_LOOKS = re.compile(r"journalctl |df |tar -t|ls |ss |ssh |etcd --|systemctl (status|show|cat)"
@@ -106,10 +106,10 @@ class Operator:
 
     def paste(self, host: Host, command: str) -> str:
         """Pastes a command unchanged into a root shell on a terminal, confirms if it asks, and returns its output.
-        The command has to succeed."""
+        The command has to succeed, but a repair may leave findings for later steps."""
         done = terminal.converse(host, command, terminal.CONFIRM, self.timeout)
         self.log(f"{host.name}# {command} -> {done.returncode}")
-        if done.returncode != 0:
+        if done.returncode != 0 and (command, done.returncode) != ("dhetcd doctor --fix", FOUND):
             raise BadAdvice(f"'{command}' has failed with status {done.returncode}: {done.stdout}", host.name)
         return done.stdout
 
