@@ -7,8 +7,10 @@
 
 #define SURVEY_TRY_USEC (5 * USEC_PER_SEC) /* one connection, or one login */
 #define SURVEY_LISTEN_USEC (7 * USEC_PER_SEC)
-#define SURVEY_USEC (40 * USEC_PER_SEC) /* all of it */
 #define SURVEY_FOLDERS_MAX 64U
+/* Each client directory adds a second to the deadline. A login takes etcd about 0.1 s, and all hosts log in at once. */
+#define SURVEY_USEC_FOR(directories) ((40 + (directories)) * USEC_PER_SEC)
+#define SURVEY_USEC SURVEY_USEC_FOR(SURVEY_FOLDERS_MAX)
 #define SURVEY_ENDPOINTS_MAX 16U /* of a folder */
 #define SURVEY_PEERS_MAX 64U
 #define SURVEY_ANSWER_SIZE_MAX (512U * 1024U)

@@ -15,6 +15,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/cnf/cluster-cnf.h"
+#include "login-turn.h"
 #include "parts.h"
 #include "protocol/host-requests.h"
 #include "protocol/survey.h"
@@ -53,7 +54,7 @@ typedef struct Owner {
 
 typedef struct Owners {
         Owner items[SURVEY_FOLDERS_MAX];
-        size_t n;
+        size_t n, n_folders;
 } Owners;
 
 static void owners_done(Owners *owners) {
@@ -79,7 +80,6 @@ static int add_folder(Owners *owners, Account account, const char *name) {
 static int list_folders(const SurveyFolders *clients, Owners *owners, Error **reterr) {
         _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
-        size_t n = 0;
         int r;
 
         if (fd < 0)
@@ -97,9 +97,10 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, Error **re
                         return -ENOMEM;
                 if (json_is_null(json_object_get(clients->future, *name)) || find_owner(path, &owner) < 0)
                         continue;
-                if (++n > SURVEY_FOLDERS_MAX)
+                if (owners->n_folders == SURVEY_FOLDERS_MAX)
                         return fail(reterr, -E2BIG, "only the first %u folders are tested", SURVEY_FOLDERS_MAX);
 
+                owners->n_folders++;
                 r = add_folder(owners, owner, *name);
                 if (r < 0)
                         return r;
@@ -115,6 +116,11 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
         r = list_folders(request->clients, &owners, &why);
         if (r < 0 && answer_add_failure(answer, "the client folders", r, why) < 0)
                 return -ENOMEM;
+
+        tasks->deadline = now_boot() + SURVEY_USEC_FOR(owners.n_folders);
+        r = login_turn_prepare(tasks->deadline);
+        if (r < 0)
+                return r;
 
         for (size_t i = 0; i < owners.n; i++) {
                 SurveyFolders clients = *request->clients;
@@ -206,15 +212,14 @@ static int start_all(Tasks *tasks, const SurveyRequest *request, json_t *answer)
 }
 
 static int survey(const SurveyRequest *request, json_t *answer) {
-        uint64_t deadline = now_boot() + SURVEY_USEC;
-        _cleanup_(tasks_done) Tasks tasks = {};
+        _cleanup_(tasks_done) Tasks tasks = { .deadline = now_boot() + SURVEY_USEC_FOR(0) };
         int r;
 
         r = start_all(&tasks, request, answer);
         if (r < 0)
                 return r;
 
-        return tasks_collect(&tasks, deadline, answer);
+        return tasks_collect(&tasks, answer);
 }
 
 /* Returns -EBADMSG for a request that is invalid. */

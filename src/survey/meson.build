@@ -5,7 +5,7 @@ survey_needs = [etcd, deephaven, dependency('threads')]
 survey = declare_dependency(
   link_with : static_library('survey',
     'client-folder.c', 'survey-clients.c', 'survey-files.c', 'survey-peers.c', 'task.c',
-    'private-network.c', 'trial-etcd.c', 'trial-root.c',
+    'login-turn.c', 'private-network.c', 'trial-etcd.c', 'trial-root.c',
     include_directories : src_inc,
     dependencies : survey_needs),
   dependencies : survey_needs)

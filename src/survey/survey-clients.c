@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Tries one owner's client folders: first every endpoint, once for folders that connect alike; then every distinct user
- * and password, once. */
+ * and password, once. A member gets one login at a time from this host. */
 
 #include <inttypes.h>
 #include <sys/stat.h>
@@ -12,6 +12,7 @@
 #include "basic/threads.h"
 #include "client-folder.h"
 #include "deephaven/clients/membership.h"
+#include "login-turn.h"
 #include "parts.h"
 #include "protocol/survey.h"
 
@@ -22,6 +23,8 @@ typedef struct Try {
         Error *why;
         uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
         bool learner;
+        bool needs_login;   /* etcd has refused to give its status without a login */
+        bool login_stalled; /* a login has timed out, so no further login waits for this endpoint */
         char *scratch_url;  /* where a node of a rehearsal answers for this endpoint; else NULL */
         bool may_be_closed; /* that is another host, and another port than the endpoint's */
 } Try;
@@ -120,6 +123,7 @@ static void try_endpoint(void *item) {
 
         /* Some versions of etcd give their status to root alone, and the member list to every user. */
         try->learner = r == -EOPNOTSUPP;
+        try->needs_login = r == -EACCES;
         if (r == -EACCES &&
             etcd_member_list(try->client, try->url, /* linearizable= */ false, SURVEY_TRY_USEC, &members, NULL) >= 0)
                 try->cluster_id = members->cluster_id;
@@ -167,7 +171,7 @@ static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *inp
                 if (r < 0)
                         return r;
 
-                r = client_folder_open(folder->files, input->login && !try->scratch_url, &try->client, reterr);
+                r = client_folder_open(folder->files, /* login= */ false, &try->client, reterr);
                 if (r < 0)
                         return r;
         }
@@ -193,15 +197,50 @@ static bool takes_logins(const Try *try) {
         return try->client && try->error == 0 && !try->learner;
 }
 
-static void try_login(void *item) {
-        Folder *folder = item;
+static void try_endpoint_again(void *item) {
+        Try *try = item;
 
-        for (size_t i = 0; folder->client && folder->files->endpoints[i]; i++) {
-                if (!takes_logins(folder->tries + i))
+        if (!try->needs_login)
+                return;
+
+        try_endpoint(try);
+        try->needs_login = false;
+}
+
+/* Repeats the status requests that need a login. Each goes to a different member, so they run in parallel. */
+static int try_endpoints_with_login(const Folder *folder, Error **reterr) {
+        size_t n = strv_length(folder->files->endpoints);
+
+        for (Try *try = folder->tries; try < folder->tries + n; try++) {
+                int r;
+
+                if (!try->needs_login)
                         continue;
 
-                folder->login_error =
-                        etcd_login(folder->client, folder->tries[i].url, SURVEY_TRY_USEC, &folder->login_why);
+                try->client = etcd_client_free(try->client);
+                r = client_folder_open(folder->files, /* login= */ true, &try->client, reterr);
+                if (r < 0)
+                        return r;
+        }
+        run_in_parallel(try_endpoint_again, folder->tries, n, sizeof(Try));
+        return 0;
+}
+
+static void try_login(Folder *folder) {
+        for (size_t i = 0; folder->client && folder->files->endpoints[i]; i++) {
+                Try *try = folder->tries + i;
+
+                if (!takes_logins(try))
+                        continue;
+                if (try->login_stalled || login_turn_is_over()) {
+                        folder->login_error =
+                                fail(&folder->login_why, -ETIMEDOUT,
+                                     "the login at %s was not tested, because earlier logins took too long", try->url);
+                        continue;
+                }
+
+                folder->login_error = etcd_login(folder->client, try->url, SURVEY_TRY_USEC, &folder->login_why);
+                try->login_stalled = folder->login_error == -ETIMEDOUT;
                 folder->logged_in = folder->login_error >= 0;
                 if (folder->logged_in || folder->login_error == -EACCES)
                         return;
@@ -209,7 +248,7 @@ static void try_login(void *item) {
 }
 
 static int plan_login(const Folders *folders, Folder *folder, Error **reterr) {
-        if (!folder->files || !folder->files->user || folder->logged_in)
+        if (folder->logged_in)
                 return 0;
 
         for (const Folder *other = folders->items; other < folder; other++)
@@ -224,13 +263,24 @@ static int plan_login(const Folders *folders, Folder *folder, Error **reterr) {
 }
 
 static int try_logins(Folders *folders, Error **reterr) {
-        for (size_t i = 0; i < folders->n; i++) {
-                int r = plan_login(folders, folders->items + i, reterr);
+        login_turn_take();
 
+        for (Folder *folder = folders->items; folder < folders->items + folders->n; folder++) {
+                int r;
+
+                if (!folder->files || !folder->files->user)
+                        continue;
+
+                r = try_endpoints_with_login(folder, reterr);
                 if (r < 0)
                         return r;
+
+                r = plan_login(folders, folder, reterr);
+                if (r < 0)
+                        return r;
+
+                try_login(folder);
         }
-        run_in_parallel(try_login, folders->items, folders->n, sizeof(Folder));
         return 0;
 }
 

@@ -207,12 +207,12 @@ static int collect_task(const Task *task, uint64_t deadline, json_t *answer, Err
         return merge(answer, result);
 }
 
-int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) {
+int tasks_collect(Tasks *tasks, json_t *answer) {
         for (size_t i = 0; i < tasks->n; i++) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
-                r = collect_task(tasks->items + i, deadline, answer, &why);
+                r = collect_task(tasks->items + i, tasks->deadline, answer, &why);
                 if (r >= 0)
                         continue;
 

@@ -28,6 +28,7 @@ typedef struct Task {
 typedef struct Tasks {
         Task *items;
         size_t n;
+        uint64_t deadline; /* CLOCK_BOOTTIME */
 } Tasks;
 
 void tasks_done(Tasks *tasks);
@@ -36,9 +37,9 @@ void tasks_done(Tasks *tasks);
 int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction run,
                 const SurveyRequest *request) _must_check_;
 
-/* Waits for all tasks until the deadline (CLOCK_BOOTTIME), and merges their answers; arrays are concatenated. A task
+/* Waits for all tasks until the deadline, and merges their answers; arrays are concatenated. A task
  * without an answer gets an entry in "failures". */
-int tasks_collect(Tasks *tasks, uint64_t deadline, json_t *answer) _must_check_;
+int tasks_collect(Tasks *tasks, json_t *answer) _must_check_;
 
 /* Reports in the merged answer that a part could not be tried. */
 int answer_add_failure(json_t *answer, const char *what, int error, const Error *why) _must_check_;

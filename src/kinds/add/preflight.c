@@ -78,9 +78,10 @@ static bool a_listener_was_missed(const View *v) {
         return false;
 }
 
-/* On a busy host the listener may have started too late, or ended too early. */
+/* On a busy host the listener may have started too late, or ended too early. Without the logins, the second
+ * survey is short enough to show whether the listener was running. */
 int preflight_survey_again(Work *w, SurveyFlags flags, View *v) {
-        return a_listener_was_missed(v) ? view_gather_survey(w, flags, v) : 0;
+        return a_listener_was_missed(v) ? view_gather_survey(w, flags | SURVEY_KNOWN_LOGINS, v) : 0;
 }
 
 /* To "dhetcd setup" such nodes are no failure: the installer is their next step. */
