@@ -419,6 +419,37 @@ static void test_random(void **state) {
         }
 }
 
+static void test_shell_syntax_in_generated_part(void **state) {
+        static const char *const statements[] = {
+                "DH_ETCD_NODES=(\"a\" \"b\")\n",
+                "DH_NODE_1_ROLES=(ETCD INFRA)\n",
+                "DH_NODE_NAMES=(\n  \"$DH_NODE_1_NAME\"\n)\n",
+                "DH_KEYS=\"first\nDH_NODE_1_NAME\nlast\"\n",
+                "DH_FLAGS=-a\\\n-b\n",
+                "DH_HOME=\"$DH_ROOT\"/home\n",
+                "export DH_NODE_1_FQDN=a\n",
+                "declare -a DH_NODE_LIST=(a b)\n",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(statements); i++) {
+                _cleanup_free_ char *generated = format(NAMED "DH_NODE_COUNT=1\n%sDH_LOCAL_DIR=/x\n", statements[i]),
+                                    *written = format(NAMED "%s", statements[i]);
+                _cleanup_(cluster_cnf_freep) ClusterCnf *accepted = parse(generated), *refused = parse(written);
+
+                assert_int_equal(accepted->n_findings, 0);
+                assert_int_equal(cluster_cnf_generated_check(accepted), 1);
+                assert_string_equal(cluster_cnf_local_dir(accepted), "/x");
+                expect(generated, "", "", NULL, NAMED);
+                assert_non_null(cluster_cnf_error(refused));
+        }
+}
+
+static void test_malformed_node_below_generated_part(void **state) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *c = parse(NAMED "DH_NODE_COUNT=1\nDH_NODE_2_ROLE_ETCD = true\n");
+
+        assert_non_null(cluster_cnf_error(c));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_appended),
@@ -434,6 +465,8 @@ int main(void) {
                 cmocka_unit_test(test_removed),
                 cmocka_unit_test(test_host_key),
                 cmocka_unit_test(test_generated_check),
+                cmocka_unit_test(test_shell_syntax_in_generated_part),
+                cmocka_unit_test(test_malformed_node_below_generated_part),
                 cmocka_unit_test(test_roles),
                 cmocka_unit_test(test_no_text),
                 cmocka_unit_test(test_random),

@@ -188,10 +188,45 @@ static int skip_line_prefix(ClusterCnf *c, size_t number, const char **text) {
         if (key[strspn(key, letters)] != '=')
                 return 0;
         *text = key;
+        if (c->generated_line > 0) /* The jar does not read what it has generated. */
+                return 0;
         if (strncmp(key, NODE_PREFIX, strlen(NODE_PREFIX)) == 0)
                 return find_correctable(c, number, "s/^[[:blank:]]*export[[:blank:]][[:blank:]]*DH_NODE_/DH_NODE_/",
                                         "the installer does not allow \"export\": its jar would miss this node's key");
         return find(c, false, number, "the installer does not allow \"export\": its jar would miss this key");
+}
+
+static bool has_node(const ClusterCnf *c, unsigned node) {
+        for (size_t i = 0; i < c->n_entries; i++)
+                if (c->entries[i].node == node && !c->entries[i].generated)
+                        return true;
+        return false;
+}
+
+/* The generated part may contain any shell syntax, such as arrays and values of several lines. Only a line that starts
+ * with the key of an unknown node is checked there, because an operator may have appended it. */
+static bool is_from_generator(const ClusterCnf *c, const char *text) {
+        unsigned long node;
+
+        if (c->generated_line == 0)
+                return false;
+        if (strncasecmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) != 0)
+                return true;
+
+        node = strtoul(text + strlen(NODE_PREFIX), NULL, 10);
+        return node == 0 || has_node(c, (unsigned) node);
+}
+
+static bool is_plain_assignment(const char *text) {
+        size_t key_size = strspn(text, capitals);
+        _cleanup_free_ char *value = NULL;
+        char quote;
+
+        if (key_size == 0 || strchr("0123456789", *text) || text[key_size] != '=')
+                return false;
+
+        value = parse_cnf_value(text + key_size + 1, &quote);
+        return value && ends_well(text + key_size + 1, quote);
 }
 
 /* `line` ends with its line break; behind it is a NUL just now. */
@@ -222,6 +257,8 @@ static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
                         return r;
         }
         if (text[strspn(text, "\r\n")] == '\0')
+                return 0;
+        if (is_from_generator(c, text) && !is_plain_assignment(text))
                 return 0;
 
         key_size = strspn(text, letters);
@@ -412,13 +449,6 @@ static int check_entry(ClusterCnf *c, size_t i) {
                             "the installer's jar may read the comment as part of %s; put the comment on its own line",
                             e->key);
         return 0;
-}
-
-static bool has_node(const ClusterCnf *c, unsigned node) {
-        for (size_t i = 0; i < c->n_entries; i++)
-                if (c->entries[i].node == node && !c->entries[i].generated)
-                        return true;
-        return false;
 }
 
 static int check_nodes(ClusterCnf *c) {
