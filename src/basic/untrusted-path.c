@@ -4,12 +4,14 @@
 
 #include <fcntl.h>
 #include <fts.h>
+#include <libgen.h>
 #include <stdbool.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #include "advice.h"
 #include "fs.h"
+#include "names.h"
 #include "string-util.h"
 
 #define LINKS_MAX 40U
@@ -71,12 +73,40 @@ bool link_is_of_root(const char *link) {
         return true;
 }
 
+/* Follows DH_ETCD_LATEST if it points to a real directory beside it. The owner of that link does not matter, because
+ * whoever can replace the link can also rename the directory. Returns false for any other link. */
+static bool follow_latest(Resolve *s) {
+        _cleanup_free_ char *parent = realpath(DH_ETCD_DIR, NULL), *path = NULL, *sibling = NULL, *above = NULL;
+        char target[PATH_MAX] = "";
+        const char *name;
+        struct stat st;
+
+        if (!parent || !streq(skip_prefix(s->real, parent, "/"), "latest") ||
+            readlink(s->real, target, sizeof(target) - 1) <= 0)
+                return false;
+
+        path = *target == '/' ? strdup(target) : format("%s/%s", parent, target);
+        name = basename(target);
+        if (!path || strspn(name, "./") == strlen(name))
+                return false;
+
+        above = realpath(dirname(path), NULL);
+        sibling = format("%s/%s", parent, name);
+        if (!streq(above, parent) || !sibling || lstat(sibling, &st) < 0 || !S_ISDIR(st.st_mode))
+                return false;
+
+        (void) snprintf(s->real, sizeof(s->real), "%s", sibling);
+        return true;
+}
+
 /* The symlink that is the last component of what is resolved. */
 static int follow_symlink(Resolve *s, uid_t owner, Error **reterr) {
         char target[PATH_MAX], rest[PATH_MAX];
         ssize_t n;
 
         if (owner != 0 && owner != geteuid()) {
+                if (follow_latest(s))
+                        return 0;
                 if (!s->guide || (*s->guide != 0 && *s->guide != owner))
                         return fail(reterr, -EPERM, "%s is a symbolic link that is not owned by root", s->real,
                                     advise("For details, run", "ls -l %s", s->real));

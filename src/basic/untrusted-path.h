@@ -14,7 +14,8 @@
 bool link_is_of_root(const char *link);
 
 /* The path without symlinks. Those of root (or of our own user) are followed, one of somebody else is -EPERM. What is
- * not there yet is kept as it is given. Caller frees. */
+ * not there yet is kept as it is given. Here and in untrusted_path_read(), DH_ETCD_LATEST may have any owner if it
+ * points to a directory beside it. Caller frees. */
 int untrusted_path_resolve(const char *path, char **ret, Error **reterr) _must_check_;
 
 /* Reads a regular file of at most `max` bytes that another account owns, or the way to it: links of root (or of our own
