@@ -110,7 +110,12 @@ static int cluster_status(Work *w, bool members_only, ClusterStatus *ret, Error 
         if (r < 0)
                 return r;
 
-        return view_cluster_status(&v, ret);
+        r = view_cluster_status(&v, ret);
+        if (r < 0)
+                return r;
+
+        ret->config_error = pool_text(&ret->pool, own.config_error);
+        return 0;
 }
 
 static int answer_cluster(Work *w, bool members_only, json_t **ret, Error **reterr) {

@@ -283,6 +283,9 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
                 return r;
         if (c->source == LIST_OF_QUORUM)
                 free(TAKE_PTR(c->error));
+        else if (need_quorum && own->config_error)
+                return fail(reterr, c->error_code, "the etcd configuration of this host is not usable: %s",
+                            own->config_error, advise("For details, run", "dhetcd doctor"));
         else if (need_quorum)
                 return fail(reterr, c->error_code, "the cluster does not answer: %s", CAUSE(c->error, c->error_code),
                             advise("To diagnose the cluster, run", "dhetcd doctor"));

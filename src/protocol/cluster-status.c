@@ -44,6 +44,7 @@ DEFINE_RECORD(ClusterStatus, cluster_status,
         FIELD(alarms_explained, .empty = EMPTY_NULL),
         FIELD(list),
         FIELD(list_error, .empty = EMPTY_NULL),
+        FIELD(config_error),
         FIELD(foreign_endpoints),
         FIELD_LIST(clients_behind, clients_behind, .empty = EMPTY_OMIT));
 /* clang-format on */

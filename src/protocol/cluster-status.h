@@ -42,6 +42,7 @@ typedef struct ClusterStatus {
         bool lost, login_refused;
         const char *alarms, *alarms_explained;
         const char *list, *list_error;
+        const char *config_error; /* why the config.yaml of this host cannot be read */
         char *const *foreign_endpoints;
         ClientsBehind *clients_behind;
         size_t n_clients_behind;

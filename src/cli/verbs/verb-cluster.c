@@ -82,6 +82,15 @@ static void print_foreign_endpoints(const ClusterStatus *cluster) {
 static void print_cluster_summary(const ClusterStatus *cluster) {
         int64_t tolerance = fault_tolerance(cluster);
 
+        /* Without config.yaml, the certificate of a running member may be impossible to verify. */
+        if (cluster->config_error && streq(cluster->list, "none") && !cluster->lost && !cluster->login_refused) {
+                fputs("The state of the cluster is unknown. The etcd configuration of this host is not usable: ",
+                      stdout);
+                print_clean(stdout, cluster->config_error);
+                putchar('\n');
+                return;
+        }
+
         printf("%u of %u voters healthy, quorum %u: ", cluster->healthy_voters, cluster->voters, cluster->quorum);
         if (cluster->lost)
                 puts("the quorum is LOST, so etcd accepts no writes. Start the members that do not answer. If they are "
