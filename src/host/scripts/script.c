@@ -33,8 +33,7 @@
 #define LOCKS "/run/lock"
 #define JOB_GRACE (15 * USEC_PER_SEC) /* how much longer than the unit's own timeout dhetcd waits */
 #define STOP_TIMEOUT (10 * USEC_PER_SEC)
-#define EXIT_EXEC 203                   /* as in systemd.exec(5) */
-#define WORKING_DIRECTORY "/tmp/dhetcd" /* in the private /tmp of the script */
+#define EXIT_EXEC 203 /* as in systemd.exec(5) */
 
 /* ---- the guard ---- */
 
@@ -81,6 +80,14 @@ int script_exec(const char *live_device, char *const *argv) {
 }
 
 /* ---- the unit ---- */
+
+/* The directory is in the private /tmp of the script. If /tmp and /var/tmp are the same through a link, systemd mounts
+ * the private /var/tmp later, and that would cover a mount below /tmp. */
+static const char *working_directory(void) {
+        _cleanup_free_ char *tmp = realpath("/tmp", NULL), *var_tmp = realpath("/var/tmp", NULL);
+
+        return streq(tmp, var_tmp) ? "/var/tmp/dhetcd" : "/tmp/dhetcd";
+}
 
 /* Binds the copy of each root over that root. The unit's files are excluded, because somebody's link could lead a
  * script to them. */
@@ -137,7 +144,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 return -ENOMEM;
 
         /* The script may go on as another account, which could not enter dhetcd's own folders. */
-        if (strv_append(&binds, around->work) < 0 || strv_append(&binds, WORKING_DIRECTORY) < 0)
+        if (strv_append(&binds, around->work) < 0 || strv_append(&binds, working_directory()) < 0)
                 return -ENOMEM;
 
         r = add_copies(&binds, around->folder_copies, around->folders);
@@ -164,7 +171,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 .argv = (const char *const[]){ DHETCD_LIBEXEC_DIR "/dhetcd-host", "exec", device, NULL },
                 .more_argv = s->argv,
                 .start_timeout = call_timeout(c),
-                .working_directory = WORKING_DIRECTORY,
+                .working_directory = working_directory(),
                 /* The environment is that of an operator's root shell, after "source dh_users". */
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
                                                       around->isolation ?: folders, NULL },
@@ -444,8 +451,12 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
                 return 0;
 
         /* The working directory exists in the sandbox only, and systemd 239 may start a unit without its mounts. */
-        if (state.exec_main_status == SCRIPT_EXIT_CHDIR)
-                state.exec_main_status = SCRIPT_EXIT_NAMESPACE;
+        if (state.exec_main_status == SCRIPT_EXIT_CHDIR) {
+                _cleanup_free_ char *cause = format("the working directory %s cannot be entered", working_directory());
+
+                return script_explain_failure(c, config, program_of(s), unit, cause ?: "unknown", SCRIPT_EXIT_NAMESPACE,
+                                              reterr);
+        }
 
         if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
                 return fail(reterr, -EREMOTEIO, "the script %s was not run: %s", program_of(s), why);
