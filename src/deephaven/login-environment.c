@@ -259,7 +259,7 @@ static int apply_login(bool root_only, Error **reterr) {
         return 0;
 }
 
-void login_environment_apply(const Config *config) {
+void login_environment_apply(const Config *config, char *const *assignments) {
         if (config->script_login_environment) {
                 _cleanup_free_ Error *why = NULL;
                 int r = apply_login(getuid() == 0 && !config->scripts_writable_by_others, &why);
@@ -267,6 +267,9 @@ void login_environment_apply(const Config *config) {
                 if (r < 0)
                         fprintf(stderr, "dhetcd: The environment of the login is not used: %s\n", error_text(why, r));
         }
+
+        STRV_FOREACH (assignment, assignments)
+                set_from_login(*assignment);
 
         STRV_FOREACH (assignment, config->script_environment) {
                 size_t n = strcspn(*assignment, "=");

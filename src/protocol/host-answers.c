@@ -22,7 +22,8 @@ DEFINE_RECORD(AdminUserAnswer, admin_user_answer,
         FIELD(user, .required = true),
         FIELD(uid, .required = true),
         FIELD(gid, .required = true),
-        FIELD(etcd_uid, .absent = -1));
+        FIELD(etcd_uid, .absent = -1),
+        FIELD(variables));
 
 DEFINE_RECORD(SnapshotAnswer, snapshot_answer,
         FIELD(omitted),

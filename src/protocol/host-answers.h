@@ -32,7 +32,8 @@ typedef struct AdminUserAnswer {
         Pool *pool;
         const char *user;
         unsigned uid, gid;
-        int64_t etcd_uid; /* -1 if etcd's account does not exist */
+        int64_t etcd_uid;       /* -1 if etcd's account does not exist */
+        char *const *variables; /* the assignments of DH_*_USER and DH_*_GROUP */
 } AdminUserAnswer;
 DECLARE_RECORD(AdminUserAnswer, admin_user_answer);
 

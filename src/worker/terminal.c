@@ -52,7 +52,7 @@ int terminal_exec(const char *device, char *const *argv) {
 
         /* The settings may be closed to the owner of the installer. */
         if (config_load(NULL, &config, NULL, NULL) >= 0)
-                login_environment_apply(config);
+                login_environment_apply(config, /* assignments= */ NULL);
         pass_agent(config);
 
         if (*device)

@@ -6,8 +6,10 @@
  * That unit has no rights. Only where it has met a closed file, and root would run the vendor's scripts anyway, does a
  * second unit try with the right to read. */
 
+#include <fnmatch.h>
 #include <sys/stat.h>
 
+#include "basic/config-lists.h"
 #include "basic/config.h"
 #include "basic/advice.h"
 #include "basic/fs.h"
@@ -27,7 +29,7 @@
 /* The output of read-users. The pointers lead into `text`. */
 typedef struct Reading {
         char text[OUTPUT_SIZE_MAX];
-        const char *name, *uid, *gid;
+        const char *name, *uid, *gid, *variables;
         const char *closed; /* a file or folder that exists, that dh_users has used, and that it could not read */
         bool in_doubt;      /* that file mentions DH_ADMIN_USER, so `name` may be only a default */
         const char *used[USED_FILES_MAX + 1];
@@ -54,7 +56,20 @@ static bool user_is_plausible(const char *s) {
                strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") == n;
 }
 
+/* The scripts run as root, and the output of dh_users is untrusted. Anything but the name of an account is ignored. */
+static int add_account_variable(AdminUser *admin, const char *assignment) {
+        const char *equals = assignment + strspn(assignment, VARIABLE_CHARACTERS);
+
+        if (*equals != '=' || !user_is_plausible(equals + 1))
+                return 0;
+        if (fnmatch("DH_*_USER=*", assignment, 0) != 0 && fnmatch("DH_*_GROUP=*", assignment, 0) != 0)
+                return 0;
+
+        return strv_append(&admin->variables, assignment);
+}
+
 void admin_user_done(AdminUser *a) {
+        strv_free(a->variables);
         free(a->name);
         strv_free(a->used_files);
 }
@@ -65,6 +80,10 @@ static int read_known_admin(const AdminUserAnswer *known, AdminUser *ret) {
                 return 0;
 
         *ret = (AdminUser){ .name = strdup(known->user), .uid = known->uid, .gid = known->gid };
+        STRV_FOREACH (assignment, known->variables)
+                if (add_account_variable(ret, *assignment) < 0)
+                        return -ENOMEM;
+
         return ret->name ? 1 : -ENOMEM;
 }
 
@@ -129,7 +148,8 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
         ret->name = strsep(&rest, "\n");
         ret->uid = strsep(&rest, "\n");
         ret->gid = strsep(&rest, "\n");
-        if (!ret->gid)
+        ret->variables = strsep(&rest, "\n");
+        if (!ret->variables)
                 return fail(reterr, -EBADMSG, "%s cannot be sourced", DH_USERS_FILE,
                             advise("To test it, run", "bash -xc 'source %s'", DH_USERS_FILE));
 
@@ -153,6 +173,10 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
 }
 
 static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) {
+        _cleanup_free_ char *variables = strdup(reading->variables);
+
+        if (!variables)
+                return -ENOMEM;
         if (!user_is_plausible(reading->name))
                 return fail(
                         reterr, -ENODATA, "%s does not set DH_ADMIN_USER to a valid user name", DH_USERS_FILE,
@@ -164,6 +188,10 @@ static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) 
 
         for (const char *const *path = reading->used; *path; path++)
                 if (strv_append(&ret->used_files, *path) < 0)
+                        return -ENOMEM;
+
+        for (char *rest = variables; rest;)
+                if (add_account_variable(ret, strsep(&rest, " ")) < 0)
                         return -ENOMEM;
 
         ret->name = strdup(reading->name);
@@ -254,6 +282,7 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, E
                 return fail(reterr, -ESRCH, "DH_ADMIN_USER of %s does not exist on this host", DH_USERS_FILE,
                             advise("For details, run", "bash -c 'source %s; id $DH_ADMIN_USER'", DH_USERS_FILE));
 
+        ids.variables = second.variables;
         memcpy(ids.used, second.used, sizeof(ids.used));
         return take_reading(&ids, ret, reterr);
 }
@@ -294,6 +323,7 @@ int admin_user_run(const Call *c, json_t **ret, Error **reterr) {
                 .user = c->admin.name,
                 .uid = c->admin.uid,
                 .gid = c->admin.gid,
+                .variables = c->admin.variables,
                 .etcd_uid = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, NULL) < 0 ? -1 : (int64_t) etcd.uid,
         };
 

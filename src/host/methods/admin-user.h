@@ -13,6 +13,7 @@
 typedef struct AdminUser {
         char *name;
         uint32_t uid, gid;
+        char **variables;  /* the assignments of DH_*_USER and DH_*_GROUP */
         char **used_files; /* those that dh_users has sourced or read; NULL for an earlier answer */
 } AdminUser;
 

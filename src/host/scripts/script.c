@@ -26,6 +26,7 @@
 #include "sudo-logs.h"
 #include "systemd/transient-unit.h"
 #include "systemd/unit-failure.h"
+#include "systemd/unit-io.h"
 #include "systemd/unit-state.h"
 #include "txn/snapshot.h"
 
@@ -43,6 +44,17 @@ static char *data_root_device(void) {
 
         (void) stat(DH_ETCD_DATA_ROOT, &st);
         return format("%ju", (uintmax_t) st.st_dev);
+}
+
+/* The variables of dh_users arrive on standard input. They may come from a file that only root can read, whereas every
+ * user can read the environment of a unit. */
+static void set_environment(const Config *config) {
+        _cleanup_strv_ char **assignments = NULL;
+        char word[256];
+
+        while (scanf("%255s", word) == 1 && strv_append(&assignments, word) >= 0)
+                ;
+        login_environment_apply(config, assignments);
 }
 
 int script_exec(const char *live_device, char *const *argv) {
@@ -69,7 +81,7 @@ int script_exec(const char *live_device, char *const *argv) {
         }
 
         data_folders_make();
-        login_environment_apply(config);
+        set_environment(config);
 
         r = dialog_run(argv, config->script_answers);
         if (r < 0) {
@@ -135,12 +147,13 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                           char **ret_result, Error **reterr) {
         _cleanup_free_ char *title = format("dhetcd %s, step %s: %s", c->job, c->step, s->name),
                             *user = format("DH_ADMIN_USER=%s", c->admin.name ?: ""), *device = data_root_device(),
-                            *folders = data_folders_describe();
+                            *folders = data_folders_describe(), *variables = strv_join(c->admin.variables, " ");
+        _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE;
         const char *identifier = strrchr(s->argv[0], '/') + 1;
         _cleanup_strv_ char **binds = NULL;
         int r;
 
-        if (!title || !user || !device || !folders)
+        if (!title || !user || !device || !folders || !variables)
                 return -ENOMEM;
 
         /* The script may go on as another account, which could not enter dhetcd's own folders. */
@@ -164,6 +177,10 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 if (path_exists(*log) > 0 && (strv_append(&binds, *log) < 0 || strv_append(&binds, *log) < 0))
                         return -ENOMEM;
 
+        r = unit_io_open_input(unit, variables, &input, reterr);
+        if (r < 0)
+                return r;
+
         const TransientUnit u = {
                 .name = unit,
                 .description = title,
@@ -175,6 +192,7 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
                 /* The environment is that of an operator's root shell, after "source dh_users". */
                 .environment = (const char *const[]){ user, "HOME=/root", "USER=root", "LOGNAME=root", "TERM=vt220",
                                                       around->isolation ?: folders, NULL },
+                .input = input.path,
                 .writable = around->writable,
                 .hidden = around->hidden,
                 .private_network = around->isolation != NULL,

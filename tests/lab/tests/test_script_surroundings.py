@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""What the Deephaven scripts may expect of a host, and what they may leave there."""
+
+import json
+import unittest
+
+from support import REFUSED, SUCCEEDED, address
+from test_installations import InstallationCase
+
+NEEDS_ACCOUNTS = r"""
+cat >>/usr/illumon/latest/bin/dh_users <<'END'
+export DH_QUERY_USER=dbquery DH_MERGE_GROUP=dbmergegrp DH_ODD_USER='a b' DH_FLAG_USER=-rf DH_OTHER=value
+END
+echo 'export DH_QUERY_USER=outdated' >/etc/profile.d/deephaven.sh
+instead $ENABLE '^\. .*dh_users' '[ "$DH_QUERY_USER $DH_MERGE_GROUP" = "dbquery dbmergegrp" ] || exit 9
+    [ -z "${DH_ODD_USER-}${DH_FLAG_USER-}${DH_OTHER-}" ] || exit 8'
+"""
+
+ADMIN_OWNS_LATEST = r"""
+before $PACKAGER '^    case $(switch data_dir' 'chown -h irisadmin: "$ETC_DH/latest"'
+[ ! -L /etc/etcd/dh/latest ] || chown -h irisadmin: /etc/etcd/dh/latest
+"""
+
+
+class ScriptSurroundings(InstallationCase):
+    def test_users_and_groups(self):
+        self.works(NEEDS_ACCOUNTS)
+
+    def test_users_and_groups_of_a_private_file(self):
+        self.works(NEEDS_ACCOUNTS + "chmod 600 /usr/illumon/latest/bin/dh_users")
+
+    def test_linked_temporary_directories(self):
+        self.sh("dh1", "systemctl stop dhetcdd; rm -r /var/tmp; ln -s /tmp /var/tmp")
+        self.sh("dh2", "systemctl stop dhetcdd; ! mountpoint -q /tmp || umount -l /tmp; rm -r /tmp; ln -s var/tmp /tmp")
+        self.works("", rehearse=True)
+
+
+class LatestLink(InstallationCase):
+    def point_to(self, target: str) -> None:
+        self.sh("dh1", f"cd /etc/etcd/dh; ln -sfn {target} latest; chown -h irisadmin: latest")
+
+    def status(self) -> dict:
+        return json.loads(self.dhetcd("--json=short", "cluster").stdout)
+
+    def test_addition_and_renewal(self):
+        self.works(ADMIN_OWNS_LATEST)
+        done = self.dhetcd("renew", "--yes")
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+
+    def test_only_a_directory_beside_the_link_is_followed(self):
+        name = self.sh("dh1", "readlink /etc/etcd/dh/latest").strip()
+        for target in (name, f"./{name}/", f"/etc/etcd/dh/{name}"):
+            self.point_to(target)
+            status = self.status()
+            self.assertEqual((status.get("config_error"), status["healthy_voters"]), (None, 1), target)
+
+        self.sh("dh1", f"cd /etc/etcd/dh; mkdir below; cp -a {name} below; cp -a {name} ..; ln -s ../{name} link")
+        for target in ("link", f"below/{name}", f"../{name}", f"/etc/etcd/{name}"):
+            self.point_to(target)
+            self.assertIn("config.yaml", self.status()["config_error"], target)
+
+        self.assertIn("config.yaml", self.add(address(2), expect=REFUSED))
+        plan = self.dhetcd("plan", address(2))
+        self.assertNotIn("systemctl start dh-etcd", plan.stdout + plan.stderr)
+
+
+if __name__ == "__main__":
+    unittest.main()
