@@ -56,7 +56,7 @@ int terminal_exec(const char *device, char *const *argv) {
         pass_agent(config);
 
         if (*device)
-                r = dialog_run(argv, config ? config->script_answers : NULL);
+                r = dialog_run(argv, config ? config->script_answers : NULL, /* secrets= */ NULL);
         else {
                 execvp(argv[0], argv);
                 r = -errno;

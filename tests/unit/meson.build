@@ -77,6 +77,7 @@ else
     'retention' : [[], disk],
     'roster' : [[], kinds],
     'schedule' : [[], disk],
+    'secrets' : [['../../src/host/scripts/dialog.c'], disk],
     'skeleton' : [[], kinds],
     'snapshot' : [['snapshot-fixture.c'], txn],
     'snapshot-damage' : [['snapshot-fixture.c'], txn],

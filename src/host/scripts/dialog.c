@@ -28,8 +28,16 @@
 #define ANSWER_SIZE_MAX 4096U
 #define FROM_FILE "file:"
 
+/* A secret may arrive in several reads, so output is held back until its line is complete. */
+typedef struct HeldLine {
+        char text[SECRET_LINE_SIZE];
+        size_t used;
+} HeldLine;
+
 typedef struct Dialog {
         char *const *answers;
+        Secrets *secrets;
+        HeldLine from_output, from_terminal;
         pid_t pid;
         int output, signals;
         int keyboard, terminal; /* the two ends of the pseudo terminal */
@@ -66,6 +74,36 @@ static void note_character(Dialog *d, char c) {
         d->line[d->used] = '\0';
 }
 
+static void print_masked(const Dialog *d, const char *prefix, const char *text, size_t size) {
+        _cleanup_free_ char *masked = d->secrets ? secrets_mask(d->secrets, text, size) : strndup(text, size);
+
+        dprintf(STDOUT_FILENO, "%s%s\n", prefix, masked ?: SECRET_MASK);
+}
+
+static void release_text(const Dialog *d, HeldLine *held, size_t size) {
+        print_masked(d, "", held->text, size);
+        held->used -= size;
+        memmove(held->text, held->text + size, held->used);
+}
+
+static void release_unfinished_lines(Dialog *d) {
+        if (d->from_output.used > 0)
+                release_text(d, &d->from_output, d->from_output.used);
+        if (d->from_terminal.used > 0)
+                release_text(d, &d->from_terminal, d->from_terminal.used);
+}
+
+static void hold_output(const Dialog *d, HeldLine *held, const char *data, size_t size) {
+        for (size_t i = 0; i < size; i++) {
+                if (data[i] == '\n')
+                        release_text(d, held, held->used);
+                else
+                        held->text[held->used++] = data[i];
+                if (held->used == sizeof(held->text))
+                        release_text(d, held, secrets_find_break(d->secrets, held->text));
+        }
+}
+
 static ssize_t copy_output(Dialog *d, int fd) {
         char data[65536]; /* all that a pipe holds */
         ssize_t n = read(fd, data, sizeof(data));
@@ -73,7 +111,10 @@ static ssize_t copy_output(Dialog *d, int fd) {
         if (n <= 0)
                 return n;
 
-        (void) (write_all(STDOUT_FILENO, data, (size_t) n) < 0);
+        if (d->secrets)
+                hold_output(d, fd == d->output ? &d->from_output : &d->from_terminal, data, (size_t) n);
+        else
+                (void) (write_all(STDOUT_FILENO, data, (size_t) n) < 0);
         for (ssize_t i = 0; i < n; i++)
                 note_character(d, data[i]);
         d->printed = now_boot();
@@ -124,6 +165,8 @@ static int type_answer(const Dialog *d, const char *answer, Error **reterr) {
                 r = read_file(path, ANSWER_SIZE_MAX, /* follow= */ true, &text, NULL);
                 if (r < 0)
                         return fail_to_read(reterr, r, path, ANSWER_SIZE_MAX);
+                if (d->secrets && secrets_add(d->secrets, text) < 0)
+                        return -ENOMEM;
                 answer = text;
         }
 
@@ -143,7 +186,9 @@ static int type_answer(const Dialog *d, const char *answer, Error **reterr) {
 }
 
 static void leave_unanswered(Dialog *d) {
-        dprintf(STDOUT_FILENO, DIALOG_UNANSWERED "%s\n", d->used > 0 ? d->line : "(it has no text)");
+        const char *question = d->used > 0 ? d->line : "(it has no text)";
+
+        print_masked(d, DIALOG_UNANSWERED, question, strlen(question));
 
         d->eof_typed = now_boot();
         if (++d->unanswered < UNANSWERED_MAX)
@@ -170,7 +215,8 @@ static void reply_to_question(Dialog *d) {
         d->last_answer = answer;
         d->eof_typed = 0;
 
-        if (!d->line_ended)
+        release_unfinished_lines(d);
+        if (!d->line_ended && !d->secrets)
                 dprintf(STDOUT_FILENO, "\n");
         if (answer && d->repeats < REPEATS_MAX)
                 r = type_answer(d, answer, &why);
@@ -356,9 +402,10 @@ static void keep_reading(Dialog *d) {
         _exit(EXIT_SUCCESS);
 }
 
-int dialog_run(char *const *argv, char *const *answers) {
+int dialog_run(char *const *argv, char *const *answers, Secrets *secrets) {
         _cleanup_(dialog_done) Dialog d = {
                 .answers = answers,
+                .secrets = secrets,
                 .output = -EBADF,
                 .signals = -EBADF,
                 .keyboard = -EBADF,
@@ -379,5 +426,6 @@ int dialog_run(char *const *argv, char *const *answers) {
         int status = attend_script(&d);
 
         keep_reading(&d);
+        release_unfinished_lines(&d);
         return mirror_end(status);
 }

@@ -4,8 +4,9 @@
 /* Runs a script as if somebody sat at the keyboard. Its standard input is a terminal, since a shell shows its prompts
  * only there. Its output is copied to ours, and its questions get the answers of Answer=, or the end of the input. */
 
+#include "deephaven/secrets.h"
 #include "deephaven/vendor-scripts.h"
 
 /* Returns the script's exit status, or a negative errno if it was not started. A signal that ends the script also ends
- * this process. */
-int dialog_run(char *const *argv, char *const *answers);
+ * this process. If `secrets` is NULL, the output is copied without masking. */
+int dialog_run(char *const *argv, char *const *answers, Secrets *secrets);

@@ -42,14 +42,14 @@ static const char *last_line_with(char *const *lines, const char *words) {
 }
 
 /* Returns the last absolute path in a line, but for the script's own at its start; NULL if there is none,
- * or if ".." hides where it leads. */
+ * or if ".." or a mask hides where it leads. */
 static char *last_path(const char *line) {
         const char *found = NULL;
 
         for (const char *p = line + 1; *p; p++)
                 if (*p == '/' && !strchr(PATH_CHARACTERS, p[-1]))
                         found = p;
-        if (!found || memmem(found, strspn(found, PATH_CHARACTERS), "/..", strlen("/..")))
+        if (!found || strstr(line, SECRET_MASK) || memmem(found, strspn(found, PATH_CHARACTERS), "/..", strlen("/..")))
                 return NULL;
 
         return strndup(found, strspn(found, PATH_CHARACTERS));

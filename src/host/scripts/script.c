@@ -57,6 +57,22 @@ static void set_environment(const Config *config) {
         login_environment_apply(config, assignments);
 }
 
+static int run_masked(char *const *argv, const Config *config) {
+        _cleanup_(secrets_done) Secrets secrets = {};
+        int r;
+
+        r = secrets_add_host(&secrets);
+        if (r < 0)
+                return r;
+
+        /* On a new node, only the package in the working directory contains the passwords. */
+        r = secrets_add_package(&secrets, PACKAGE_NAME);
+        if (r < 0)
+                return r;
+
+        return dialog_run(argv, config->script_answers, &secrets);
+}
+
 int script_exec(const char *live_device, char *const *argv) {
         _cleanup_free_ char *device = data_root_device();
         _cleanup_free_ Error *why = NULL;
@@ -83,7 +99,7 @@ int script_exec(const char *live_device, char *const *argv) {
         data_folders_make();
         set_environment(config);
 
-        r = dialog_run(argv, config->script_answers);
+        r = run_masked(argv, config);
         if (r < 0) {
                 fprintf(stderr, "%s cannot be run: %s\n", argv[0], strerror(-r));
                 return EXIT_EXEC;

@@ -12,6 +12,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/installer-output.h"
+#include "deephaven/secrets.h"
 #include "protocol/job-record.h"
 #include "run-installer.h"
 #include "systemd/unit-failure.h"
@@ -21,7 +22,6 @@
 #include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 
-#define LINE_MAX_BYTES 8192U
 #define LAST_LINES 8U
 #define OUTPUT_SIZE_MAX ((size_t) 2 * 1024 * 1024)
 #define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
@@ -32,7 +32,7 @@ typedef struct Run Run;
 typedef struct Stream {
         Run *run;
         int fd;
-        char line[LINE_MAX_BYTES];
+        char line[SECRET_LINE_SIZE];
         size_t used;
 } Stream;
 
@@ -43,6 +43,7 @@ struct Run {
         uint64_t timeout; /* the time left until the program's deadline */
         UnitIo fifo;      /* owns the descriptor of `pipe` */
         Stream pipe;
+        Secrets secrets;
         const Program *program;
         ProgramEnd *end;
         bool is_check;
@@ -51,6 +52,7 @@ struct Run {
 
 static void run_done(Run *r) {
         unit_io_done(&r->fifo);
+        secrets_done(&r->secrets);
 }
 
 void program_end_done(ProgramEnd *end) {
@@ -101,12 +103,26 @@ static void keep_output(ProgramEnd *end, const char *line) {
         end->output_size = size;
 }
 
+/* The output of a check is parsed and not logged, so it is not masked. Masking comes first, since cleaning may shorten
+ * the line in the middle of a secret. */
+static char *prepare_line(Run *r, const char *text, size_t size) {
+        _cleanup_free_ char *masked = NULL;
+
+        if (r->is_check)
+                return installer_line_clean(text, size);
+
+        masked = secrets_mask(&r->secrets, text, size);
+        return masked ? installer_line_clean(masked, strlen(masked)) : NULL;
+}
+
 static void end_line(Stream *s) {
+        size_t size = s->used < sizeof(s->line) ? s->used : secrets_find_break(&s->run->secrets, s->line);
         Run *r = s->run;
         EventContext context = work_context(r->w, work_this_host(r->w));
-        _cleanup_free_ char *line = installer_line_clean(s->line, s->used);
+        _cleanup_free_ char *line = prepare_line(r, s->line, size);
 
-        s->used = 0;
+        s->used -= size;
+        memmove(s->line, s->line + size, s->used);
         if (!line)
                 return;
 
@@ -126,10 +142,10 @@ static bool read_some(Stream *s) {
         ssize_t n = read(s->fd, data, sizeof(data));
 
         for (ssize_t i = 0; i < n; i++) {
-                if (data[i] == '\n' || s->used == sizeof(s->line))
-                        end_line(s);
                 if (data[i] != '\n')
                         s->line[s->used++] = data[i];
+                if (data[i] == '\n' || s->used == sizeof(s->line))
+                        end_line(s);
         }
         return n > 0 || (n < 0 && errno == EINTR);
 }
@@ -228,6 +244,9 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
 
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, Error **reterr) {
         int k;
+
+        if (!r->is_check && secrets_add_host(&r->secrets) < 0)
+                return -ENOMEM;
 
         k = unit_io_open_fifo(r->unit, p->installer->uid, &r->fifo, reterr);
         if (k < 0)
