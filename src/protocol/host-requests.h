@@ -261,6 +261,7 @@ typedef struct RestoreRequest {
         const char *action;
 
         const char *sha256, *cluster, *token; /* for "stage": the backup's digest, and the arguments of etcdutl */
+        const char *copy;                     /* the ID of a backup on this host, to use instead of a delivered one */
         int64_t bump;                         /* by how much the revision is raised */
         bool keep_used;                       /* an undo keeps restored data on which etcd has run */
 

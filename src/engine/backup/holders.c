@@ -65,7 +65,7 @@ int holders_open(const Work *w, char *const *addresses, Holders *ret) {
         return 0;
 }
 
-static int list_backups_of(Holder *h, Error **reterr) {
+int holder_list_backups(Holder *h, Error **reterr) {
         _cleanup_json_ json_t *answer = NULL;
         int r;
 
@@ -88,7 +88,7 @@ static void ask_holder(void *item) {
 
         stored_backups_done(&h->backups);
         if (h->result >= 0)
-                h->result = list_backups_of(h, &h->error);
+                h->result = holder_list_backups(h, &h->error);
 }
 
 int holders_ask(Holders *all, Error **reterr) {

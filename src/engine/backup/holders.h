@@ -28,6 +28,8 @@ void holders_done(Holders *all);
 
 /* Adds this host, and the hosts at these addresses. */
 int holders_open(const Work *w, char *const *addresses, Holders *ret) _must_check_;
+/* Fills in the backups of one host. */
+int holder_list_backups(Holder *h, Error **reterr) _must_check_;
 /* Asks all of them at once. Fails only if the job is canceled, or this host does not answer. */
 int holders_ask(Holders *all, Error **reterr) _must_check_;
 /* Does both, for the members that this host's config.yaml and root client name. */

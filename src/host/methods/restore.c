@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "basic/config.h"
 #include "basic/names.h"
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/backup/backup-file.h"
@@ -64,6 +65,23 @@ static int make_command(const Call *c, const Backup *b, char ***ret, Error **ret
                                        ret);
 }
 
+static int open_copy(const char *id, Backup **ret, Error **reterr) {
+        _cleanup_(config_freep) Config *config = NULL;
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup copy;
+        int r;
+
+        r = config_load(NULL, &config, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        r = backup_store_find(BACKUP_STORE(config), id, &pool, &copy);
+        if (r < 0)
+                return fail(reterr, r, "backup %s was not found", SHORT(id));
+
+        return backup_open(copy.path, ret, reterr);
+}
+
 static int stage_data(const Call *c, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         _cleanup_free_ char *delivered = format("%s/" PACKAGE_FOLDER "/" BACKUP_SNAPSHOT, c->dir),
@@ -83,12 +101,16 @@ static int stage_data(const Call *c, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = backup_open(delivered, &b, reterr);
+        if (c->request.restore.copy)
+                r = open_copy(c->request.restore.copy, &b, reterr);
+        else
+                r = backup_open(delivered, &b, reterr);
         if (r < 0)
                 return r;
         r = backup_check(b, c->request.restore.sha256 ?: "", reterr);
         if (r < 0)
-                return fail_prefix(reterr, r, "the received file differs from the backup that was verified");
+                return fail_prefix(reterr, r, "the %s differs from the backup that was verified",
+                                   c->request.restore.copy ? "copy" : "received file");
         r = make_command(c, b, &command, reterr);
         if (r < 0)
                 return r;

@@ -10,6 +10,7 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/fs.h"
+#include "engine/backup/holders.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/recover/left-out.h"
@@ -238,10 +239,6 @@ static void report_delivery(void *userdata, uint64_t done, uint64_t total, uint6
 
 static int deliver_backup(Work *w, Host *h, Error **reterr) {
         const Backup *b = restore_backup(w);
-
-        if (h->this_host && link_backup(w))
-                return 0;
-
         const FileTransfer transfer = {
                 .method = HOST_METHOD(DeliverBackup),
                 .job = w->job,
@@ -253,6 +250,41 @@ static int deliver_backup(Work *w, Host *h, Error **reterr) {
                 .userdata = &(Delivery){ w, h },
         };
         return host_send_file(h->client, &transfer, reterr);
+}
+
+/* Returns 1 if the host has restored its own copy of the backup, and 0 if the backup has to be sent. The host checks
+ * the digest of its copy. A host with dhetcd 1.8 or earlier fails, since it looks for a delivered file. */
+static int stage_from_copy(Work *w, Host *h, const char *step, RestoreRequest request, Error **reterr) {
+        _cleanup_(stored_backups_done) StoredBackups backups = {};
+        _cleanup_free_ Error *why = NULL;
+        Holder holder = { .client = h->client };
+        int r;
+
+        r = holder_list_backups(&holder, &why);
+        if (r == -ECANCELED || r == -EHOSTUNREACH)
+                return fail_with(reterr, r, why);
+        if (r < 0)
+                return 0;
+
+        backups = holder.backups;
+        FOREACH_ITEM (b, &backups, items)
+                if (!b->about.damaged && streq(b->about.sha256, request.sha256))
+                        request.copy = b->about.job;
+        if (!request.copy)
+                return 0;
+
+        r = host_restore(h->client, w->job, step, &request, STAGE_TIMEOUT, &why);
+        if (r == -EREMOTEIO) {
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h,
+                           "Sending the backup, because a member's copy could not be used: %s",
+                           error_first_cause(why, r));
+                return 0;
+        }
+        if (r < 0)
+                return fail_with(reterr, r, why);
+
+        work_progress(w, "%s has restored its own copy of backup %s", h->address, request.copy);
+        return 1;
 }
 
 int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, bool keep_used, Error **reterr) {
@@ -269,10 +301,6 @@ int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, 
                         return r;
         }
 
-        r = deliver_backup(w, h, reterr);
-        if (r < 0)
-                return r;
-
         const RestoreRequest request = {
                 .action = "stage",
                 .sha256 = restore_backup(w)->sha256,
@@ -281,6 +309,17 @@ int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, 
                 .bump = note->bump,
                 .keep_used = keep_used,
         };
+
+        if (!h->this_host || !link_backup(w)) {
+                r = stage_from_copy(w, h, step, request, reterr);
+                if (r != 0)
+                        return r < 0 ? r : 0;
+
+                r = deliver_backup(w, h, reterr);
+                if (r < 0)
+                        return r;
+        }
+
         return host_restore(h->client, w->job, step, &request, STAGE_TIMEOUT, reterr);
 }
 
