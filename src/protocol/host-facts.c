@@ -64,6 +64,7 @@ DEFINE_RECORD(OwnerFacts, owner_facts,
 
 DEFINE_RECORD(HostFacts, host_facts,
         FIELD(version),
+        FIELD(system),
         FIELD(hostname, .empty = EMPTY_NULL),
         FIELD(boot_id, .empty = EMPTY_NULL),
         FIELD(time_usec),

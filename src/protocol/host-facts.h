@@ -83,7 +83,8 @@ typedef struct HostFacts {
         Pool *pool;
 
         const char *version, *hostname, *boot_id;
-        int64_t time_usec; /* its clock; CLOCK_REALTIME */
+        const char *system; /* see system_versions(); NULL from dhetcd 1.8 */
+        int64_t time_usec;  /* its clock; CLOCK_REALTIME */
         char *const *addresses;
         const json_t *listening; /* [int]: of etcd's two ports, those that something listens on */
         char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */

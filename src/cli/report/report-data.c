@@ -35,6 +35,7 @@ DEFINE_RECORD(Report, report,
         FIELD_RECORD(job, job_view),
         FIELD_LIST(lines, report_line),
         FIELD(changes),
+        FIELD(system),
         FIELD_LIST(gaps, write_gap),
         FIELD_LIST(tolerance, tolerance_period));
 /* clang-format on */

@@ -43,5 +43,6 @@ typedef struct Report {
         size_t n_gaps;
         TolerancePeriod *tolerance;
         size_t n_tolerance;
+        const char *system; /* the versions on the host that writes the report */
 } Report;
 DECLARE_RECORD(Report, report);

@@ -263,7 +263,9 @@ char *report_html(const Report *report) {
         write_steps(f, job);
         write_changes_section(f, job, report->changes);
         write_lines(f, report);
-        fputs("<footer><p>Written by dhetcd " DHETCD_VERSION ".</p></footer>\n</body>\n</html>\n", f);
+        fputs("<footer><p>Written by dhetcd " DHETCD_VERSION " on ", f);
+        html_escape(f, report->system ?: "an unknown system");
+        fputs(".</p></footer>\n</body>\n</html>\n", f);
         if (fclose(f) != 0) {
                 free(text);
                 return NULL;

@@ -7,6 +7,7 @@
 #include "cli/cli.h"
 #include "cli/journal-follow.h"
 #include "cli/report/report.h"
+#include "systemd/system-versions.h"
 
 /* A vendor's script may print in any encoding. A line that is not UTF-8 is read as Latin-1. */
 static json_t *message_to_json(const char *message) {
@@ -91,6 +92,7 @@ int verb_report(int argc, char **argv) {
         k = client_read_record(data, report_type(), &report);
         if (k != EXIT_DONE)
                 return k;
+        report.system = pool_take(&report.pool, system_versions(bus));
         if (report_find_gaps(&report) < 0 || report_find_tolerance(&report) < 0)
                 return client_fail(-ENOMEM);
         if (args.json != JSON_OFF)

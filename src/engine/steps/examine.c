@@ -286,6 +286,25 @@ static int point_to_guide(const Work *w, int error, Error **reterr) {
         return fail(reterr, error, "%s", CAUSE(*reterr, error), advise_separate_installer());
 }
 
+/* "dhetcd report" includes these lines. After an early refusal, only this host's versions are known. */
+static void log_versions(Work *w, const Examined *x) {
+        if (w->reporter.warnings) /* A probe writes nothing to the journal. */
+                return;
+
+        if (x->view.n_hosts == 0 && x->own.system)
+                work_event(w, EVENT_JOB_NOTE, LOG_DEBUG, NULL, "Versions on this host: %s", x->own.system);
+
+        FOREACH_VIEW_HOST (h, &x->view) {
+                const ViewMember *m = view_member_at(&x->view, h->address);
+                const char *etcd = m && member_answers(m) ? m->status.version : h->survey.etcd.version;
+
+                if (host_facts_known(&h->facts))
+                        work_event(w, EVENT_JOB_NOTE, LOG_DEBUG, NULL, "Versions on %s: %s, etcd %s, dhetcd %s",
+                                   h->address, h->facts.system ?: "unknown system", SHORT(etcd ?: "unknown"),
+                                   SHORT(h->facts.version ?: "unknown"));
+        }
+}
+
 int examine_run(Work *w, Error **reterr) {
         const Examination *kind = w->plan->examination;
         const ExamineStage stages[] = {
@@ -320,9 +339,12 @@ int examine_run(Work *w, Error **reterr) {
                         continue;
 
                 r = stages[i](w, &x, reterr);
-                if (r < 0)
+                if (r < 0) {
+                        log_versions(w, &x);
                         return point_to_guide(w, r, reterr);
+                }
         }
+        log_versions(w, &x);
 
         if (x.view.cluster.source == LIST_OF_QUORUM && !has_flag(w, EXAMINE_THIS_HOST))
                 w->roster.examined = TAKE_PTR(x.view.cluster.list);

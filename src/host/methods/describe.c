@@ -44,6 +44,7 @@
 #include "host/restart-obstacle.h"
 #include "host/settings.h"
 #include "systemd/stopped-member.h"
+#include "systemd/system-versions.h"
 #include "systemd/unit-dependents.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
@@ -588,6 +589,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
 
         *ret = (HostFacts){ .etcd_uid = -1, .data_parent = { -1, -1 } };
         add_identity(ret);
+        ret->system = pool_take(&ret->pool, system_versions(c->bus));
         ret->addresses = pool_texts(&ret->pool, addresses);
         add_scripts(ret);
         ret->outline = pool_take_json(&ret->pool, host_outline());
