@@ -4,7 +4,9 @@
 
 #include "aftermath.h"
 #include "basic/error.h"
+#include "basic/names.h"
 #include "client-servers.h"
+#include "deephaven/package-listing.h"
 #include "engine/cluster/quorum.h"
 #include "engine/processes/conclude.h"
 #include "engine/recover/lost-host.h"
@@ -14,6 +16,7 @@
 #include "hosts.h"
 #include "left-to-do.h"
 #include "notes.h"
+#include "protocol/method-files.h"
 #include "remains.h"
 #include "systemd/host-state.h"
 #include "window.h"
@@ -157,6 +160,13 @@ static const char *host_of_step(const Work *w, const TxnReport *report) {
         return report->step->node > 0 ? w->request->nodes[report->step->node - 1] : NULL;
 }
 
+/* The layout of the generated package can make any later step fail, and the rollback removes the package. */
+static void log_generated_package(const Work *w, const Step *failed) {
+        _cleanup_free_ char *path = format(DHETCD_HOST_DIR "/%s/" PACKAGE_FOLDER "/" PACKAGE_NAME, w->job);
+
+        package_log_listing(path, &(EventContext){ .job = w->job, .step = failed->name });
+}
+
 static void log_phase(Work *w, const TxnReport *report) {
         _cleanup_free_ char *text = NULL;
         EventContext context;
@@ -164,6 +174,9 @@ static void log_phase(Work *w, const TxnReport *report) {
 
         if (report->phase == TXN_PHASE_END) /* dhetcdd logs it */
                 return;
+        if (report->phase == TXN_PHASE_FAILED && report->error != -ECANCELED)
+                log_generated_package(w, report->step);
+
         text = describe_phase(w, report, report->why);
         w->reporter.phase = phases[report->phase].phase;
         context = work_context(w, NULL);

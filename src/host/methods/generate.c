@@ -11,6 +11,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "deephaven/clients/package-update.h"
+#include "deephaven/package-listing.h"
 #include "deephaven/package.h"
 #include "deephaven/tls/planted.h"
 #include "host/clients/client-edit.h"
@@ -164,9 +165,11 @@ static int make_package(const Call *c, const Stage *stage, Error **reterr) {
                 return r;
 
         r = complete_package(stage, scan, &membership, &package, &why);
-        if (r < 0)
+        if (r < 0) {
+                package_log_listing(package, &(EventContext){ .job = c->job, .step = c->step });
                 return fail(reterr, r, "config_generator.sh succeeded, but its package cannot be completed: %s",
                             CAUSE(why, r));
+        }
         return keep_package(c, package, reterr);
 }
 
