@@ -14,6 +14,8 @@ SCRIPT = pathlib.Path(__file__).resolve().parent / "restore-by-hand"
 KEY = pathlib.Path("/etc/dhetcd/ssh/id_ed25519")
 TIMEOUT = 1800
 SNAPSHOT = "/root/snapshot"
+BACKUPS = "/var/lib/dhetcd/backups"
+HIDDEN_COPY = "/var/lib/hidden-copy"
 
 
 def timed(lab: Lab, argv: list[str], serving: bool) -> dict[str, float]:
@@ -42,13 +44,28 @@ def remove_old_data(lab: Lab) -> None:
     lab.exec("dh1", ["sh", "-c", "rm -f /var/lib/dhetcd/jobs/*/etcd.snapshot"])
 
 
+def move_copies(lab: Lab, source: str, target: str) -> None:
+    """Renames the copy of the backup on the other members that have one."""
+    for host in lab.hosts[1:]:
+        if host.path(source).exists():
+            host.exec(["mv", source, target])
+
+
+def timed_without_copies(lab: Lab, job: str, argv: list[str], serving: bool) -> dict[str, float]:
+    move_copies(lab, f"{BACKUPS}/{job}", HIDDEN_COPY)
+    found = timed(lab, argv, serving)
+    move_copies(lab, HIDDEN_COPY, f"{BACKUPS}/{job}")
+    return found
+
+
 def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) -> dict[str, typing.Any]:
     """The times of each way, and what the worker needed."""
     lab.write("dh1", f"/root/.ssh/{KEY.name}", lab.read("dh1", str(KEY)), 0o600)
     lab.write("dh1", f"/root/{SCRIPT.name}", SCRIPT.read_text(), 0o755)
-    lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/bench.conf", "[backup]\nCopies=0\n")
     job = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "backup", "--nightly"], timeout=TIMEOUT).stdout)["job"]
-    lab.exec("dh1", ["ln", f"/var/lib/dhetcd/backups/{job}/etcd.snapshot", SNAPSHOT])
+    lab.exec("dh1", ["ln", f"{BACKUPS}/{job}/etcd.snapshot", SNAPSHOT])
+    if sum(host.path(f"{BACKUPS}/{job}").exists() for host in lab.hosts) < min(3, len(lab.hosts)):
+        raise SystemExit("The nightly backup was not copied to the other members. Check the free disk space.")
 
     script = [f"/root/{SCRIPT.name}", SNAPSHOT, *(host.address for host in lab.hosts)]
     restore = ["dhetcd", "restore", "--yes"]
@@ -56,6 +73,7 @@ def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) ->
         "dhetcd": ([*restore, job], True),
         "by-hand": (script, True),
         "dhetcd-file": ([*restore, SNAPSHOT], True),
+        "dhetcd-down-sent": ([*restore, job], False),
         "by-hand-down": (script, False),
         "dhetcd-down": ([*restore, job], False),
     }
@@ -63,7 +81,10 @@ def measure(lab: Lab, rounds: int, usage: typing.Callable[[Lab], typing.Any]) ->
     with usage(lab) as used:
         for number in range(rounds):
             for way in reversed(ways) if number % 2 == 0 else ways:
-                found[way].append(timed(lab, *ways[way]))
+                if way in ("dhetcd-file", "dhetcd-down-sent"):
+                    found[way].append(timed_without_copies(lab, job, *ways[way]))
+                else:
+                    found[way].append(timed(lab, *ways[way]))
                 remove_old_data(lab)
     jobs = json.loads(lab.exec("dh1", ["dhetcd", "--json=short", "list"]).stdout)
     last = max(jobs, key=lambda one: one["queued_usec"])["job"]

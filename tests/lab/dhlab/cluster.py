@@ -33,7 +33,8 @@ def create(lab, members, keys):
         list(pool.map(lambda h: deploy(lab, h, h in chosen, package), lab.hosts))
         config = dh1.path(CONFIG)
         deployed = config.read_text()
-        config.write_text(deployed + CHEAP)  # of the passwords that this member will be given
+        if lab.thrifty:
+            config.write_text(deployed + CHEAP)  # of the passwords that this member will be given
         list(pool.map(lambda h: h.exec(
             [f"{ILLUMON}/install/etcd/enable_dh_etcd_systemd.sh"], timeout=90), chosen))
     keep_credentials(lab, dh1, package)

@@ -20,8 +20,9 @@ from .writer import Writer
 
 class Lab:
     """hosts: dh1..dhN at 10.128.1.149 and up; the first `members` of them are the cluster. `thrifty` is for many
-    labs on a few cores, and not for measuring: fsync() returns at once (no power cut here loses the page cache), and each
-    etcd has one thread. `etcd_dir` is a folder with the etcd to run; `vm` names the hosts that are virtual machines.
+    labs on a few cores, and not for measuring: fsync() returns at once (no power cut here loses the page cache), each
+    etcd has one thread, and passwords are cheap to check.
+    `etcd_dir` is a folder with the etcd to run; `vm` names the hosts that are virtual machines.
     `site` makes the vendor's site, which has four hosts by default instead of three. With `installation_host`, the
     last host has the site's installer and no Deephaven, and the default is five hosts."""
 

@@ -156,7 +156,7 @@ class LabCase(unittest.TestCase):
         options = {"etcd_version": os.environ.get("DHETCD_LAB_ETCD"), **cls.lab_options}  # see run-tests --etcd
         switches = dict(word.split("=") for word in os.environ.get("DHETCD_LAB_SWITCHES", "").split())
         options["switches"] = {**switches, **options.get("switches", {})}
-        cls.lab = Lab(name=(prefix + cls.__name__.lower())[:31], replace=True, thrifty=True, **options)
+        cls.lab = Lab(name=(prefix + cls.__name__.lower())[:31], replace=True, **{"thrifty": True, **options})
         cls.lab.up()
 
     @classmethod
