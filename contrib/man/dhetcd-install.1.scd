@@ -277,17 +277,30 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 
 *plan* and *rehearse* query these nodes in the same way. A takeover, a later *rollback* and the doctor do not.
 
-## Starting services after a rollback
+## Starting services after a failure
 
-If *grow* is rolled back after the first installer run, it starts the services that monit was monitoring
-before the job. It starts _configuration_server_ first, then _authentication_server_, and then the rest. All
-of these conditions must hold:
+If *grow* is rolled back after the first installer run, or if its last run fails, it starts the services that
+monit was monitoring before the job. It starts _configuration_server_ first, then _authentication_server_, and
+then the rest. *install* starts no service.
+
+After a rollback, all of these conditions must hold:
 
 - The addition failed or was canceled. Nothing is started after a crash, a shutdown, a terminated installer or
   a later *dhetcd rollback*.
 - etcd has the same members as before the job, and all of them respond.
 - _/usr/illumon/latest_ has not changed on any node, and its target is known for every host of the job that
   was running a service.
+
+After a failed last run, the conditions are these:
+
+- The installer exited by itself. It did not time out, was not terminated, and its exit status does not report
+  a signal. The job was not interrupted by a crash or a shutdown.
+- _DH_VERSION_ is the version that was installed before the job, and _/usr/illumon/latest_ has not changed on
+  any node that answers. Unreachable nodes are skipped.
+- The etcd members are the old and the new ones, and they have a quorum.
+
+Such a job still fails, and the installation remains unfinished. Deephaven's files may be incomplete, so fix
+the cause and run the installer again soon.
 
 The job uses "dh_monit start" for a service that was running or starting, unless the service is passive. For
 other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself is stopped on a

@@ -165,6 +165,10 @@ int account_add_warnings(JobView *view) {
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
                                                 view->deephaven->n_started > 0 ? "every service" : "them",
                                                 view->deephaven->not_started));
+        if (view->deephaven && view->deephaven->n_started > 0 && streq(view->record.state, "failed"))
+                RET_GATHER(r, job_view_add_line(view, "Warning",
+                                                "services were started after the installer failed, "
+                                                "so Deephaven's files may be incomplete"));
         RET_GATHER(r, add_doubt(view));
         if (deephaven_was_already_down(view->deephaven))
                 RET_GATHER(r,

@@ -56,6 +56,7 @@ engine_sources = files(
   'processes/compare.c',
   'processes/conclude.c',
   'processes/login.c',
+  'processes/may-start.c',
   'processes/restarts.c',
   'processes/trouble.c',
   'recover/converge.c',

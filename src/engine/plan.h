@@ -14,6 +14,7 @@
 struct Aftermath;
 struct ClusterStatus;
 struct CnfNodes;
+struct StartFacts;
 struct Tasks;
 struct HistoryEntry;
 struct Host;
@@ -57,9 +58,8 @@ typedef struct Plan {
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see aftermath.h */
         /* Adds the tasks of a job that has gone forward, and calls restarts_add_tasks() where those belong. */
         void (*list_tasks)(struct Work *w, struct Tasks *left);
-        /* Returns whether the job may start those of Deephaven's processes that it has stopped. If not, *ret_why may
-         * say why. Without the function, it starts none. */
-        bool (*may_start_processes)(struct Work *w, TxnState state, char **ret_why);
+        /* Gathers the input of processes_may_start(). Without this function, the job starts no Deephaven process. */
+        void (*gather_start_facts)(struct Work *w, TxnState state, struct StartFacts *ret);
         /* Runs a shell command on a node of cluster.cnf, in the installer's login. Returns its exit status and its
          * output. Several threads may call this at once. */
         int (*run_on_node)(struct Work *w, const char *node, const char *command, char **ret_output, Error **reterr);

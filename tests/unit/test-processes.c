@@ -6,6 +6,8 @@
 #include "dhetcdd/account-deephaven.h"
 #include "engine/processes/compare.h"
 #include "engine/processes/login.h"
+#include "engine/processes/may-start.h"
+#include "systemd/scheduled-shutdown.h"
 #include "protocol/deadlines.h"
 #include "protocol/next-steps.h"
 
@@ -235,9 +237,9 @@ static void test_new_node_with_another_version(void **state) {
         DeephavenFacts now[] = { before[0], { .host = "new", .version = "/1" } };
         _cleanup_free_ char *why = NULL;
 
-        assert_true(versions_are_as_before(&(Comparison){ before, now, 2, true }, &why));
+        assert_true(versions_are_as_before(&(Comparison){ before, now, 2, true }, false, &why));
         now[1].version = "/2";
-        assert_false(versions_are_as_before(&(Comparison){ before, now, 2, true }, &why));
+        assert_false(versions_are_as_before(&(Comparison){ before, now, 2, true }, false, &why));
 }
 
 static void test_stopped_without_baseline(void **state) {
@@ -414,8 +416,9 @@ static void test_versions(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_free_ char *why = NULL;
 
-                assert_int_equal(versions_are_as_before(&(Comparison){ &cases[i].before, &cases[i].now, 1 }, &why),
-                                 cases[i].same);
+                assert_int_equal(
+                        versions_are_as_before(&(Comparison){ &cases[i].before, &cases[i].now, 1 }, false, &why),
+                        cases[i].same);
                 assert_int_equal(why == NULL, cases[i].same);
         }
 }
@@ -454,8 +457,87 @@ static void test_answer_of_a_login(void **state) {
         assert_int_equal(login_read_answer(ANSWER, &cut), -EBADMSG);
 }
 
+static void test_shutdown_file(void **state) {
+        static const char *const invalid[] = {
+                "", "USEC=\n5", "USEC=-5", "USEC=5x", "WALL_MESSAGE=USEC=5", "USEC=18446744073709551615"
+        };
+
+        assert_int_equal(scheduled_shutdown_parse("USEC=1798876800000000\nMODE=reboot\n"), 1798876800000000);
+        assert_int_equal(scheduled_shutdown_parse("Welcome\r\nUSEC=17\r\n"), 17);
+        for (size_t i = 0; i < ELEMENTSOF(invalid); i++)
+                assert_int_equal(scheduled_shutdown_parse(invalid[i]), 0);
+}
+
+/* The first host keeps version /1. `second` is the answer of another host, which ran a service with that version. */
+static bool may_start(const StartFacts *facts, DeephavenFacts second) {
+        DeephavenProcess process = { .name = "db_query_server", .running = true };
+        const DeephavenFacts host = { .host = "h", .version = "/1", .processes = &process, .n_processes = 1 };
+        const DeephavenFacts before[] = { host, host }, now[] = { host, second };
+        _cleanup_free_ char *why = NULL;
+        bool result = processes_may_start(facts, &(Comparison){ before, now, 2, true }, &why);
+
+        assert_int_equal(result, !why);
+        return result;
+}
+
+static void assert_start_needs(StartFacts *facts, Fact *fact) {
+        const DeephavenFacts same = { .version = "/1" };
+
+        *fact = FACT_UNKNOWN;
+        assert_false(may_start(facts, same));
+        *fact = FACT_NO;
+        assert_false(may_start(facts, same));
+        *fact = FACT_YES;
+        assert_true(may_start(facts, same));
+}
+
+static void assert_start_depends_on(StartFacts *facts, bool *flag) {
+        *flag = !*flag;
+        assert_false(may_start(facts, (DeephavenFacts){ .version = "/1" }));
+        *flag = !*flag;
+}
+
+static void test_start_after_failed_installer(void **state) {
+        StartFacts facts = { .installer_failed = true,
+                             .keeps_version = FACT_YES,
+                             .quorum = FACT_YES,
+                             .expected_members = FACT_YES,
+                             .all_serve = FACT_NO };
+
+        assert_start_needs(&facts, &facts.keeps_version);
+        assert_start_needs(&facts, &facts.quorum);
+        assert_start_needs(&facts, &facts.expected_members);
+        assert_start_depends_on(&facts, &facts.installer_failed);
+        assert_start_depends_on(&facts, &facts.interrupted);
+        assert_start_depends_on(&facts, &facts.canceled);
+
+        assert_true(may_start(&facts, (DeephavenFacts){ .silent = true }));
+        assert_false(may_start(&facts, (DeephavenFacts){ .version = "/2" }));
+        assert_false(may_start(&facts, (DeephavenFacts){ .version = NULL }));
+}
+
+static void test_start_after_rollback(void **state) {
+        StartFacts facts = { .rolled_back = true,
+                             .canceled = true,
+                             .quorum = FACT_YES,
+                             .expected_members = FACT_YES,
+                             .all_serve = FACT_YES };
+
+        assert_start_needs(&facts, &facts.all_serve);
+        assert_start_needs(&facts, &facts.quorum);
+        assert_start_needs(&facts, &facts.expected_members);
+        assert_start_depends_on(&facts, &facts.rollback_incomplete);
+        assert_start_depends_on(&facts, &facts.interrupted);
+
+        assert_false(may_start(&facts, (DeephavenFacts){ .silent = true }));
+        assert_false(may_start(&facts, (DeephavenFacts){ .version = "/2" }));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_start_after_failed_installer),
+                cmocka_unit_test(test_start_after_rollback),
+                cmocka_unit_test(test_shutdown_file),
                 cmocka_unit_test(test_as_before),
                 cmocka_unit_test(test_configuration_server_comes_first),
                 cmocka_unit_test(test_many_services_share_a_line),

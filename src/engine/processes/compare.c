@@ -342,6 +342,8 @@ PutBack process_put_back(const DeephavenProcess *before, const DeephavenFacts *n
 const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFacts *now) {
         if (!before->answered)
                 return "it is unknown what ran there before the installer";
+        if (now->silent)
+                return "that host does not answer";
         if (!before->version || !now->version)
                 return "the version of Deephaven there is unknown";
         if (now->answered)
@@ -354,7 +356,7 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
         return now->monit_down && !before->by_login ? NULL : "monit does not answer there";
 }
 
-bool versions_are_as_before(const Comparison *c, char **ret_why) {
+bool versions_are_as_before(const Comparison *c, bool skip_unreachable, char **ret_why) {
         const char *usual = NULL; /* for a node that had no Deephaven */
 
         for (size_t i = 0; i < c->n; i++)
@@ -362,9 +364,11 @@ bool versions_are_as_before(const Comparison *c, char **ret_why) {
 
         for (size_t i = 0; i < c->n; i++) {
                 const DeephavenFacts *before = c->before + i, *now = c->now + i;
-                bool unknown = before->silent || now->silent;
+                bool unknown = !skip_unreachable && (before->silent || now->silent);
                 bool got_another = !before->version && now->version && usual && !streq(now->version, usual);
 
+                if (skip_unreachable && now->silent)
+                        continue;
                 if (unknown && !before->outside && (before->silent || processes_are_alive(before))) {
                         *ret_why = format("it is unknown whether the installer has changed " DH_LATEST " on %s",
                                           before->host);

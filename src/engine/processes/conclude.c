@@ -7,6 +7,7 @@
 #include "engine/aftermath.h"
 #include "engine/notes.h"
 #include "inspect/installation.h"
+#include "may-start.h"
 #include "restarts.h"
 #include "systemd/host-state.h"
 
@@ -218,14 +219,26 @@ static int put_back_rank(Conclusion *c, ProcessRank rank) {
         return await_processes(c, rank);
 }
 
-static int put_back_or_await(Conclusion *c, TxnState state) {
+static bool may_put_back(Conclusion *c, TxnState state) {
         Work *w = c->work;
+        StartFacts facts;
+
+        if (!c->answers.installer_ran)
+                return false;
+        if (state == TXN_SUCCEEDED || job_aftermath(w).installer_ran || !w->plan->gather_start_facts) {
+                c->not_started = strdup("services are started automatically only if an addition is rolled back, or its "
+                                        "last installer run fails");
+                return false;
+        }
+
+        w->plan->gather_start_facts(w, state, &facts);
+        return processes_may_start(&facts, &c->answers, &c->not_started);
+}
+
+static int put_back_or_await(Conclusion *c, TxnState state) {
         int r;
 
-        if (c->answers.installer_ran && (state == TXN_SUCCEEDED || !w->plan->may_start_processes))
-                c->not_started = strdup("services are started automatically only after an addition was rolled back");
-        if (!c->answers.installer_ran || c->not_started || !w->plan->may_start_processes(w, state, &c->not_started) ||
-            !versions_are_as_before(&c->answers, &c->not_started))
+        if (!may_put_back(c, state))
                 return await_processes(c, RANK_OTHERS);
 
         c->told = pool_calloc(&c->hosts.pool, c->hosts.n * PROCESSES_MAX, sizeof(ProcessNote));

@@ -6,5 +6,5 @@
 /* examine.c. The step leaves the member list from before the installer in Work.state, as EtcdMembers. */
 extern const Step step_examine;
 
-/* put-back.c; for Plan.may_start_processes. */
-bool grow_may_start_processes(Work *w, TxnState state, char **ret_why);
+/* put-back.c; for Plan.gather_start_facts. */
+void grow_gather_start_facts(Work *w, TxnState state, struct StartFacts *ret);

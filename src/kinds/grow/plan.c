@@ -32,5 +32,5 @@ const Plan plan_grow = {
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,
         .list_nodes = install_list_nodes,
-        .may_start_processes = grow_may_start_processes,
+        .gather_start_facts = grow_gather_start_facts,
 };

@@ -1,39 +1,50 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The installer has no undo. After a rollback the job can only put the service back: it starts the processes that its
- * installer has stopped. Only the first worker does so, after a failure or a cancellation of the addition. */
+/* The installer cannot be undone. If the addition is rolled back, or the last run fails, the job can only start the
+ * services that the installer has stopped. This file gathers the facts on which that depends. */
 
-#include "basic/error.h"
 #include "engine/cnf-status.h"
 #include "engine/notes.h"
+#include "engine/processes/may-start.h"
 #include "grow.h"
+#include "kinds/install/install.h"
 
-static bool refuse_start(char **ret_why, const char *why) {
-        *ret_why = strdup(why);
-        return false;
-}
+/* Returns whether the members are exactly those from before the job, and the `added` nodes as voters. */
+static bool members_are_expected(const EtcdMembers *before, char *const *added, const EtcdMembers *now) {
+        size_t expected = before->n;
 
-static bool are_same_members(const EtcdMembers *before, const EtcdMembers *now) {
         for (const EtcdMember *m = before->items; m < before->items + before->n; m++)
                 if (!etcd_members_find_id(now, m->id))
                         return false;
-        return now->n == before->n && now->cluster_id == before->cluster_id;
+
+        STRV_FOREACH (node, added) {
+                const EtcdMember *m = etcd_members_find_address(now, *node);
+
+                if (!m || m->learner)
+                        return false;
+                if (!etcd_members_find_id(before, m->id))
+                        expected++;
+        }
+        return now->n == expected && now->cluster_id == before->cluster_id;
 }
 
-bool grow_may_start_processes(Work *w, TxnState state, char **ret_why) {
+void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMembers *before = w->state;
+        const EtcdMembers *before = w->state; /* Only the first worker has this list, and Work.may_upgrade. */
 
-        if (!before || w->stop_fd < 0 || work_is_interrupted(w))
-                return refuse_start(ret_why, "the job was interrupted");
-        if (state != TXN_ROLLED_BACK)
-                return refuse_start(ret_why, work_is_stopped(w) ? "the job was canceled" : "the installer has failed");
-        if (NOTES(w, engine_notes).given_up)
-                return refuse_start(ret_why, "its rollback is incomplete");
+        *ret = (StartFacts){
+                .interrupted = !before || w->stop_fd < 0 || work_is_interrupted(w),
+                .rolled_back = state == TXN_ROLLED_BACK,
+                .rollback_incomplete = NOTES(w, engine_notes).given_up,
+                .all_serve = fact_of(!NOTES(w, job_notes).etcd_trouble),
+                .canceled = work_is_stopped(w),
+                .installer_failed = install_has_failed_by_itself(w),
+                .keeps_version = fact_of(!w->may_upgrade),
+        };
+        if (!before || ret->interrupted || cluster_list_members(w, &members) < 0)
+                return;
 
-        if (NOTES(w, job_notes).etcd_trouble || cluster_list_members(w, &members) < 0)
-                return refuse_start(ret_why, "not every etcd member is serving");
-        if (!are_same_members(before, members))
-                return refuse_start(ret_why, "the etcd member list differs from before the job");
-        return true;
+        ret->quorum = FACT_YES;
+        ret->expected_members =
+                fact_of(members_are_expected(before, ret->rolled_back ? NULL : w->request->named, members));
 }

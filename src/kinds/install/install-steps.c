@@ -134,6 +134,11 @@ static void note_script_ended(Work *w) {
                 (void) (NOTE(w, job_notes, installer_overdue, false, NULL) < 0);
 }
 
+/* A shell reports a signal as a status above 127, whereas 255 comes from ssh. */
+static bool was_terminated(const ProgramEnd *end) {
+        return end->status < 0 || (end->status > PROGRAM_NOT_FOUND && end->status != UINT8_MAX);
+}
+
 /* Returns 1 if the installation is complete. */
 static int run_and_judge_script(Work *w, const Program *script, MembersBefore *members, bool expects, ProgramEnd *end,
                                 Error **reterr) {
@@ -155,7 +160,7 @@ static int run_and_judge_script(Work *w, const Program *script, MembersBefore *m
          * one. Neither is the installer's check of etcd. */
         if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
                 return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s", CAUSE(failure, r),
-                            end->status > PROGRAM_NOT_FOUND ? "was killed" : "was not found, or is not executable",
+                            was_terminated(end) ? "was killed" : "was not found, or is not executable",
                             advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job));
 
         r = installer_judge(w, script->installer, failure, expects, reterr);
@@ -280,6 +285,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
                          /* failed_as_expected= */ r == 0, NULL) < 0);
         if (r < 0) {
+                (void) (NOTE(w, install_notes, failed_by_itself, !was_terminated(&end), NULL) < 0);
                 error_attach(reterr,
                              &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
                 return r;
@@ -614,6 +620,10 @@ const Step step_install_again = {
         .apply = install_again_apply,
         .abandon = abandon,
 };
+
+bool install_has_failed_by_itself(const Work *w) {
+        return NOTES(w, install_notes).failed_by_itself;
+}
 
 void install_describe_aftermath(Work *w, Aftermath *aftermath) {
         bool complete = NOTES(w, install_notes).complete, back = txn_is_back(w->transaction);

@@ -27,6 +27,9 @@ int install_examine_nodes(Work *w, Error **reterr) _must_check_;
  * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
+/* Returns whether master_install.sh has failed unexpectedly, and was neither terminated nor stopped by a timeout. */
+bool install_has_failed_by_itself(const Work *w);
+
 /* For Plan.list_nodes. */
 int install_list_nodes(Work *w, struct CnfNodes **ret, Error **reterr) _must_check_;
 

@@ -276,7 +276,8 @@ class Grow:
 
         of_monit = [call for call in calls if call.program == "dh_monit"]
         need(all(call.arguments[0] in ("start", "monitor") for call in of_monit), f"the job has run {of_monit}")
-        need(not of_monit or state == "rolled-back" and self.installer == "stops" and runs == 1,
+        last_run_failed = state == "failed" and runs == lab.runs == 1  # The site with two runs has no DH_VERSION.
+        need(not of_monit or self.installer == "stops" and (state == "rolled-back" and runs == 1 or last_run_failed),
              f"it is {state}, the installer {self.installer}, and the job has run {of_monit}")
         started = [night.Process(call.host, call.arguments[1]) for call in of_monit if call.arguments[0] == "start"]
         need(len(started) == len(set(started)) and set(started) <= self.before, f"the job has started {started}")
