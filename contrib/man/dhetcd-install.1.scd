@@ -229,6 +229,11 @@ changed the file. The summary and the doctor then show the commands to run.
 
 If _master_install.sh_ fails unexpectedly, the job fails, and any nodes that have joined remain members.
 
+Deephaven does not document what the last run does to the client files. After that run, *grow* therefore
+repeats the checks of the step *verify* on its hosts, and reads the endpoints on the other servers; see SERVERS
+THAT ARE ONLY CLIENTS in *dhetcd-steps*(7). A problem is reported with the fault tolerance, and becomes a next
+step. It does not change the state of the job.
+
 Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore
 show the state as "added" instead of "succeeded". In JSON, the state remains "succeeded", and *history*
 sets *installer_unknown*.
@@ -441,6 +446,12 @@ Each step has one of these IDs:
 *clients*
 	Hosts that were not part of the job keep their old endpoints until the installer runs. After a
 	renewal, they lack the new CA.
+
+*check-clients*
+	The checks of the members and their clients failed after the last installer run, or could not be made.
+
+*client-incomplete*
+	The client files on a server do not list every member, although the installer has run.
 
 *client-unreachable*
 	A Deephaven server cannot connect to a member. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).

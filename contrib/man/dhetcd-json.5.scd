@@ -457,14 +457,20 @@ In these objects, a value is null if it is unknown or the event has not happened
 	The new nodes on which the rehearsal started etcd.
 
 *tolerance* (object, optional)
-	What the step *verify* measured after a successful change of members. It is absent after a rollback,
-	and if etcd was not healthy after the installer.
+	What the step *verify* measured after a successful change of members. *grow* measures it again after
+	the last installer run. It is absent after a rollback, and if etcd was not healthy after the installer.
 
 *tolerance.voters* (integer)
 	The number of voting members.
 
 *tolerance.failures* (integer)
 	How many members can fail without a loss of quorum.
+
+*tolerance.problems* (array of strings, optional)
+	The checks of the members and their clients that failed after the last installer run.
+
+*tolerance.not_checked* (string, optional)
+	Why those checks could not be made. The numbers are then from before that run.
 
 *client_servers* (array, optional)
 	The latest result for each server that is only an etcd client. An entry that has only *host* passed
@@ -475,6 +481,12 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 	*unreachable* (array of strings, optional)
 		The etcd endpoints to which the server cannot connect, as "ADDRESS:PORT".
+
+	*unlisted* (array of strings, optional)
+		The members that a client directory on the server does not list after the installer.
+
+	*directories* (array of strings, optional)
+		The names of those client directories, up to ten.
 
 	*not_checked* (string, optional)
 		Why the server was not tested, or why the test has no result.

@@ -547,7 +547,13 @@ port is reachable:
 timeout 5 bash -c '</dev/tcp/10.128.1.150/2379'
 ```
 
-A server is listed as not checked if the login or the test fails. The same applies if it reaches no existing
+After the installer, the same login reads the file _endpoints_ of each client directory, with
+"sudo -n -u _ADMIN_ sh". A directory that lists some members, but not all, causes a warning and the task
+_client-incomplete_. A directory that lists no member is ignored. The server counts as not checked if the files
+cannot be read, if none lists a member, or if they use host names that _cluster.cnf_ does not have. The
+certificates and passwords on these servers are not tested.
+
+A server is also listed as not checked if the login or the test fails. The same applies if it reaches no existing
 member, because it may not use etcd directly. *dhetcd add*, *dhetcd replace*, and a plan or rehearsal
 without *--installer-dir=* do not have the installer's login. They list these servers from the installed
 _cluster.cnf_ as not checked, and the next *dhetcd install* tests them.

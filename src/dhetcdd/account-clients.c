@@ -2,17 +2,55 @@
 
 #include "account-clients.h"
 
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "protocol/client-servers.h"
 
+static const char *qualify_tolerance(const JobView *view) {
+        if (view->tolerance->not_checked)
+                return ", as measured before the installer ran";
+        if (view->tolerance->failures == 0)
+                return "";
+        if (strv_length(view->tolerance->problems) > 0)
+                return ", but a check has failed since the installer ran";
+
+        FOREACH_ITEM (server, view, client_servers)
+                if (strv_length(server->unreachable) + strv_length(server->unlisted) > 0)
+                        return ", but not every Deephaven server can use all members";
+        return "";
+}
+
+int account_add_tolerance(JobView *view) {
+        const ToleranceNote *t = view->tolerance;
+        int r;
+
+        if (!t)
+                return 0;
+
+        r = job_view_add_line(view, "Cluster", "%u voting member%s; tolerates %s failure%s%s", t->voters,
+                              t->voters == 1 ? "" : "s", t->failures > 0 ? PURPOSE("%u", t->failures) : "no",
+                              t->failures > 1 ? "s" : "", qualify_tolerance(view));
+        STRV_FOREACH (problem, t->problems)
+                RET_GATHER(r, job_view_add_line(view, "Warning", "%s", *problem));
+        if (t->not_checked)
+                RET_GATHER(r,
+                           job_view_add_line(view, "Not checked",
+                                             "the members and their clients after the installer (%s)", t->not_checked));
+        return r;
+}
+
 int account_add_client_servers(JobView *view) {
-        _cleanup_strv_ char **unreachable = NULL, **unchecked = NULL;
+        _cleanup_strv_ char **unreachable = NULL, **unlisted = NULL, **unchecked = NULL;
         int r;
 
         if (!streq(view->record.state, "succeeded"))
                 return 0;
 
         r = client_servers_describe_unreachable(view->client_servers, view->n_client_servers, &unreachable);
+        if (r < 0)
+                return r;
+
+        r = client_servers_describe_unlisted(view->client_servers, view->n_client_servers, &unlisted);
         if (r < 0)
                 return r;
 
@@ -23,6 +61,9 @@ int account_add_client_servers(JobView *view) {
         STRV_FOREACH (text, unreachable)
                 RET_GATHER(r,
                            job_view_add_line(view, "Warning", "%s, and may lose etcd if another member fails", *text));
+        STRV_FOREACH (text, unlisted)
+                RET_GATHER(r, job_view_add_line(view, "Warning", "%s, because the client files there are out of date",
+                                                *text));
         STRV_FOREACH (text, unchecked)
                 RET_GATHER(r, job_view_add_line(view, "Not checked", "%s", *text));
         return r;

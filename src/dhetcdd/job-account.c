@@ -192,18 +192,6 @@ static int add_pauses(JobView *view) {
         return r;
 }
 
-static int add_tolerance(JobView *view) {
-        const ToleranceNote *t = view->tolerance;
-
-        if (!t)
-                return 0;
-        if (t->failures == 0)
-                return job_view_add_line(view, "Cluster", "%u voting member%s; tolerates no failure", t->voters,
-                                         t->voters == 1 ? "" : "s");
-        return job_view_add_line(view, "Cluster", "%u voting members; tolerates %u failure%s", t->voters, t->failures,
-                                 t->failures == 1 ? "" : "s");
-}
-
 static int add_task(JobView *view, const char *label, const LeftTask *task) {
         if (task->command)
                 return job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
@@ -259,7 +247,7 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         RET_GATHER(r, account_add_preview(view));
         RET_GATHER(r, account_add_deephaven(view));
         RET_GATHER(r, add_pauses(view));
-        RET_GATHER(r, add_tolerance(view));
+        RET_GATHER(r, account_add_tolerance(view));
         RET_GATHER(r, account_add_client_servers(view));
         FOREACH_ITEM (task, view, remains)
                 RET_GATHER(r, add_task(view, "Left behind", task));

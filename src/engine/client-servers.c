@@ -8,7 +8,9 @@
 #include "deephaven/port-test.h"
 #include "inspect/installation.h"
 #include "notes.h"
+#include "processes/login.h"
 #include "protocol/client-servers.h"
+#include "server-endpoints.h"
 #include "systemd/host-state.h"
 
 #define NO_LOGIN "this needs the installer's ssh login"
@@ -21,6 +23,7 @@ typedef struct ServerCheck {
         size_t n_targets;
         ClientServer *servers;
         size_t n_servers;
+        bool reads_endpoints; /* the installer has completed, so the client files should list every member */
 } ServerCheck;
 
 /* The test of one server, which runs in its own thread. */
@@ -167,6 +170,7 @@ static int list_targets_after(ServerCheck *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         bool has_members = cluster_list_members(c->work, &members) >= 0;
 
+        c->reads_endpoints = job_aftermath(c->work).installer_ran;
         c->targets = pool_calloc(&c->pool, has_members ? members->n : c->nodes->n, sizeof(PortTarget));
         if (!c->targets)
                 return -ENOMEM;
@@ -192,10 +196,19 @@ static int list_targets_after(ServerCheck *c) {
 static void run_test(void *item) {
         ServerTest *t = item;
 
-        t->result = t->work->plan->run_on_node(t->work, t->host, t->command, &t->output, &t->error);
+        t->result = login_run(t->work, t->host, t->command, &t->output, &t->error);
 }
 
-static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server) {
+/* If the test after the job could not be made, a problem that was found before the job still has to be reported. */
+static void keep_earlier_problem(const Work *w, ClientServer *server) {
+        const JobNotes notes = NOTES(w, job_notes);
+
+        FOREACH_ITEM (earlier, &notes, client_servers)
+                if (server->not_checked && streq(earlier->host, server->host) && strv_length(earlier->unreachable) > 0)
+                        *server = *earlier;
+}
+
+static int judge_connections(ServerCheck *c, const ServerTest *t, ClientServer *server) {
         if (t->result >= 0)
                 return port_test_judge(c->targets, c->n_targets, t->output, &c->pool, server);
 
@@ -203,9 +216,40 @@ static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server)
         return server->not_checked ? 0 : -ENOMEM;
 }
 
+static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server) {
+        int r;
+
+        r = judge_connections(c, t, server);
+        if (r < 0)
+                return r;
+
+        keep_earlier_problem(c->work, server);
+        if (t->result < 0 || !c->reads_endpoints)
+                return 0;
+
+        return server_endpoints_judge(c->targets, c->n_targets, c->nodes, t->output, &c->pool, server);
+}
+
+/* The endpoints are read as the user that has run dh_monit through the same login. */
+static char *build_script(const ServerCheck *c) {
+        _cleanup_free_ char *connections = port_test_command(c->targets, c->n_targets), *endpoints = NULL;
+        const EngineNotes notes = NOTES(c->work, engine_notes);
+        const char *admin = NULL;
+
+        if (!connections || !c->reads_endpoints)
+                return TAKE_PTR(connections);
+
+        FOREACH_ITEM (host, &notes, deephaven_before)
+                if (host->by_login)
+                        admin = host->admin;
+
+        endpoints = server_endpoints_script(admin);
+        return endpoints ? format("%s; %s", connections, endpoints) : NULL;
+}
+
 /* Plan.run_on_node has a deadline for each login, and all logins run at the same time. */
 static int test_servers(ServerCheck *c) {
-        _cleanup_free_ char *command = port_test_command(c->targets, c->n_targets);
+        _cleanup_free_ char *command = build_script(c);
         _cleanup_free_ ServerTest *tests = calloc(c->n_servers, sizeof(ServerTest));
         int r = 0;
 
@@ -227,17 +271,6 @@ static int test_servers(ServerCheck *c) {
 }
 
 /* ---- the result ---- */
-
-/* If the test after the job could not be made, a problem that was found before the job still has to be reported. */
-static void keep_earlier_problems(ServerCheck *c) {
-        const JobNotes notes = NOTES(c->work, job_notes);
-
-        FOREACH_ITEM (server, c, servers)
-                FOREACH_ITEM (earlier, &notes, client_servers)
-                        if (server->not_checked && streq(earlier->host, server->host) &&
-                            strv_length(earlier->unreachable) > 0)
-                                *server = *earlier;
-}
 
 static int log_result(const ServerCheck *c) {
         _cleanup_strv_ char **unreachable = NULL, **unchecked = NULL;
@@ -273,8 +306,10 @@ static int check_servers(Work *w, int (*list_targets)(ServerCheck *c), const cha
                 return r;
 
         if (obstacle) {
-                FOREACH_ITEM (server, &c, servers)
+                FOREACH_ITEM (server, &c, servers) {
                         server->not_checked = obstacle;
+                        keep_earlier_problem(w, server);
+                }
         } else {
                 r = list_targets(&c);
                 if (r < 0)
@@ -285,7 +320,6 @@ static int check_servers(Work *w, int (*list_targets)(ServerCheck *c), const cha
                         return r;
         }
 
-        keep_earlier_problems(&c);
         r = log_result(&c);
         if (r < 0)
                 return r;
@@ -344,6 +378,19 @@ void client_servers_check_after(Work *w) {
         check_or_warn(w, list_targets_after, obstacle);
 }
 
+static void add_endpoints_task(const ClientServer *server, Tasks *tasks) {
+        _cleanup_free_ char *members = strv_join_and(server->unlisted), *names = strv_join(server->directories, ", ");
+
+        /* There is no command, because the server may also lack the CA of the new members. */
+        tasks_add_on(
+                tasks, server->host, "client-incomplete",
+                format("Update the client directories on %s (%s), which do not list %s: copy their files endpoints "
+                       "and cacert from " DH_CLIENT_DIR " on a member. Then restart Deephaven on that server at "
+                       "your next maintenance",
+                       server->host, names ?: "?", members ?: "?"),
+                /* command= */ NULL);
+}
+
 void client_servers_add_tasks(Work *w, Tasks *tasks) {
         const JobNotes notes = NOTES(w, job_notes);
         _cleanup_strv_ char **hosts = NULL, **endpoints = NULL;
@@ -351,6 +398,16 @@ void client_servers_add_tasks(Work *w, Tasks *tasks) {
 
         if (txn_is_back(w->transaction))
                 return;
+
+        if (notes.tolerance && (strv_length(notes.tolerance->problems) > 0 || notes.tolerance->not_checked))
+                tasks_add(tasks, "check-clients",
+                          strdup("The members and clients did not pass their checks after the installer. To diagnose "
+                                 "them"),
+                          strdup("dhetcd doctor"));
+
+        FOREACH_ITEM (server, &notes, client_servers)
+                if (strv_length(server->unlisted) > 0)
+                        add_endpoints_task(server, tasks);
 
         FOREACH_ITEM (server, &notes, client_servers)
                 STRV_FOREACH (endpoint, server->unreachable)

@@ -13,5 +13,5 @@ void client_servers_check_before(Work *w);
 /* Checks the members at the end of a successful job, if that job has added members or completed the installation. */
 void client_servers_check_after(Work *w);
 
-/* Adds the task "client-unreachable" if the latest check has found a server that cannot reach a member. */
+/* Adds the tasks for the problems that the latest check, or verify_after_installer(), has found. */
 void client_servers_add_tasks(Work *w, Tasks *tasks);

@@ -27,6 +27,7 @@ engine_sources = files(
   'retry.c',
   'roster-file.c',
   'roster.c',
+  'server-endpoints.c',
   'window.c',
   'work-ops.c',
   'work.c',

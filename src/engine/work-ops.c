@@ -277,9 +277,11 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         if (r < 0)
                 return r;
 
-        /* The job has stopped waiting for Deephaven by now, so this check does not count as downtime. */
-        if (state == TXN_SUCCEEDED)
+        /* The job has stopped waiting for Deephaven by now, so these checks do not count as downtime. */
+        if (state == TXN_SUCCEEDED) {
+                verify_after_installer(w);
                 client_servers_check_after(w);
+        }
         return 0;
 }
 

@@ -22,18 +22,20 @@ static char *join_hosts(const json_t *group) {
         return strv_join_and(hosts);
 }
 
-int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) {
+static int describe_problems(const ClientServer *servers, size_t n, bool unlisted, char ***ret) {
+        const char *verb = unlisted ? "cannot fail over to" : "cannot connect to etcd at";
         _cleanup_json_ json_t *groups = json_object();
         const char *endpoints;
         json_t *group;
 
         for (size_t i = 0; i < n; i++) {
+                char *const *members = unlisted ? servers[i].unlisted : servers[i].unreachable;
                 _cleanup_free_ char *list = NULL;
 
-                if (strv_length(servers[i].unreachable) == 0)
+                if (strv_length(members) == 0)
                         continue;
 
-                list = strv_join_and(servers[i].unreachable);
+                list = strv_join_and(members);
                 if (!list || add_to_group(groups, list, servers[i].host) < 0)
                         return -ENOMEM;
         }
@@ -41,11 +43,19 @@ int client_servers_describe_unreachable(const ClientServer *servers, size_t n, c
         json_object_foreach (groups, endpoints, group) {
                 _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
 
-                text = hosts ? format("%s cannot connect to etcd at %s", hosts, endpoints) : NULL;
+                text = hosts ? format("%s %s %s", hosts, verb, endpoints) : NULL;
                 if (!text || strv_append(ret, text) < 0)
                         return -ENOMEM;
         }
         return 0;
+}
+
+int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) {
+        return describe_problems(servers, n, /* unlisted= */ false, ret);
+}
+
+int client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret) {
+        return describe_problems(servers, n, /* unlisted= */ true, ret);
 }
 
 int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) {

@@ -9,5 +9,8 @@
 /* Lists sentences such as "A and B cannot connect to etcd at C:2379". */
 int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) _must_check_;
 
+/* Lists sentences such as "A and B cannot fail over to C". */
+int client_servers_describe_unlisted(const ClientServer *servers, size_t n, char ***ret) _must_check_;
+
 /* Lists phrases such as "whether A and B can reach every etcd node (REASON)". */
 int client_servers_describe_unchecked(const ClientServer *servers, size_t n, char ***ret) _must_check_;

@@ -90,11 +90,15 @@ DEFINE_RECORD(EstimateNote, estimate_note,
 
 DEFINE_RECORD(ToleranceNote, tolerance_note,
         FIELD(voters),
-        FIELD(failures));
+        FIELD(failures),
+        FIELD(problems, .empty = EMPTY_OMIT),
+        FIELD(not_checked));
 
 DEFINE_RECORD(ClientServer, client_server,
         FIELD(host, .required = true),
         FIELD(unreachable, .empty = EMPTY_OMIT),
+        FIELD(unlisted, .empty = EMPTY_OMIT),
+        FIELD(directories, .empty = EMPTY_OMIT),
         FIELD(not_checked));
 DEFINE_RECORD(PreviewNote, preview_note,
         FIELD(found),

@@ -90,7 +90,7 @@ typedef struct DeephavenNote {
         struct { /* a bound of the time in which the installer had Deephaven stopped; equal if it has stopped nothing */
                 uint64_t from_usec, until_usec; /* 0: no such time is known; a service was still stopped at the end */
         } downtime;
-        ProcessNote *started; /* by the job, after its rollback */
+        ProcessNote *started; /* by the job, after its rollback or a failed last run */
         size_t n_started;
         const char *not_started; /* why a job with the installer has not started the missing ones */
         ProcessNote *unchecked;  /* the hosts of which it is unknown what ran before */
@@ -155,15 +155,19 @@ DECLARE_RECORD_PART(EstimateNote, estimate_note);
 /* What the verification measured after a change of members. */
 typedef struct ToleranceNote {
         unsigned voters;
-        unsigned failures; /* how many members may fail without a loss of quorum */
+        unsigned failures;       /* how many members may fail without a loss of quorum */
+        char *const *problems;   /* what the checks found when they were repeated after the installer */
+        const char *not_checked; /* why they could not be repeated */
 } ToleranceNote;
 DECLARE_RECORD_PART(ToleranceNote, tolerance_note);
 
-/* A node of cluster.cnf that is only an etcd client. At most one of the two results is set. */
+/* A node of cluster.cnf that is only an etcd client. `unreachable` and `not_checked` exclude each other. */
 typedef struct ClientServer {
         const char *host;
         char *const *unreachable; /* "ADDRESS:PORT" of each etcd node to which the server cannot connect */
         const char *not_checked;  /* why the test was not made, or has no result */
+        char *const *unlisted;    /* the members that a client directory lacks after the installer */
+        char *const *directories; /* the first few of those directories */
 } ClientServer;
 DECLARE_RECORD_PART(ClientServer, client_server);
 /* The plan that a rescue without --yes-i-lose-quorum has shown. Each item is one or more sentences. */

@@ -11,7 +11,7 @@ else
     'calendar' : [[], disk],
     'checks' : [['view-fixture.c'], inspect],
     'client-folder' : [[], survey],
-    'client-servers' : [['../../src/dhetcdd/account-clients.c'], disk],
+    'client-servers' : [['../../src/dhetcdd/account-clients.c'], engine],
     'cluster-cnf' : [[], disk],
     'cnf-compare' : [[], inspect],
     'config' : [[], basic],

@@ -7,6 +7,7 @@
 #include "basic/string-util.h"
 #include "deephaven/port-test.h"
 #include "dhetcdd/account-clients.h"
+#include "engine/server-endpoints.h"
 
 #define OPEN "0"
 #define TIMED_OUT "124"
@@ -126,12 +127,93 @@ static void test_summary(void **state) {
                                   "Not checked: whether 10.0.0.6 and merge-9 can reach every etcd node (ssh failed)\n");
 }
 
+#define DIRECTORY(name, endpoints) "\nclient-directory=" name "/ " endpoints
+#define COMPLETE DIRECTORY("acl-ro", "https://10.0.0.1:2379 https://10.0.0.2:2379")
+#define END "\r\nclient-end\r\n"
+
+static void test_endpoints(void **state) {
+        const PortTarget members[] = { { "10.0.0.1", 2379, true }, { "10.0.0.2", 2379, true } };
+        CnfNode second = { .spellings = (char *[]){ "dh2", NULL }, .addresses = (char *[]){ "10.0.0.2", NULL } };
+        static const struct {
+                const char *output;
+                bool checked;
+                const char *outdated_directory;
+        } cases[] = {
+                { COMPLETE END, true },
+                { DIRECTORY("schema", "10.0.0.1:2379,https://DH2:2379/") END, true },
+                { COMPLETE DIRECTORY("unused", "https://10.9.9.9:2379") END, true },
+                { COMPLETE DIRECTORY("schema", "https://10.0.0.1:2379") END, true, "schema" },
+                { DIRECTORY("schema", "https://10.0.0.1:2379 https://10.0.0.22:2379") END, true, "schema" },
+                { DIRECTORY("$(reboot)", "https://10.0.0.1:2379") END, true, "?" },
+                { COMPLETE DIRECTORY("schema", "https://10.0.0.1:2379 https://alias:2379") END, false },
+                { DIRECTORY("balanced", "https://10.9.9.9:2379") END, false },
+                { COMPLETE "\nclient-unreadable" END, false },
+                { COMPLETE DIRECTORY("cut-off", "https://10.0.0.1:2379"), false },
+                { "\nsudo: a password is required\n", false },
+                { END, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_free_ char *unlisted = NULL, *directories = NULL;
+                _cleanup_(pool_freep) Pool *pool = NULL;
+                ClientServer server = {};
+
+                assert_int_equal(
+                        server_endpoints_judge(members, 2, &(CnfNodes){ &second, 1 }, cases[i].output, &pool, &server),
+                        0);
+                unlisted = strv_join(server.unlisted, " ");
+                directories = strv_join(server.directories, " ");
+                assert_int_equal(!server.not_checked, cases[i].checked);
+                assert_string_equal(unlisted, cases[i].outdated_directory ? "10.0.0.2" : "");
+                assert_string_equal(directories, cases[i].outdated_directory ?: "");
+        }
+}
+
+static void test_tolerance_is_qualified(void **state) {
+#define CLUSTER "Cluster: 3 voting members; tolerates 1 failure"
+        const struct {
+                ToleranceNote tolerance;
+                ClientServer server;
+                const char *text;
+        } cases[] = {
+                { { 3, 1 }, { "q" }, CLUSTER "\n" },
+                { { 3, 1 },
+                  { "q", .unlisted = (char *[]){ "b", "c", NULL } },
+                  CLUSTER ", but not every Deephaven server can use all members\n"
+                          "Warning: q cannot fail over to b and c, because the client files there are out of date\n" },
+                { { 3, 1, .problems = (char *[]){ "b: the login fails", NULL } },
+                  { "q" },
+                  CLUSTER ", but a check has failed since the installer ran\nWarning: b: the login fails\n" },
+                { { 3, 1, .not_checked = "b does not answer" },
+                  { "q" },
+                  CLUSTER ", as measured before the installer ran\n"
+                          "Not checked: the members and their clients after the installer (b does not answer)\n" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(job_view_done) JobView view = {
+                        .record.state = "succeeded",
+                        .tolerance = &cases[i].tolerance,
+                        .client_servers = &cases[i].server,
+                        .n_client_servers = 1,
+                };
+                _cleanup_free_ char *text = NULL;
+
+                assert_int_equal(account_add_tolerance(&view), 0);
+                assert_int_equal(account_add_client_servers(&view), 0);
+                text = job_view_account_text(&view);
+                assert_string_equal(text, cases[i].text);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_judgement),
                 cmocka_unit_test(test_damaged_output),
                 cmocka_unit_test(test_command_suits_every_shell),
                 cmocka_unit_test(test_summary),
+                cmocka_unit_test(test_endpoints),
+                cmocka_unit_test(test_tolerance_is_qualified),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -7,6 +7,7 @@
 #include <assert.h>
 
 #include "basic/advice.h"
+#include "engine/aftermath.h"
 #include "engine/cluster/data-check.h"
 #include "engine/member-stop.h"
 #include "engine/notes.h"
@@ -80,7 +81,7 @@ static int find_lasting(Work *w, const Verification *how, Error **ret_found, Err
                                       error_first_cause(why, r));
                 } else if (now_boot() >= deadline) {
                         *ret_found = error_copy(CAUSE(why, r));
-                        return *ret_found ? 0 : -ENOMEM;
+                        return *ret_found ? note_tolerance(w, &v, reterr) : -ENOMEM;
                 }
 
                 r = work_sleep(w, VERIFY_INTERVAL);
@@ -156,6 +157,45 @@ int verify_rollback(Work *w, Error **reterr) {
         if (!found)
                 return NOTE(w, engine_notes, failed_checks_of_rollback, NULL, reterr);
         return NOTE_ERROR(w, engine_notes, failed_checks_of_rollback, found, reterr);
+}
+
+/* All logins are tested again, because the installer may also have changed the users in etcd. */
+static int find_lasting_after_installer(Work *w, Error **ret_found, Error **reterr) {
+        int r;
+
+        if (work_is_stopped(w))
+                return fail(reterr, -ECANCELED, "the job was stopped");
+
+        work_progress(w, "verifying members and clients after the installer");
+        r = work_open_etcd(w, reterr);
+        if (r < 0)
+                return r;
+
+        return find_lasting(w, &(Verification){ .moment = MOMENT_VERIFY }, ret_found, reterr);
+}
+
+void verify_after_installer(Work *w) {
+        _cleanup_free_ Error *found = NULL, *why = NULL;
+        _cleanup_strv_ char **problems = NULL;
+        ToleranceNote note;
+        int r;
+
+        if (!NOTES(w, job_notes).tolerance || !job_aftermath(w).installer_ran)
+                return;
+
+        r = find_lasting_after_installer(w, &found, &why);
+        if (r >= 0 && !found)
+                return;
+
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "The checks after the installer did not pass: %s",
+                   found ?: CAUSE(why, r));
+        for (size_t i = 0; found && i < found->n_reasons; i++)
+                RET_GATHER(r, strv_append(&problems, found->reasons[i].text));
+
+        note = *NOTES(w, job_notes).tolerance;
+        note.problems = problems;
+        note.not_checked = r < 0 ? error_first_cause(why, r) : NULL;
+        (void) (NOTE(w, job_notes, tolerance, &note, NULL) < 0);
 }
 
 static Error *describe_failed_checks(const Work *w, const char *done, const char *noted) {

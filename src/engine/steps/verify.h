@@ -21,5 +21,9 @@ int verify_apply(void *world, Error **reterr) _must_check_;
 /* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
 int verify_rollback(Work *w, Error **reterr) _must_check_;
 
+/* Repeats the checks of a successful job whose installer has run since, and may have changed any file. The result is
+ * added to JobNotes.tolerance, and does not change the job's state. */
+void verify_after_installer(Work *w);
+
 /* Returns a sentence on the findings that have lasted, or on what the job has given up; else NULL. Caller frees. */
 Error *verify_failure(const Work *w);
