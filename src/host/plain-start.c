@@ -106,7 +106,7 @@ bool trial_represents_unit(const UnitState *unit, const char *config, size_t siz
                 "*[Rr]ead-only file system*",
                 "*[Oo]peration not permitted*",
                 "*[Nn]o space left*",
-                "*memory*",
+                "*@(out of|allocate) memory*",
                 "*killed by signal*",
                 "*discovery*",
                 "*initial?cluster*",
