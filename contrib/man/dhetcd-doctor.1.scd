@@ -172,6 +172,9 @@ means that something is likely to stop working, or could not be checked. A _note
 	While etcd is running, the group and the parent directory are not checked. The check is skipped if the
 	unit runs as root. *--fix* changes nothing while etcd is still running as a previous *User=*.
 
+	An addition or replacement is refused only if the owner and mode deny etcd its database, its WAL or
+	their directories. It merely warns if the unit might repair that, for example in *ExecStartPre=*.
+
 *member-count-unequal* (error)
 	A member is not running, and etcd has logged this error within the last day. It means that
 	_initial-cluster_ does not match the member list.

@@ -151,6 +151,7 @@ typedef struct HostFacts {
                 const char *refused; /* why it cannot be used */
                 const char *state;   /* "absent", "empty", "in-use", "unknown" */
                 const char *link;    /* a symbolic link in it, by its path below it; NULL: there is none */
+                const char *denied;  /* likewise, an entry that etcd needs and unit.user cannot use */
                 int64_t used_bytes, free_bytes;
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
@@ -170,6 +171,7 @@ typedef struct HostFacts {
                 uint64_t served_usec;             /* how long it was active before it exited by itself with status 0 */
                 char *const *dependents;          /* the active units that systemd stops with it */
                 const char *restart_obstacle;     /* a setting with which no job can restart etcd, or NULL */
+                bool plain;                       /* it does nothing but run etcd with config.yaml */
                 bool blocked;                     /* START_BLOCK_PATH exists */
         } unit;
         struct {

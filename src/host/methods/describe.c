@@ -41,6 +41,7 @@
 #include "host/member-ready.h"
 #include "host/next-boot.h"
 #include "host/outline.h"
+#include "host/plain-start.h"
 #include "host/restart-obstacle.h"
 #include "host/settings.h"
 #include "systemd/stopped-member.h"
@@ -207,12 +208,18 @@ static void add_trust(HostFacts *facts, const ConfigYaml *c, const UnitState *un
 }
 
 typedef struct Content {
+        HostFacts *facts;
         uint64_t bytes;
         char *link; /* the last one that was found */
 } Content;
 
 static int add_data_entry(int fd, const char *path, const struct stat *st, void *userdata) {
         Content *c = userdata;
+        HostFacts *facts = c->facts;
+
+        if (!facts->data_directory.denied && facts->etcd_uid >= 0 &&
+            data_entry_is_denied(path, st, (uid_t) facts->etcd_uid))
+                facts->data_directory.denied = pool_text(&facts->pool, *path ? path : ".");
 
         c->bytes += S_ISREG(st->st_mode) ? (uint64_t) st->st_blocks * 512 : 0;
         if (S_ISLNK(st->st_mode)) {
@@ -233,7 +240,7 @@ static void add_data_directory(HostFacts *facts, const ConfigYaml *c) {
         DataDirectoryState state = DATA_DIRECTORY_ABSENT;
         _cleanup_free_ char *real = NULL, *data = NULL;
         _cleanup_free_ Error *refused = NULL;
-        Content content = {};
+        Content content = { .facts = facts };
         bool known = !facts->config_error; /* otherwise data-dir may be anywhere */
 
         if (data_path_find_configured(path ?: DH_ETCD_DATA_PARENT "/ID", &real, &refused) >= 0)
@@ -526,6 +533,7 @@ static void add_unit(HostFacts *facts, const UnitState *u) {
                 facts->unit.etcd = pool_text(&facts->pool, etcd);
         }
         facts->unit.restart_obstacle = restart_obstacle_find(u);
+        facts->unit.plain = unit_starts_etcd_plainly(u);
         facts->unit.job = u->job != 0;
         facts->unit.started_usec = (int64_t) u->started_usec;
         if (u->ready_usec > 0)
@@ -594,11 +602,11 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         add_scripts(ret);
         ret->outline = pool_take_json(&ret->pool, host_outline());
         ret->cluster_id = cluster_id(&ret->pool);
+        add_account(ret, &unit);
         add_config(ret, &unit);
         (void) (set_aside_find(ret, /* with_displaced= */ true) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
         add_unit(ret, &unit);
-        add_account(ret, &unit);
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
                 ret->unit.dependents = pool_texts(&ret->pool, dependents);
         ret->unit.blocked = path_exists(START_BLOCK_PATH) > 0;

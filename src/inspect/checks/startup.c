@@ -161,6 +161,23 @@ void check_data_owner(Examiner *e, const ViewHost *h) {
         finding_fix(f, &(FindingFix){});
 }
 
+/* A unit may repair the owner before it starts etcd, and replacing a member is one way to repair it. */
+void check_data_denied(Examiner *e, const ViewHost *h) {
+        const HostFacts *facts = &h->facts;
+        bool refuses = facts->unit.plain && h->role == ROLE_MEMBER;
+
+        if (!facts->data_directory.denied || (h->role != ROLE_MEMBER && h->role != ROLE_LEAVING))
+                return;
+        if (refuses != streq(e->check->severity, "error"))
+                return;
+
+        finding_add(e, h->address, NULL, "the user %s cannot use %s/%s, so a backup or a restart of etcd %s fail",
+                    SHORT(facts->unit.user ?: "?"), SHORT(facts->data_directory.path ?: "?"),
+                    SHORT(facts->data_directory.denied), refuses ? "would" : "may",
+                    advise_text("Give that user read and write access"),
+                    advise("If the owner is wrong, run", "dhetcd doctor --fix"));
+}
+
 /* ---- the unit ---- */
 
 static bool is_node(const ViewHost *h) {
