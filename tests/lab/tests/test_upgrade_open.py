@@ -108,6 +108,13 @@ class OpenNight170(OpenNight140):
     packages = (release, "present")
 
 
+class OpenNight180(OpenNight140):
+    """It has not tried the members in the step "generate"."""
+
+    release = "1.8.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 

@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""An addition does not restart a member that cannot start again, and does not reject one that can."""
+
+import json
+import unittest
+
+from support import REFUSED, ROLLED_BACK, WARNING, address, members, states
+from test_installations import CONFIG
+from test_unit_shapes import ShapeCase, shaped
+
+NODE = address(2)
+LATEST = "/etc/etcd/dh/latest"
+DATA = "/var/lib/etcd/dh/*/member"
+BREAK_CONFIG = f"echo 'auto-compaction-retention: 24' >>{CONFIG}"  # etcd requires a string
+BREAK_OWN_SETTING = f"echo 'experimental-distributed-tracing-instance-id: 1' >>{CONFIG}"  # new nodes do not copy it
+
+
+class TrialCase(ShapeCase):
+    lab_options = {"hosts": 2, "members": 1, "keys": 20}
+
+    def shown(self) -> dict:
+        return json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)
+
+    def change_unit(self, settings: str) -> None:
+        self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/site.conf", f"[Service]\n{settings}\n")
+        self.sh("dh1", "systemctl daemon-reload; systemctl restart dh-etcd")
+
+    def assert_stopped_in(self, step: str, *argv: str, expect: int = ROLLED_BACK) -> str:
+        before, list_before, started = states(self.lab), members(self.lab), self.etcd_started("dh1")
+        said = self.said(*argv, expect=expect)
+        self.assertEqual(self.shown()["failed_step"], step, said)
+        self.assertEqual(self.etcd_started("dh1"), started)
+        self.assert_unchanged(before, list_before)
+        return said
+
+
+class CannotRestart(TrialCase):
+    def test_config(self):
+        self.sh("dh1", BREAK_CONFIG)
+        for verb in ("rehearse", "add"):
+            self.assertIn("auto-compaction-retention", self.assert_stopped_in("generate", verb, NODE))
+        self.check_writes()
+
+    def test_unreadable_config_behind_a_shell(self):
+        command = f"GOMAXPROCS=$(nproc) /usr/bin/etcd --config-file {CONFIG}"
+        self.change_unit(f'ExecStart=\nExecStart=/bin/bash -c "{command}"')
+        self.sh("dh1", f"chown root:root {CONFIG}; chmod 600 {CONFIG}")
+        self.assert_stopped_in("generate", "add", NODE)
+
+    def test_data(self):
+        for path in ("wal/*.wal", "snap/db"):
+            self.sh("dh1", f"chown root:root {DATA}/{path}")
+            self.assert_stopped_in("preflight", "add", NODE, expect=REFUSED)
+        self.assertNotEqual(self.dhetcd("backup", timeout=60).returncode, 0)
+
+        self.dhetcd("doctor", "--fix")
+        self.sh("dh1", f"cd {DATA}/snap; install -m 600 db db.bak")
+        self.add(NODE)
+
+
+class RestartOnRequest(TrialCase):
+    lab_options = shaped(TrialCase.lab_options, ca="same")
+
+    def test_only_a_restart_needs_the_trial(self):
+        self.sh("dh1", BREAK_OWN_SETTING)
+        self.assert_stopped_in("generate", "add", "--restart=always", NODE)
+        self.add(NODE)
+
+
+class TrialInReplacement(TrialCase):
+    lab_options = {"hosts": 4, "members": 3, "keys": 20}
+
+    def test_the_dead_member_is_not_removed(self):
+        self.sh("dh2", BREAK_CONFIG)
+        self.sh("dh3", "systemctl stop dh-etcd")
+        self.assertIn(address(2), self.assert_stopped_in("generate", "replace", "--yes", address(3), address(4)))
+
+
+class WorkingUnits(TrialCase):
+    """Each of these members looks as if it could not restart, but its unit provides what is missing."""
+
+    def assert_added_with_warning(self) -> None:
+        started = self.etcd_started("dh1")
+        self.add(NODE)
+        self.assertNotEqual(self.etcd_started("dh1"), started)
+        self.assert_voters(2)
+        self.assertIn(("generate", WARNING), {(entry.get("DHETCD_STEP"), int(entry["PRIORITY"]))
+                                              for entry in self.journal(self.newest_job()["job"])})
+
+    def test_wrapper(self):
+        self.lab.write("dh1", "/usr/local/bin/run-etcd", f"#!/bin/sh\nexec /opt/etcd --config-file {CONFIG}\n", 0o755)
+        self.sh("dh1", "mv /usr/bin/etcd /opt")
+        self.change_unit("ExecStart=\nExecStart=/usr/local/bin/run-etcd")
+        self.assert_added_with_warning()
+
+    def test_credential(self):
+        key = self.lab.read("dh1", CONFIG).split("key-file:")[1].split()[0]
+        self.sh("dh1", f"sed -i '0,/key-file:.*/s||key-file: /run/credentials/dh-etcd.service/key|' {CONFIG}")
+        self.change_unit(f"LoadCredential=key:{key}")
+        self.assert_added_with_warning()
+
+    def test_relative_key(self):
+        self.sh("dh1", f"sed -i '0,/key-file:/s|key-file: /etc/|key-file: |' {CONFIG}")
+        self.change_unit("WorkingDirectory=/etc")
+        self.assert_added_with_warning()
+
+    def test_repaired_owners(self):
+        self.change_unit(f"ExecStartPre=+/bin/chown -R etcd:irisadmin {LATEST}/ /var/lib/etcd/dh")
+        self.sh("dh1", f"chown root:root {CONFIG} {DATA}/wal/*.wal; chmod 600 {CONFIG}")
+        self.assert_added_with_warning()
+
+    def test_privileged_command(self):
+        self.change_unit(f"ExecStart=\nExecStart=+/usr/bin/etcd --config-file {CONFIG}")
+        self.sh("dh1", f"chown root:root {DATA}/snap/db")
+        self.add(NODE)
+
+
+class FailedRestart(TrialCase):
+    seconds = 90
+    clients_work = False
+
+    def test_member_stays_down(self):
+        self.change_unit("ExecStartPre=/bin/true")
+        self.sh("dh1", BREAK_CONFIG)
+        self.add(NODE, expect=ROLLED_BACK)
+        job = self.shown()
+        self.assertEqual(job["etcd_trouble"]["state"], "down")
+        self.assertEqual([restart["until_usec"] for restart in job["restarts"]], [None])
+        self.assertEqual([step["id"] for step in job["next_steps"]], ["fix-cause", "check-etcd", "repeat"])
+
+    def test_member_returns(self):
+        self.change_unit("Restart=no\nExecStartPre=+/bin/sh -c '! rm /run/fail-once'")
+        self.sh("dh1", "touch /run/fail-once")
+        self.add(NODE, expect=ROLLED_BACK)
+        job = self.shown()
+        self.assertNotIn("etcd_trouble", job)
+        self.assertGreater(job["restarts"][0]["until_usec"], job["restarts"][0]["from_usec"])
+
+
+if __name__ == "__main__":
+    unittest.main()
