@@ -110,6 +110,8 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	The step fails if a new certificate is not valid for the _authority_ that the clients use, or if a
 	member's _allowed-cn_ would reject it.
 
+	If *trust-new-ca* or *restart* will run, the step then tests that the members can start; see TRIALS.
+
 *add-early*
 	Adds the first learner before the members are restarted. This saves time, because etcd rejects new
 	members for 5 seconds after a restart. The step runs only if there is a new CA and the cluster has at
@@ -362,6 +364,17 @@ certificate. A failed trial stops the job before its point of no return. The ful
 _dhetcd-trial-\*_.
 
 Defragmentations and renewals also run a shorter trial, which tests only the start, before they stop a member.
+
+Additions, replacements and rehearsals run the shorter trial at the end of *generate*, with empty data, on all
+members that would be restarted. The members keep serving meanwhile. If etcd does not start, the job is rolled
+back before any member is restarted or removed. It only warns, and quotes etcd, if the unit might start anyway:
+
+- *ExecStart=* does not name the etcd binary and _config.yaml_, or runs a script or further commands. A prefix
+  that only tunes etcd, such as *ionice* or *GOMAXPROCS=*, makes no difference.
+- The unit has a setting that prepares the start, such as *ExecStartPre=*, *EnvironmentFile=*,
+  *StateDirectory=*, a credential or a bind mount.
+- _config.yaml_ names a file by a relative path, or in _/tmp_, _/var/tmp_ or _/dev_.
+- The trial could not be run, timed out, or may have failed because of its isolation, as in a name lookup.
 
 A trial does not cover the real network, _listen-client-http-urls_, a wrapper around etcd, or the other
 settings of the unit. If a member fails after the point of no return, the job retries for *BudgetSec=*. If the
