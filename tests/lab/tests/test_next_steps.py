@@ -200,6 +200,31 @@ class Replacement(StepsCase):
         self.assertEqual(finding["next"][0]["command"], job["unfinished_installation"]["finish"])
         self.follow(job, voters=3)
 
+    def fail_to_replace(self) -> dict:
+        self.off = {"dh3"}
+        self.lab.cut_power("dh3")
+        self.typed(f"cat {INSTALLED} >{CNF}")
+        self.lab.break_script("dh4", "enable_dh_etcd_systemd", "fail")
+        return self.ends("replace", "--yes", address(3), address(4), expect=FAILED)
+
+    def test_failed_and_finished(self):
+        job = self.fail_to_replace()
+        self.assertEqual(self.ids(job)[:3], ["fix-cause", "repair", "repeat"])
+        self.operator.follow_steps("dh1", job["next_steps"][:3], repair=self.repair)
+        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
+        self.follow(self.shown(), voters=3)
+
+    def test_failed_and_given_up(self):
+        job = self.fail_to_replace()
+        unknown, path = "https://10.128.1.77:2379", "/etc/sysconfig/deephaven/etcd/client/root/endpoints"
+        self.typed(f"echo {unknown} >>{path}")
+        self.operator.follow_steps("dh1", job["give_up_steps"][:1], repair=self.repair)
+        self.assertEqual(self.lab.read("dh1", path).split(), [f"https://{address(n)}:2379" for n in (1, 2)] + [unknown])
+
+        self.typed(f"sed -i '$d' {path}")
+        self.lab.check_clients("dh1", "dh2", complete=True)
+        self.follow(job, voters=2, key="give_up_steps")
+
 
 if __name__ == "__main__":
     unittest.main()
