@@ -168,8 +168,7 @@ etcd nodes
 
 	*install* is refused only if the difference is certain, and never with *--expect=*. It warns instead
 	if it cannot read the member list, or if the unmatched nodes might be the unmatched members under names
-	that do not resolve or under other addresses. To find out, it asks dhetcd on those hosts for their
-	addresses. It also only warns if the file lacks a member while the cluster has a learner.
+	that do not resolve or under other addresses; see CLUSTER.CNF. It also only warns if the file lacks a member while the cluster has a learner.
 
 *grow* repeats the installer checks just before a run that may stop Deephaven. It does not run an installer
 whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is
@@ -415,8 +414,11 @@ Each step has one of these IDs:
 	A member is missing from _cluster.cnf_.
 
 *cnf-remove*
-	_cluster.cnf_ lists an etcd node that is not a member. If that host was unreachable when it left the
-	cluster, the command removes all of its roles, because the installer logs in to every node.
+	_cluster.cnf_ lists an etcd node that is not a member. The installer cannot run while any node is
+	unreachable. If the host was unreachable when it left the cluster, a summary therefore
+	suggests *--all-roles*, and names the other roles that the site loses. For an infrastructure node, and
+	in the doctor, the step describes both choices instead, and neither it nor the step *installer* has a
+	command.
 
 *cnf-check*
 	_cluster.cnf_ could not be compared with the members, contains errors, or needs to be regenerated.
@@ -444,8 +446,8 @@ Each step has one of these IDs:
 	The installer has not yet run with the current members.
 
 *clients*
-	Hosts that were not part of the job keep their old endpoints until the installer runs. After a
-	renewal, they lack the new CA.
+	After a renewal, hosts that were not part of the job lack the new CA. In the JSON field *left*, this ID
+	also lists the hosts that keep their old endpoints until the installer runs.
 
 *check-clients*
 	The checks of the members and their clients failed after the last installer run, or could not be made.
@@ -483,6 +485,12 @@ _DH_NODE_n_INSTALLER_ROUTE_
 
 _DH_NODE_n_ADDRESS_
 	The address of the node, if the file has this key.
+
+The file may know a host by a second or a translated address. If a member matches no node, a job therefore asks
+the hosts in question for their addresses, through dhetcd or the installer's login. A node that does not
+resolve or answer remains undecided, unless the history lists it as a former member. No suggested command then
+edits the file, and the step is *cnf-check*. The doctor asks only the members, so it reports nodes with
+translated addresses as *not-checked*.
 
 *cnf check* reports duplicate keys, gaps in the node numbers, roles that are neither true nor false, and
 values that continue past the end of their line. Because the installer reads the file both as Java properties

@@ -985,6 +985,10 @@ The remaining fields are present only if the member responds.
 *next* (array)
 	The suggested commands; see NEXT COMMANDS.
 
+*next_steps*, *give_up_steps* (arrays, optional)
+	The steps for a finding about _cluster.cnf_ or an unfinished installation, in the same format as those
+	of a job. *command* joins the first steps, up to one that needs a decision or runs on another host.
+
 # HISTORY ENTRIES
 
 *entry* (string)

@@ -47,32 +47,15 @@ static bool has_login(const Work *w) {
 /* ---- the servers ---- */
 
 static int read_nodes(Work *w, CnfNodes **ret, Error **reterr) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        int r;
-
         /* After a takeover, the installer directory is on another host. */
         if (has_login(w) && !w->taken_over_from)
                 return w->plan->list_nodes(w, ret, reterr);
-
-        r = cluster_cnf_read(CNF_INSTALLED, &cnf, reterr);
-        if (r < 0)
-                return r;
-
-        return cluster_cnf_nodes(cnf, &cnf_system_resolver, ret);
+        return installed_cnf_nodes(ret, reterr);
 }
 
 /* An addition tests the clients of its own hosts with real logins. */
 static bool is_only_client(const Work *w, const CnfNode *node) {
-        if (node->etcd)
-                return false;
-        if (!w->request->kind->adds)
-                return true;
-
-        STRV_FOREACH (address, node->addresses)
-                FOREACH_HOST (h, w, HOSTS_ALL)
-                        if (strv_contains(h->facts.addresses, *address))
-                                return false;
-        return !cnf_node_is_in_job(w, node);
+        return !node->etcd && !(w->request->kind->adds && cnf_node_is_in_job(w, node));
 }
 
 static int list_servers(ServerCheck *c, Error **reterr) {
@@ -89,8 +72,8 @@ static int list_servers(ServerCheck *c, Error **reterr) {
                 return -ENOMEM;
 
         for (const CnfNode *node = c->nodes->items; node < c->nodes->items + c->nodes->n; node++)
-                if (cnf_node_address(node) && is_only_client(c->work, node))
-                        c->servers[c->n_servers++].host = cnf_node_address(node);
+                if (cnf_node_label(node) && is_only_client(c->work, node))
+                        c->servers[c->n_servers++].host = cnf_node_label(node);
         return 0;
 }
 

@@ -6,6 +6,9 @@
 #include "engine/cluster/cluster.h"
 #include "engine/cluster/quorum.h"
 #include "gather.h"
+#include "hosts.h"
+#include "inspect/installation.h"
+#include "inspect/site-facts.h"
 
 /* ---- the jobs of this host ---- */
 
@@ -50,37 +53,76 @@ bool address_was_member(const Work *w, const char *address) {
         return newest_job(shows_member, &(Node){ w, address }, &job);
 }
 
-static bool was_removed(const CnfNode *of_cnf, const void *work) {
-        STRV_FOREACH (address, of_cnf->addresses) {
-                _cleanup_(job_record_done) JobRecord job = {};
-                const Node node = { work, *address };
+/* The record of the running job does not show its result yet. */
+static bool was_removed(const char *address, const void *work) {
+        _cleanup_(job_record_done) JobRecord job = {};
+        const Node node = { work, address };
+        const Work *w = work;
 
-                if (newest_job(decides_about, &node, &job) && change_of(&job, &node) == CHANGE_REMOVES)
-                        return true;
-        }
-        return false;
+        if (streq(w->request->old, address) ||
+            (w->transaction && work_is_reverted(w) && strv_contains(w->request->nodes, address)))
+                return true;
+        return newest_job(decides_about, &node, &job) && change_of(&job, &node) == CHANGE_REMOVES;
 }
 
 /* ---- cluster.cnf ---- */
 
-int cnf_status_with(const Work *w, const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members,
-                    CnfStatus *ret) {
-        return compare_cnf(hosts, cnf, members, was_removed, w, ret);
+/* Returns CnfEvidence.answers. A lost host has an empty answer, so that it is not asked. Caller frees. */
+static json_t *collect_answers(const Work *w) {
+        json_t *answers = json_copy(w->host_addresses) ?: json_object();
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (h->facts.addresses || (host_is_lost(h) && !json_object_get(answers, h->address)))
+                        (void) json_object_set_new(answers, h->address, json_from_strv(h->facts.addresses));
+        return answers;
 }
 
-int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        InspectedHosts hosts;
+/* Asks the first of the hosts that has not been asked yet. Returns 0 if there is none. */
+static int ask_next_host(Work *w, char *const *hosts) {
+        STRV_FOREACH (host, hosts) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+                _cleanup_strv_ char **by_login = NULL;
+                int r;
+
+                if (json_object_get(w->host_addresses, *host))
+                        continue;
+
+                r = describe_address(w, *host, &facts);
+                if (r < 0)
+                        return r;
+                if (r == 0 && w->plan->query_addresses)
+                        (void) w->plan->query_addresses(w, *host, &by_login);
+
+                if (json_object_set_new(w->host_addresses, *host, json_from_strv(facts.addresses ?: by_login)) < 0)
+                        return -ENOMEM;
+                return 1;
+        }
+        return 0;
+}
+
+int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDifference *ret) {
+        SiteFacts site = { .members = members, .new_nodes = w->request->named };
+        json_t *answers = collect_answers(w);
         int r;
 
-        r = work_inspected_hosts(w, HOSTS_ALL, &pool, &hosts);
+        json_decref(w->host_addresses);
+        w->host_addresses = answers;
+
+        r = site_add_former_members(&site, &w->cnf_pool);
         if (r < 0)
                 return r;
 
-        return cnf_status_with(w, &hosts, cnf, members, ret);
+        do {
+                r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers, was_removed, w }, &w->cnf_pool, ret);
+                if (r < 0)
+                        return r;
+
+                r = ask_next_host(w, ret->to_ask);
+        } while (r > 0);
+        return r;
 }
 
-int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) {
+int work_match_cnf_at(Work *w, const char *path, char *const *members, CnfDifference *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         int r;
 
@@ -88,7 +130,31 @@ int cnf_status_read(const Work *w, const char *path, char *const *members, CnfSt
         if (r < 0)
                 return r;
 
-        return cnf_status_of(w, cnf, members, ret);
+        return work_match_cnf(w, cnf, members, ret);
+}
+
+bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {
+        _cleanup_json_ json_t *answers = collect_answers(w);
+
+        FOREACH_HOST (h, w, HOSTS_ALL)
+                if (cnf_node_among(node, (char *[]){ h->address, NULL }, answers))
+                        return true;
+        return cnf_node_is_this_host(node);
+}
+
+int list_nodes_outside_job(const Work *w, char ***ret) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        int r;
+
+        r = installed_cnf_nodes(&nodes, /* reterr= */ NULL);
+        if (r < 0)
+                return r;
+
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
+                if (!cnf_node_is_in_job(w, node) &&
+                    strv_append(ret, cnf_node_label(node) ?: "a node without a valid name") < 0)
+                        return -ENOMEM;
+        return nodes->n > 0 ? 0 : -ENODATA;
 }
 
 bool cluster_is_queried_elsewhere(const Work *w) {
@@ -176,24 +242,15 @@ int cluster_list_members(Work *w, EtcdMembers **ret) {
         return 0;
 }
 
-bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf) {
+bool cnf_replaces_dead_member(Work *w, const CnfDifference *cnf) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
 
-        if (cnf->unresolved || cnf->removed || strv_length(cnf->missing) != 1 || strv_length(cnf->others) != 1)
-                return false;
-        if (cluster_query_status(w, &cluster) < 0 || !streq(cluster.list, "quorum"))
+        if (!cnf_replacement(cnf) || cluster_query_status(w, &cluster) < 0 || !streq(cluster.list, "quorum"))
                 return false;
 
         FOREACH_ITEM (member, &cluster, members)
                 if (streq(member->address, cnf->missing[0]))
                         return member_is_seen_down(w, member);
-        return false;
-}
-
-bool cnf_node_is_in_job(const Work *w, const CnfNode *node) {
-        STRV_FOREACH (address, node->addresses)
-                if (work_find_host(w, *address) || address_is_local(*address) > 0)
-                        return true;
         return false;
 }
 

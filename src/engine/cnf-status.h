@@ -3,22 +3,23 @@
 
 /* cluster.cnf as a job sees it, with what the earlier jobs of this host have added and removed. */
 
-#include "inspect/cnf-compare.h"
+#include "inspect/cnf-match.h"
 #include "protocol/cluster-status.h"
 #include "work.h"
 
-/* inspect_cnf() with all hosts of the roster. */
-int cnf_status_read(const Work *w, const char *path, char *const *members, CnfStatus *ret) _must_check_;
-int cnf_status_of(const Work *w, const ClusterCnf *cnf, char *const *members, CnfStatus *ret) _must_check_;
+/* Matches the file with these members, and asks the hosts for their addresses where that matters. Each host is asked
+ * only once in a job. The result lasts as long as the job. */
+int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDifference *ret) _must_check_;
+int work_match_cnf_at(Work *w, const char *path, char *const *members, CnfDifference *ret) _must_check_;
 
-/* The same with other hosts. */
-int cnf_status_with(const Work *w, const InspectedHosts *hosts, const ClusterCnf *cnf, char *const *members,
-                    CnfStatus *ret) _must_check_;
-
+/* Returns whether the node is this host, or a host of the roster. */
 bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
+/* Lists the labels of the other nodes of the installed cluster.cnf. Fails if the file is unreadable or has no nodes. */
+int list_nodes_outside_job(const Work *w, char ***ret) _must_check_;
+
 /* Returns whether the file has one new node, and lacks one member, which does not answer. */
-bool cnf_replaces_dead_member(Work *w, const CnfStatus *cnf);
+bool cnf_replaces_dead_member(Work *w, const CnfDifference *cnf);
 
 /* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
 bool cluster_is_queried_elsewhere(const Work *w);

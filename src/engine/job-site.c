@@ -5,8 +5,6 @@
 #include "aftermath.h"
 #include "cnf-status.h"
 #include "deephaven/downgrade.h"
-#include "gather.h"
-#include "hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
 #include "notes.h"
@@ -18,42 +16,16 @@ void job_site_done(JobSite *site) {
 
 /* ---- cluster.cnf ---- */
 
-/* The record of the job does not show its success yet, so the nodes that it has removed are among `others`. */
-static bool was_removed_by_job(const Work *w, const CnfStatus *cnf, const char *label) {
-        const CnfNode *node = cnf_nodes_find(cnf->nodes, label);
+/* The job has updated the client files of its own hosts, but not those of the other nodes. */
+static int find_outdated_hosts(const Work *w, JobSite *site) {
+        _cleanup_strv_ char **outside = NULL, **hosts = NULL;
 
-        if (!node)
-                return false;
-        if (w->request->old && strv_contains(node->addresses, w->request->old))
-                return true;
-        if (work_is_reverted(w))
-                STRV_FOREACH (address, w->request->nodes)
-                        if (strv_contains(node->addresses, *address))
-                                return true;
-        return false;
-}
+        if (list_nodes_outside_job(w, &outside) == -ENOMEM)
+                return -ENOMEM;
 
-static int move_removed_nodes(const Work *w, CnfStatus *cnf) {
-        _cleanup_strv_ char **all = TAKE_PTR(cnf->others);
-
-        STRV_FOREACH (label, all)
-                if (strv_append(was_removed_by_job(w, cnf, *label) ? &cnf->removed : &cnf->others, *label) < 0)
+        STRV_FOREACH (host, outside)
+                if (!strv_contains(site->facts.gone, *host) && strv_append(&hosts, *host) < 0)
                         return -ENOMEM;
-        return 0;
-}
-
-/* The job has updated the client files of its own hosts. Only the installer updates those of the other nodes. */
-static int find_outdated_hosts(const Work *w, const CnfNodes *nodes, JobSite *site) {
-        _cleanup_strv_ char **hosts = NULL;
-
-        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
-                const char *label = cnf_node_label(node);
-
-                if (!label || cnf_node_is_in_job(w, node) || strv_contains(site->facts.gone, label))
-                        continue;
-                if (strv_append(&hosts, label) < 0)
-                        return -ENOMEM;
-        }
         if (!hosts)
                 return 0;
 
@@ -61,66 +33,26 @@ static int find_outdated_hosts(const Work *w, const CnfNodes *nodes, JobSite *si
         return site->facts.outdated ? 0 : -ENOMEM;
 }
 
-/* Returns whether each missing member has reported its addresses, and none of them is among the other nodes. */
-static bool are_different_hosts(Work *w, const CnfDifference *cnf) {
-        STRV_FOREACH (member, cnf->missing) {
-                _cleanup_(host_facts_done) HostFacts facts = {};
-
-                if (describe_address(w, *member, &facts) <= 0)
-                        return false;
-
-                STRV_FOREACH (node, cnf->others)
-                        if (strv_contains(facts.addresses, *node))
-                                return false;
-        }
-        return true;
-}
-
 /* A file that cannot be read stays unknown. */
-static int compare_file(Work *w, const char *path, JobSite *site, CnfDifference *ret) {
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        InspectedHosts hosts;
-        int r;
-
-        r = cnf_status_read(w, path, site->facts.members, &cnf);
-        if (r < 0)
-                return r == -ENOMEM ? r : 0;
-
-        r = move_removed_nodes(w, &cnf);
-        if (r < 0)
-                return r;
-
-        r = work_inspected_hosts(w, HOSTS_ALL, &site->pool, &hosts);
-        if (r < 0)
-                return r;
-
-        r = site_describe_cnf(&cnf, &hosts, site->facts.new_nodes ?: w->request->named, &site->pool, ret);
-        if (r < 0)
-                return r;
-
-        if (ret == &site->facts.edited && cnf_replaces_dead_member(w, &cnf))
-                site->facts.silent = ret->missing;
-        else if (ret->uncertain) /* With --expect=, the operator has declared that the file lists new nodes. */
-                ret->uncertain = !site->facts.awaits_nodes && !are_different_hosts(w, ret);
-        if (ret == &site->facts.installed && site->facts.members_changed)
-                return find_outdated_hosts(w, cnf.nodes, site);
-        return 0;
-}
-
 static int compare_files(Work *w, JobSite *site) {
         _cleanup_free_ char *path = NULL;
-        int r;
+        SiteFacts *facts = &site->facts;
 
-        r = compare_file(w, CNF_INSTALLED, site, &site->facts.installed);
-        if (r < 0 || !site->facts.dir || site->facts.dir_host)
-                return r;
+        if (work_match_cnf_at(w, CNF_INSTALLED, facts->members, &facts->installed) == -ENOMEM)
+                return -ENOMEM;
+        if (facts->members_changed && find_outdated_hosts(w, site) < 0)
+                return -ENOMEM;
+        if (!facts->dir || facts->dir_host)
+                return 0;
 
-        path = format("%s/" CNF_FILE, site->facts.dir);
-        if (!path)
+        path = format("%s/" CNF_FILE, facts->dir);
+        if (!path || work_match_cnf_at(w, path, facts->members, &facts->edited) == -ENOMEM)
                 return -ENOMEM;
 
-        site_add_scripts(&site->facts, &site->pool);
-        return compare_file(w, path, site, &site->facts.edited);
+        site_add_scripts(facts, &site->pool);
+        if (cnf_replaces_dead_member(w, &facts->edited))
+                facts->silent = facts->edited.missing;
+        return 0;
 }
 
 /* ---- the installation ---- */
@@ -194,7 +126,7 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         if (job.installer_ran && !unfinished)
                 return 0;
 
-        ret->relevant = true;
+        ret->relevant = ret->facts.after_job = true;
         ret->facts.members_changed = affected && job.changed_members;
         ret->facts.awaits_nodes = job.installer_awaits_nodes && state == TXN_SUCCEEDED;
         ret->facts.edited_by_job = job.edited_cnf && !job.installer_began && back && !work_is_reverted(w);

@@ -66,6 +66,8 @@ typedef struct Plan {
         /* Gets the output of "dhetcd cluster" from another host, for a job whose host has no root client. The members
          * have valid addresses, and a quorum has confirmed them unless `lost` is set. */
         int (*query_cluster)(struct Work *w, struct ClusterStatus *ret);
+        /* Asks a node for its addresses through the installer's login. */
+        int (*query_addresses)(struct Work *w, const char *node, char ***ret);
         /* Lists the nodes of the installer's cluster.cnf. A plan with run_on_node must have this function too. */
         int (*list_nodes)(struct Work *w, struct CnfNodes **ret, Error **reterr);
         /* Adds to the entry of a job that has gone forward. */

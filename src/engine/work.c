@@ -118,6 +118,8 @@ Work *work_free(Work *w) {
         request_free((Request *) w->request);
         config_free(w->config);
         notes_free(w->notes);
+        pool_free(w->cnf_pool);
+        json_decref(w->host_addresses);
         if (w->state)
                 w->plan->state_free(w->state);
         free(w->taken_over_from);

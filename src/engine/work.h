@@ -47,6 +47,9 @@ struct Work {
         bool stopped;          /* see work_is_stopped() */
         bool shows_plan;       /* the probe is for a caller who may start this job, and not for the doctor */
 
+        Pool *cnf_pool;         /* has the results of work_match_cnf() */
+        json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
+
         EtcdClient *etcd;
         EtcdAccess access;
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */

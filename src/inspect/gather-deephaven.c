@@ -53,100 +53,77 @@ static void run_deephaven_query(void *item) {
 /* "setup" exchanges keys both ways. No other node is tried: failing logins might get this host banned. */
 static void add_further_node(const CnfNode *node, const HostFacts *own, const SshOptions *ssh, View *v,
                              DeephavenQuery *ret) {
+        _cleanup_json_ json_t *answers = view_host_addresses(v);
+
         *ret = (DeephavenQuery){ .facts = v->further_nodes + v->n_further_nodes };
 
         FOREACH_VIEW_HOST (h, v)
-                STRV_FOREACH (address, node->addresses)
-                        if (streq(h->address, *address) || strv_contains(h->facts.addresses, *address))
-                                return;
+                if (cnf_node_among(node, (char *[]){ h->address, NULL }, answers))
+                        return;
 
         FOREACH_ITEM (login, own, logins)
                 if (!login->comment && strv_contains(node->addresses, login->address))
                         *ret = (DeephavenQuery){ .ssh = ssh, .address = login->address, .facts = ret->facts };
 
-        *ret->facts = (DeephavenFacts){ .host = pool_text(&v->pool, cnf_node_address(node) ?: "?"), .outside = true };
+        *ret->facts = (DeephavenFacts){ .host = pool_text(&v->pool, cnf_node_label(node) ?: "?"), .outside = true };
         v->n_further_nodes++;
 }
 
-/* A site without dh_monit has no processes that dhetcd could ask about. */
-static int read_installed_nodes(CnfNodes **ret) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-
-        if (access(DH_MONIT, F_OK) < 0 || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
-                return 0;
-        return cluster_cnf_nodes(cnf, &cnf_system_resolver, ret);
-}
-
-static int compare_edited_cnf(const InspectedHosts *hosts, const View *v, SiteFacts *site, Pool **pool) {
-        _cleanup_free_ char *path = site->dir ? format("%s/" CNF_FILE, site->dir) : NULL;
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        const ViewMember *missing;
+static int inspect_unfinished_run(View *v) {
+        SiteFacts site = { .members = v->site.members, .former = v->site.former, .gone = v->site.gone };
+        const ViewMember *replaced;
         int r;
 
-        if (!path || !site->members || inspect_cnf(hosts, path, site->members, /* was_removed= */ NULL, NULL, &cnf) < 0)
+        v->installation = (SiteFacts){};
+        installer_run_done(&v->installer_run);
+        if (!installation_is_unfinished(&v->installer_run))
                 return 0;
 
-        r = site_describe_cnf(&cnf, hosts, site->new_nodes, pool, &site->edited);
+        r = site_add_run(&site, &v->installer_run, &v->pool);
         if (r < 0)
                 return r;
 
-        missing = strv_length(cnf.missing) == 1 ? view_member_at(v, cnf.missing[0]) : NULL;
-        if (missing && !member_works(missing) && !member_runs_without_status(missing))
-                site->silent = site->edited.missing;
-        return 0;
+        r = site.dir ? site_match_cnf(v, &site, site.dir, &v->pool, &site.edited) : 0;
+        if (r < 0)
+                return r;
+
+        replaced = cnf_replacement(&site.edited) ? view_member_at(v, site.edited.missing[0]) : NULL;
+        if (replaced && !member_works(replaced) && !member_runs_without_status(replaced))
+                site.silent = site.edited.missing;
+
+        v->installation = site;
+        return site_complete(&v->installation, &v->pool);
 }
 
-static int inspect_unfinished_run(const InspectedHosts *hosts, SiteFacts *site, View *v) {
-        _cleanup_(installer_run_done) InstallerRun run = {};
-        int r;
-
-        if (!installation_is_unfinished(&run))
-                return 0;
-
-        r = site_add_run(site, &run, &v->pool);
-        if (r < 0)
-                return r;
-
-        r = compare_edited_cnf(hosts, v, site, &v->pool);
-        if (r < 0)
-                return r;
-
-        r = site_complete(site, &v->pool);
-        if (r < 0)
-                return r;
-
-        v->unfinished_installation = site->unfinished;
-        next_steps_done(&v->installation_steps);
-        return next_steps_find(&(Situation){ .site = site }, &v->installation_steps);
-}
-
-static int inspect_installation(const InspectedHosts *hosts, View *v) {
+static int inspect_installation(View *v) {
         _cleanup_strv_ char **members = NULL;
-        SiteFacts site = {};
         int r;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
                         return -ENOMEM;
 
-        r = site_add_former_members(&site, &v->pool);
+        v->site = (SiteFacts){ .members = members ? pool_texts(&v->pool, members) : NULL, .dir = v->installer_dir };
+        r = site_add_former_members(&v->site, &v->pool);
         if (r < 0)
                 return r;
 
-        site.members = members;
-        v->gone = site.gone;
-
-        r = inspect_installer_folder(hosts, members, v);
+        r = v->site.dir ? site_match_cnf(v, &v->site, v->site.dir, &v->pool, &v->site.edited) : 0;
         if (r < 0)
                 return r;
 
-        return inspect_unfinished_run(hosts, &site, v);
+        r = inspect_installer_folder(v);
+        if (r < 0)
+                return r;
+
+        return inspect_unfinished_run(v);
 }
 
 /* Queries these hosts of the view, and the further nodes. Without the facts of this host, there are none of those. */
 static int query_nodes(const InspectedHosts *hosts, const HostFacts *own, const SshOptions *ssh, View *v) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        size_t n = hosts->n_items + (own && read_installed_nodes(&nodes) >= 0 && nodes ? nodes->n : 0);
+        bool has_monit = access(DH_MONIT, F_OK) >= 0; /* Otherwise the site has no processes to ask about. */
+        size_t n = hosts->n_items + (own && has_monit && installed_cnf_nodes(&nodes, NULL) >= 0 ? nodes->n : 0);
         _cleanup_free_ DeephavenQuery *queries = calloc(n + 1, sizeof(DeephavenQuery));
 
         v->further_nodes = pool_calloc(&v->pool, n, sizeof(DeephavenFacts));
@@ -187,5 +164,5 @@ int inspect_deephaven(const InspectedHosts *hosts, const SshOptions *ssh, View *
         if (r < 0)
                 return r;
 
-        return inspect_installation(hosts, v);
+        return inspect_installation(v);
 }

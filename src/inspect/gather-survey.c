@@ -6,7 +6,7 @@
 
 #include "basic/error.h"
 #include "basic/threads.h"
-#include "cnf-compare.h"
+#include "installation.h"
 #include "installed-etcd.h"
 #include "rejection.h"
 
@@ -254,18 +254,6 @@ static int survey_host(const Survey *s) {
         return 0;
 }
 
-static bool installer_cnf_is_current(const InspectedHosts *hosts, const View *v) {
-        _cleanup_free_ char *path = v->installer_dir ? format("%s/" CNF_FILE, v->installer_dir) : NULL;
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        _cleanup_strv_ char **members = NULL;
-
-        FOREACH_VIEW_MEMBER (m, v)
-                if (!member_address(m) || strv_append(&members, m->address) < 0)
-                        return false;
-        return path && inspect_cnf(hosts, path, members, /* was_removed= */ NULL, NULL, &cnf) >= 0 &&
-               !cnf_status_differs(&cnf) && !cnf.unresolved;
-}
-
 static bool is_url_of(const char *url, const ViewHost *h) {
         char address[ADDRESS_MAX];
         uint16_t port;
@@ -321,8 +309,6 @@ int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags fla
 
         if ((flags & (SURVEY_VENDOR_FILES | SURVEY_NEW_NODES)) && !v->installer_dir)
                 v->installer_dir = find_installer_dir();
-        if (flags & SURVEY_VENDOR_FILES)
-                v->installer_cnf_is_current = installer_cnf_is_current(hosts, v);
 
         surveys = calloc(hosts->n_items + 1, sizeof(Survey));
         if (!surveys)

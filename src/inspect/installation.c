@@ -5,7 +5,56 @@
 #include <assert.h>
 
 #include "deephaven/downgrade.h"
+#include "deephaven/installer.h"
 #include "protocol/job-kind.h"
+
+bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const void *what, JobRecord *ret) {
+        _cleanup_(closedirp) DIR *d = opendir(DHETCD_JOBS_DIR);
+        bool found = false;
+        struct dirent *e;
+
+        while (d && (e = readdir(d))) {
+                _cleanup_(job_record_done) JobRecord job = {};
+                _cleanup_free_ char *path = NULL;
+
+                if (!job_id_is_valid(e->d_name))
+                        continue;
+                path = format("%s/%s/job.json", DHETCD_JOBS_DIR, e->d_name);
+                if (!path || job_record_load(path, &job, NULL) < 0 || !matches(&job, what))
+                        continue;
+                if (found && job.order.queued_usec <= ret->order.queued_usec)
+                        continue;
+
+                job_record_done(ret);
+                *ret = job;
+                job = (JobRecord){};
+                found = true;
+        }
+        return found;
+}
+
+static bool ran_installer(const JobRecord *job, const void *unused) {
+        return streq(job->state, "succeeded") && job->order.options.installer_dir;
+}
+
+static char *last_installer_dir(void) {
+        _cleanup_(job_record_done) JobRecord job = {};
+
+        if (!newest_job(ran_installer, NULL, &job))
+                return NULL;
+        return strdup(job.order.options.installer_dir);
+}
+
+char *find_installer_dir(void) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        char *dir = installer_dir_unless_older(installer_configured_dir())
+                            ?: installer_dir_unless_older(last_installer_dir());
+
+        if (dir || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
+                return dir;
+
+        return installer_dir_unless_older(copy_or_null(cluster_cnf_local_dir(cnf)));
+}
 
 static bool has_all_etcd_nodes_of(const CnfNodes *nodes, const CnfNodes *other) {
         for (const CnfNode *node = other->items; node < other->items + other->n; node++) {
@@ -28,12 +77,21 @@ static bool has_this_host(const CnfNodes *nodes) {
         return false;
 }
 
-bool installed_cnf_is_stale(const CnfNodes *nodes) {
+int installed_cnf_nodes(CnfNodes **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        int r;
+
+        r = cluster_cnf_read(CNF_INSTALLED, &cnf, reterr);
+        if (r < 0)
+                return r;
+
+        return cluster_cnf_nodes(cnf, &cnf_system_resolver, ret);
+}
+
+bool installed_cnf_is_stale(const CnfNodes *nodes) {
         _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
 
-        if (!has_this_host(nodes) || cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 ||
-            cluster_cnf_nodes(cnf, &cnf_system_resolver, &installed) < 0)
+        if (!has_this_host(nodes) || installed_cnf_nodes(&installed, NULL) < 0)
                 return false;
         return !has_all_etcd_nodes_of(installed, nodes) || !has_all_etcd_nodes_of(nodes, installed);
 }

@@ -3,10 +3,10 @@
 #include "installer-folder.h"
 
 #include "basic/advice.h"
-#include "cnf-compare.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/installer-run.h"
+#include "site-facts.h"
 
 static int check_configured_dir(const char *dir, Error **reterr) {
         int r;
@@ -35,33 +35,11 @@ static int inspect_setting(View *v) {
         return v->installer.unusable ? 0 : -ENOMEM;
 }
 
-/* Returns the commands that edit the file and generate its scripts again, or NULL on OOM. */
-static const char *commands_to_correct(const char *dir, char *const *members, const CnfStatus *cnf, View *v) {
-        _cleanup_free_ char *jar = installer_jar_command(dir);
-        _cleanup_(next_steps_done) NextSteps steps = {};
-        const SiteFacts site = {
-                .members = members,
-                .gone = v->gone,
-                .dir = dir,
-                .jar_command = jar,
-                .scripts_outdated = true,
-                .edited = { .known = true, .missing = cnf->missing, .others = cnf->others },
-        };
-
-        if (next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
-                return NULL;
-
-        /* There is no step if the directory has no jar. */
-        return pool_take(&v->pool,
-                         steps.next.n > 0 ? tasks_join_commands(&steps.next) : cnf_command("check", dir, NULL));
-}
-
 /* A job that has edited the file may have failed to run the jar afterwards. */
-static int inspect_folder_cnf(const InspectedHosts *hosts, char *const *members, const char *dir, bool edited_by_job,
-                              View *v) {
+static int inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *list = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *file = NULL;
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+        CnfDifference cnf;
         const char *fault;
         int r;
 
@@ -73,8 +51,8 @@ static int inspect_folder_cnf(const InspectedHosts *hosts, char *const *members,
             !cluster_cnf_has_generated(file)) /* A person is preparing a change, as the vendor says. */
                 return 0;
 
-        r = compare_cnf(hosts, file, members, /* was_removed= */ NULL, NULL, &cnf);
-        if (r < 0 || cnf.has_errors || cnf.unresolved)
+        r = site_match_cnf(v, &v->site, dir, &v->pool, &cnf);
+        if (r < 0 || cnf.has_errors || (cnf.uncertain && !cnf.others))
                 return r;
 
         if (cnf.others)
@@ -88,32 +66,37 @@ static int inspect_folder_cnf(const InspectedHosts *hosts, char *const *members,
 
         list = strv_join(cnf.others ?: cnf.missing, ", ");
         v->installer.cnf_fault = pool_format(&v->pool, "%s %s%s", path, fault, list ?: "?");
-        v->installer.cnf_commands = commands_to_correct(dir, members, &cnf, v);
-        v->installer.cnf_has_newcomers = cnf.others;
-        return v->installer.cnf_fault && v->installer.cnf_commands ? 0 : -ENOMEM;
+        v->installer.site = (SiteFacts){
+                .members = v->site.members,
+                .gone = v->site.gone,
+                .dir = pool_strdup(&v->pool, dir),
+                .jar_command = pool_take(&v->pool, installer_jar_command(dir)),
+                .scripts_outdated = true,
+                .edited = cnf,
+        };
+        return v->installer.cnf_fault ? 0 : -ENOMEM;
 }
 
-int inspect_installer_folder(const InspectedHosts *hosts, char *const *members, View *v) {
+int inspect_installer_folder(View *v) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        _cleanup_(cnf_status_done) CnfStatus installed = {};
+        CnfDifference installed;
         int r;
 
         r = inspect_setting(v);
-        if (r < 0 || !members)
+        if (r < 0 || !v->site.members)
                 return r;
 
         if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) >= 0 && run.only_prepared &&
             downgrade_check_dir(run.dir, NULL) >= 0) {
-                r = inspect_folder_cnf(hosts, members, run.dir, /* edited_by_job= */ true, v);
+                r = inspect_folder_cnf(run.dir, /* edited_by_job= */ true, v);
                 if (r < 0 || v->installer.cnf_fault)
                         return r;
         }
 
         /* The finding cnf-stale has the commands for an installation that is behind the members. */
-        if (!v->installer_dir ||
-            inspect_cnf(hosts, CNF_INSTALLED, members, /* was_removed= */ NULL, NULL, &installed) < 0 ||
-            cnf_status_differs(&installed))
-                return 0;
+        r = site_match_cnf(v, &v->site, /* dir= */ NULL, &v->pool, &installed);
+        if (r < 0 || !v->installer_dir || !installed.known || cnf_may_differ(&installed))
+                return r;
 
-        return inspect_folder_cnf(hosts, members, v->installer_dir, /* edited_by_job= */ false, v);
+        return inspect_folder_cnf(v->installer_dir, /* edited_by_job= */ false, v);
 }

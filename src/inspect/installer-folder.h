@@ -5,5 +5,5 @@
 
 #include "gather.h"
 
-/* Sets View.installer. `members` is NULL where they are unknown. */
-int inspect_installer_folder(const InspectedHosts *hosts, char *const *members, View *v) _must_check_;
+/* Sets View.installer, once View.site is known. */
+int inspect_installer_folder(View *v) _must_check_;

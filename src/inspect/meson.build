@@ -4,7 +4,7 @@ inspect_sources = files(
   'alarm-text.c',
   'call-times.c',
   'certificate-dates.c',
-  'cnf-compare.c',
+  'cnf-match.c',
   'gather-cluster.c',
   'gather-data.c',
   'gather-deephaven.c',

@@ -7,6 +7,7 @@
 #include "disk/add-timer.h"
 #include "disk/history/history.h"
 #include "disk/schedule-dates.h"
+#include "installation.h"
 #include "systemd/admin-timers.h"
 
 /* An empty list stays NULL. */
@@ -15,46 +16,34 @@ static int keep_list(char *const *list, Pool **pool, char *const **ret) {
         return list && !*ret ? -ENOMEM : 0;
 }
 
-int site_describe_cnf(const CnfStatus *status, const InspectedHosts *hosts, char *const *new_nodes, Pool **pool,
-                      CnfDifference *ret) {
-        _cleanup_strv_ char **distinct = NULL;
-        bool members_answered = true;
-        int r = 0;
+int site_match_cnf(const View *v, const SiteFacts *site, const char *dir, Pool **pool, CnfDifference *ret) {
+        _cleanup_free_ char *path = dir ? format("%s/" CNF_FILE, dir) : strdup(CNF_INSTALLED);
+        _cleanup_json_ json_t *answers = view_host_addresses(v);
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
 
-        STRV_FOREACH (node, new_nodes)
-                RET_GATHER(r, strv_append(&distinct, *node));
-        FOREACH_ITEM (host, hosts, items)
-                if (host->facts && host->facts->addresses)
-                        RET_GATHER(r, strv_append(&distinct, host->address));
-
-        /* A member that has reported all of its addresses would have been matched by any of them. */
-        STRV_FOREACH (member, status->missing)
-                members_answered = members_answered && strv_contains(distinct, *member);
-
-        *ret = (CnfDifference){
-                .known = status->nodes,
-                .has_errors = status->has_errors,
-                .uncertain = !members_answered && cnf_judge_fit(status, distinct) == CNF_MAY_FIT,
-        };
-        RET_GATHER(r, keep_list(status->missing, pool, &ret->missing));
-        RET_GATHER(r, keep_list(status->unresolved, pool, &ret->unresolved));
-        RET_GATHER(r, keep_list(status->removed, pool, &ret->removed));
-        RET_GATHER(r, keep_list(status->others, pool, &ret->others));
-        return r;
+        *ret = (CnfDifference){};
+        if (!path || !site->members || cluster_cnf_read(path, &cnf, NULL) < 0)
+                return 0;
+        return cnf_match_file(cnf, &(CnfEvidence){ site, answers }, pool, ret);
 }
 
 int site_add_former_members(SiteFacts *site, Pool **pool) {
         _cleanup_(history_state_done) HistoryState state = {};
         _cleanup_(history_done) History history = {};
-        _cleanup_strv_ char **gone = NULL;
+        _cleanup_strv_ char **former = NULL, **gone = NULL;
 
         if (history_load(HISTORY_PATH, &history, NULL) < 0)
                 return 0;
         (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
 
-        FOREACH_ITEM (host, &history.last, hosts)
+        FOREACH_ITEM (host, &history.last, hosts) {
+                if (!host->member && strv_append(&former, host->address) < 0)
+                        return -ENOMEM;
                 if (!host->member && host_is_awaited(&state, host) && strv_append(&gone, host->address) < 0)
                         return -ENOMEM;
+        }
+        if (keep_list(former, pool, &site->former) < 0)
+                return -ENOMEM;
         return keep_list(gone, pool, &site->gone);
 }
 

@@ -3,14 +3,13 @@
 
 /* Gathers the input of next_steps_find() that a job and the doctor have in common. The results lie in the pool. */
 
-#include "cnf-compare.h"
+#include "cnf-match.h"
 #include "disk/installer-run.h"
 
-/* `hosts` are those with which the file was compared. `new_nodes` are known not to be members, and may be NULL. */
-int site_describe_cnf(const CnfStatus *status, const InspectedHosts *hosts, char *const *new_nodes, Pool **pool,
-                      CnfDifference *ret) _must_check_;
+/* For the doctor: matches the cluster.cnf in `dir`, or the installed one for NULL. An unreadable file stays unknown. */
+int site_match_cnf(const View *v, const SiteFacts *site, const char *dir, Pool **pool, CnfDifference *ret) _must_check_;
 
-/* Fills in `gone` from the history. */
+/* Fills in `former` and `gone` from the history. */
 int site_add_former_members(SiteFacts *site, Pool **pool) _must_check_;
 
 /* Fills in `jar_command` and `scripts_outdated` for the directory `dir`. */

@@ -64,9 +64,8 @@ void view_done(View *v) {
         strv_free(TAKE_PTR(v->awaited_running));
         membership_record_done(&v->removed);
         free(TAKE_PTR(v->installer_dir));
-        next_steps_done(&v->installation_steps);
-        v->unfinished_installation = NULL;
-        v->gone = NULL;
+        installer_run_done(&v->installer_run);
+        v->installation = v->site = (SiteFacts){};
         v->pool = pool_free(v->pool);
 }
 

@@ -6,6 +6,7 @@
  * the reason stands beside it. */
 
 #include "call-times.h"
+#include "disk/installer-run.h"
 #include "etcd/etcd-client.h"
 #include "host-role.h"
 #include "protocol/cluster-status.h"
@@ -178,19 +179,17 @@ typedef struct View {
         MembershipRecord removed; /* `left` lists the hosts that jobs have removed; only for the doctor */
         ViewSchedule *schedules;
         size_t n_schedules;
-        bool schedules_skipped;              /* a pending one was not examined to its end */
-        const ViewScratch *scratch;          /* NULL: the new nodes run in no scratch cluster */
-        char *installer_dir;                 /* the folder of the vendor's installer; NULL: not known */
-        bool installer_cnf_is_current;       /* the cluster.cnf in that folder already names the members */
-        const char *unfinished_installation; /* describes that of this host; NULL if there is none */
-        NextSteps installation_steps;        /* complete it, or give it up */
-        char *const *gone;                   /* as in SiteFacts */
+        bool schedules_skipped;     /* a pending one was not examined to its end */
+        const ViewScratch *scratch; /* NULL: the new nodes run in no scratch cluster */
+        char *installer_dir;        /* the folder of the vendor's installer; NULL: not known */
+        InstallerRun installer_run;
+        SiteFacts installation; /* describes that run if it is unfinished; otherwise it is empty */
+        SiteFacts site;         /* the current and former members, and the installer's cluster.cnf */
         struct {
                 const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
                 bool denied;           /* root may not look at it, though its owner may */
-                const char *cnf_fault,
-                        *cnf_commands; /* why the installer's next run would fail, and the fix; or NULL */
-                bool cnf_has_newcomers;
+                const char *cnf_fault; /* why the installer's next run would fail, or NULL */
+                SiteFacts site;        /* describes the directory that has this fault */
         } installer;
         DeephavenFacts *further_nodes; /* the other nodes of cluster.cnf; `outside` if dhetcd is not set up there */
         size_t n_further_nodes;

@@ -3,7 +3,7 @@
 #include "finding-news.h"
 
 #include "basic/string-util.h"
-#include "protocol/field.h"
+#include "protocol/next-steps-text.h"
 
 /* clang-format off */
 DEFINE_RECORD(Reported, reported,
@@ -61,7 +61,7 @@ static void write_finding(FILE *out, const FindingRecord *f, bool is_new) {
 
         field_print_evidence(&layout, f);
         if (f->command)
-                field_print_fix(&layout, f);
+                finding_print_fix(&layout, f);
 }
 
 /* The first line becomes the mail's subject. */

@@ -22,5 +22,7 @@ DEFINE_RECORD(FindingRecord, finding_record,
         FIELD(where, .empty = EMPTY_NULL),
         FIELD(fixable),
         FIELD_RECORD(next, next_commands, .flat = true),
+        FIELD_LIST(next_steps, left_task, .empty = EMPTY_OMIT),
+        FIELD_LIST(give_up_steps, left_task, .empty = EMPTY_OMIT),
         FIELD_RECORD(fix, finding_fix, .empty = EMPTY_NULL));
 /* clang-format on */

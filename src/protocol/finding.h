@@ -3,7 +3,7 @@
 
 /* The result of a check, as dhetcd-doctor(1) describes it. */
 
-#include "basic/problem.h"
+#include "job-notes.h"
 
 /* What "doctor --fix" needs. Each check sets its own members. */
 typedef struct FindingFix {
@@ -26,5 +26,7 @@ typedef struct FindingRecord {
         bool fixable;
         const FindingFix *fix;
         NextCommands next;
+        const LeftTask *next_steps, *give_up_steps; /* of the findings about cluster.cnf and the installation */
+        size_t n_next_steps, n_give_up_steps;
 } FindingRecord;
 DECLARE_RECORD(FindingRecord, finding_record);

@@ -21,13 +21,36 @@ char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
         return format("dhetcd cnf %s --installer-dir=%s%s%s", verb, SHELL_QUOTED(dir), *words ? " " : "", words);
 }
 
+CnfHost cnf_host(const CnfDifference *cnf, const char *name) {
+        FOREACH_ITEM (host, cnf, hosts)
+                if (streq(host->label, name) || streq(host->address, name))
+                        return *host;
+        return (CnfHost){ name, name };
+}
+
+char **cnf_new_addresses(const CnfDifference *cnf) {
+        _cleanup_strv_ char **addresses = NULL;
+
+        STRV_FOREACH (node, cnf->others)
+                if (strv_append(&addresses, cnf_host(cnf, *node).address) < 0)
+                        return NULL;
+        return TAKE_PTR(addresses);
+}
+
+const char *cnf_replacement(const CnfDifference *cnf) {
+        if (cnf->removed || strv_length(cnf->missing) != 1 ||
+            strv_length(cnf->others) + strv_length(cnf->undecided) != 1)
+                return NULL;
+        if (cnf->others)
+                return cnf_host(cnf, cnf->others[0]).address;
+
+        /* The doctor cannot ask a new node. "dhetcd replace" does so before it changes anything. */
+        return cnf->indirect || address_check(cnf->undecided[0]) < 0 ? NULL : cnf->undecided[0];
+}
+
 /* The installed file stands in for the installer's own, which may be on another host. */
 static const CnfDifference *find_cnf(const SiteFacts *site) {
         return site->edited.known ? &site->edited : &site->installed;
-}
-
-static bool cnf_differs(const CnfDifference *cnf) {
-        return cnf->has_errors || cnf->missing || cnf->removed || cnf->others;
 }
 
 static const char *installer_dir(const SiteFacts *site) {
@@ -61,64 +84,93 @@ char *steps_installer_command(const SiteFacts *site) {
 }
 
 static bool installer_is_needed(const SiteFacts *site) {
-        return site->unfinished || site->awaits_nodes || site->outdated || cnf_differs(&site->installed) ||
+        return site->unfinished || site->awaits_nodes || site->outdated || cnf_may_differ(&site->installed) ||
                (site->members_changed && !site->installed.known);
 }
 
-static void run_installer(const SiteFacts *site, Tasks *tasks) {
-        _cleanup_free_ char *hosts = strv_join_and(site->outdated);
+/* The installer's command is only mentioned, because it is not known to succeed. */
+static void mention_installer(const SiteFacts *site, const char *condition, Tasks *tasks) {
+        _cleanup_free_ char *installer = steps_installer_command(site);
 
-        add_for_installer(site, "installer", "Run the installer" MAY_STOP, steps_installer_command(site), tasks);
+        tasks_add(tasks, "installer",
+                  format("Only when %s, run \"%s\" on the host that has the installer" MAY_STOP, condition,
+                         installer ?: "dhetcd install"),
+                  NULL);
+}
+
+static void run_installer(const SiteFacts *site, Tasks *tasks) {
+        _cleanup_free_ char *hosts = strv_join_and(site->outdated), *text = NULL;
+
+        FOREACH_TASK (task, tasks)
+                if (!task->command)
+                        return mention_installer(site, "that is done, and every node of cluster.cnf is reachable",
+                                                 tasks);
+
         if (site->outdated)
-                tasks_add(tasks, "clients",
-                          format("Until the installer has run, the clients on %s use the old list of members",
-                                 hosts ?: "?"),
-                          NULL);
+                text = format("Run the installer; until then, the clients on %s use the old list of members" MAY_STOP,
+                              hosts ?: "?");
+        add_for_installer(site, "installer", text ?: "Run the installer" MAY_STOP, steps_installer_command(site),
+                          tasks);
 }
 
 /* ---- editing cluster.cnf ---- */
 
+/* A member that already has another role is named as in the file, because it would otherwise get a second entry. */
 static void add_members_to_cnf(const SiteFacts *site, Tasks *tasks) {
-        char *const *missing = find_cnf(site)->missing;
-        _cleanup_free_ char *hosts = strv_join_and(missing), *text = NULL;
+        const CnfDifference *cnf = find_cnf(site);
+        _cleanup_free_ char *hosts = strv_join_and(cnf->missing);
+        _cleanup_free_ char *text = format("Add %s to the etcd nodes of cluster.cnf", hosts ?: "?");
+        _cleanup_strv_ char **labels = NULL;
 
-        if (!missing)
-                return;
-
-        text = format("Add %s to the etcd nodes of cluster.cnf", hosts ?: "?");
-        add_for_installer(site, "cnf-add", text, cnf_command("add", installer_dir(site), missing), tasks);
+        STRV_FOREACH (member, cnf->missing)
+                if (strv_append(&labels, cnf_host(cnf, *member).label) < 0)
+                        tasks->out_of_memory = true;
+        if (labels)
+                add_for_installer(site, "cnf-add", text, cnf_command("add", installer_dir(site), labels), tasks);
 }
 
-static void remove_present_nodes(const SiteFacts *site, char *const *nodes, const char *condition, Tasks *tasks) {
-        _cleanup_free_ char *hosts = strv_join_and(nodes);
-        _cleanup_free_ char *text = format("Remove %s from the etcd nodes of cluster.cnf%s", hosts ?: "?", condition);
+/* The installer logs in to every node of the file, so it cannot run while a lost host has any role. */
+static void remove_lost_node(const SiteFacts *site, const CnfHost *host, Tasks *tasks) {
+        char *const nodes[] = { (char *) host->label, NULL };
+        _cleanup_free_ char *keep = cnf_command("remove", installer_dir(site), nodes);
+        _cleanup_free_ char *drop = cnf_command("remove --all-roles", installer_dir(site), nodes);
+        _cleanup_free_ char *roles = strv_join(host->other_roles, ", "), *text = NULL;
 
-        add_for_installer(site, "cnf-remove", text, cnf_command("remove", installer_dir(site), nodes), tasks);
-}
+        if (site->after_job && !strv_contains(host->other_roles, "INFRA")) {
+                text = format(
+                        "Delete %s from cluster.cnf, because the installer cannot run while a node is unreachable. "
+                        "The site loses its other roles too (%s). If the host will come back, wait for it instead, "
+                        "and omit --all-roles",
+                        host->label, roles ?: "?");
+                return add_for_installer(site, "cnf-remove", text, TAKE_PTR(drop), tasks);
+        }
 
-/* The installer logs in to every node of the file, so a lost host must not keep any role. */
-static void remove_lost_nodes(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
-        _cleanup_free_ char *hosts = strv_join_and(nodes);
-        _cleanup_free_ char *text =
-                format("Remove %s from cluster.cnf with all roles, because the installer cannot run while a node is "
-                       "unreachable. If a host will come back, wait for it instead, and omit --all-roles",
-                       hosts ?: "?");
-
-        add_for_installer(site, "cnf-remove", text, cnf_command("remove --all-roles", installer_dir(site), nodes),
-                          tasks);
+        text = format(
+                "%s was unreachable when it left the cluster, and has other roles (%s). If it is back or will come "
+                "back, remove only its etcd role with \"%s\". If it is permanently gone, give the roles that the "
+                "site needs to another node, and delete it with \"%s\"",
+                host->label, roles ?: "?", keep ?: "?", drop ?: "?");
+        add_for_installer(site, "cnf-remove", text, /* command= */ NULL, tasks);
 }
 
 static void remove_from_cnf(const SiteFacts *site, char *const *nodes, const char *condition, Tasks *tasks) {
-        _cleanup_strv_ char **present = NULL, **lost = NULL;
+        _cleanup_free_ char *hosts = NULL, *text = NULL;
+        _cleanup_strv_ char **plain = NULL;
 
-        STRV_FOREACH (node, nodes)
-                if (strv_append(strv_contains(site->gone, *node) ? &lost : &present, *node) < 0)
+        STRV_FOREACH (node, nodes) {
+                const CnfHost host = cnf_host(find_cnf(site), *node);
+
+                if (strv_contains(site->gone, host.address) && strv_length(host.other_roles) > 0)
+                        remove_lost_node(site, &host, tasks);
+                else if (strv_append(&plain, *node) < 0)
                         tasks->out_of_memory = true;
+        }
+        if (!plain)
+                return;
 
-        if (present)
-                remove_present_nodes(site, present, condition, tasks);
-        if (lost)
-                remove_lost_nodes(site, lost, tasks);
+        hosts = strv_join_and(plain);
+        text = format("Remove %s from the etcd nodes of cluster.cnf%s", hosts ?: "?", condition);
+        add_for_installer(site, "cnf-remove", text, cnf_command("remove", installer_dir(site), plain), tasks);
 }
 
 /* An edit invalidates the installer's scripts. "dhetcd install" regenerates them, but a manual run does not. */
@@ -145,22 +197,15 @@ static void follow_members(const SiteFacts *site, const char *condition, Tasks *
         if (installer_is_needed(site))
                 run_installer(site, tasks);
         else
-                regenerate_scripts(site, cnf_differs(cnf), tasks);
+                regenerate_scripts(site, cnf_may_differ(cnf), tasks);
 }
 
 /* ---- facts that are unknown ---- */
 
-/* The installer's command is only mentioned, because it is not known to succeed. */
 static void add_question(const SiteFacts *site, const char *question, char *command, Tasks *tasks) {
-        _cleanup_free_ char *installer = steps_installer_command(site);
-
         tasks_add(tasks, "cnf-check", strdup(question ?: "Check cluster.cnf"), command);
         if (installer_is_needed(site))
-                tasks_add(tasks, "installer",
-                          format("Only when the etcd nodes of cluster.cnf are the members, run \"%s\" on the host that "
-                                 "has the installer" MAY_STOP,
-                                 installer ?: "dhetcd install"),
-                          NULL);
+                mention_installer(site, "the etcd nodes of cluster.cnf are the members", tasks);
 }
 
 static void ask_for_members(const SiteFacts *site, Tasks *tasks) {
@@ -181,24 +226,19 @@ static void ask_for_cnf(const SiteFacts *site, Tasks *tasks) {
 }
 
 static void ask_about_names(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
-        _cleanup_free_ char *missing = strv_join_and(cnf->missing), *question = NULL;
-        _cleanup_free_ char *nodes = strv_join_and(cnf->unresolved ?: cnf->others);
+        _cleanup_free_ char *missing = strv_join_and(cnf->missing), *nodes = strv_join_and(cnf->undecided);
+        _cleanup_free_ char *question =
+                format("Check that the etcd nodes of cluster.cnf include %s. It is unknown whether the "
+                       "file means the same hosts by %s",
+                       cnf->missing && missing ? missing : "the new nodes",
+                       cnf->undecided && nodes ? nodes : "other addresses");
 
-        if (missing && nodes)
-                question =
-                        format("Check that cluster.cnf lists %s as etcd nodes. It lists %s, which %s", missing, nodes,
-                               cnf->unresolved ? "cannot be resolved here" : "may be other addresses of those hosts");
         add_question(site, question, cnf_command("show", site->dir, NULL), tasks);
 }
 
 /* ---- new nodes ---- */
 
-static bool replaces_dead_member(const SiteFacts *site, const CnfDifference *cnf) {
-        return !cnf->removed && strv_length(cnf->missing) == 1 && strv_length(cnf->others) == 1 &&
-               strv_contains(site->silent, cnf->missing[0]);
-}
-
-/* A host that is not a member cannot add nodes, and "grow" cannot replace one. So the first run is a step here. */
+/* An installation host cannot add nodes, and "grow" cannot replace one. So the first run is a step here. */
 static void complete_first_run(const SiteFacts *site, Tasks *tasks) {
         const char *expect = site->options.expect;
 
@@ -210,7 +250,7 @@ static void complete_first_run(const SiteFacts *site, Tasks *tasks) {
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
 static void complete_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
         const char *old = cnf->missing[0];
-        JobCommand command = { "replace", { .old = old }, cnf->others };
+        JobCommand command = { "replace", { .old = old }, (char *[]){ (char *) cnf_replacement(cnf), NULL } };
 
         complete_first_run(site, tasks);
         tasks_add_on(tasks, site->member_host, "replace",
@@ -244,7 +284,8 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
 static void complete_addition(const SiteFacts *site, const JobOutcome *job, Tasks *tasks) {
         const CnfDifference *cnf = find_cnf(site);
         bool follows_add = is_addition_without_installer(job);
-        JobCommand add = { "add", follows_add ? job->order->options : site->options, cnf->others };
+        _cleanup_strv_ char **nodes = cnf_new_addresses(cnf);
+        JobCommand add = { "add", follows_add ? job->order->options : site->options, nodes };
 
         add_members_to_cnf(site, tasks);
         remove_from_cnf(site, cnf->removed, "", tasks);
@@ -252,10 +293,12 @@ static void complete_addition(const SiteFacts *site, const JobOutcome *job, Task
         if (site->edited_by_job && !site->unfinished && job)
                 return steps_repeat_job(job, "grow", tasks);
         if (!site->member_host && !site->awaits_nodes && !follows_add)
-                return grow(site, cnf->others, tasks);
+                return grow(site, nodes, tasks);
 
         complete_first_run(site, tasks);
-        tasks_add_on(tasks, site->member_host, "add", strdup("Add the new nodes of cluster.cnf to the etcd cluster"),
+        tasks_add_on(tasks, site->member_host, "add",
+                     format("Add the new nodes of cluster.cnf to the etcd cluster%s",
+                            cnf->indirect ? ". Check first that these are the addresses that etcd should use" : ""),
                      job_command(&add));
         run_installer(site, tasks);
 }
@@ -287,9 +330,9 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
         if (cnf->has_errors)
                 return add_question(site, "Correct the errors in cluster.cnf. To list them",
                                     cnf_command("check", site->dir, NULL), next);
-        if (replaces_dead_member(site, cnf))
+        if (cnf_replacement(cnf) && strv_contains(site->silent, cnf->missing[0]))
                 return complete_replacement(site, cnf, next);
-        if (cnf->missing && (cnf->unresolved || cnf->uncertain))
+        if (cnf->undecided || (cnf->missing && cnf->uncertain))
                 return ask_about_names(site, cnf, next);
 
         /* A rollback may already have taken the job's nodes out of the file again. */

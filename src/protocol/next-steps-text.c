@@ -3,7 +3,6 @@
 #include "next-steps-text.h"
 
 #include "basic/string-util.h"
-#include "field.h"
 #include "next-steps.h"
 
 char *task_to_string(const LeftTask *task) {
@@ -58,4 +57,11 @@ void next_steps_print(FILE *f, const JobView *job, size_t width) {
         else /* The reply of a dhetcdd up to 1.7.0 has only this list. */
                 print_list(&layout, NEXT_STEPS_HEADING, job->left, job->n_left);
         print_list(&layout, GIVE_UP_HEADING, job->give_up_steps, job->n_give_up_steps);
+}
+
+void finding_print_fix(const FieldLayout *layout, const FindingRecord *f) {
+        if (f->n_next_steps == 0)
+                field_print_fix(layout, f);
+        print_list(layout, "  " NEXT_STEPS_HEADING, f->next_steps, f->n_next_steps);
+        print_list(layout, "  " GIVE_UP_HEADING, f->give_up_steps, f->n_give_up_steps);
 }

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "field.h"
 #include "job-view.h"
 
 #define NEXT_STEPS_HEADING "Next steps"
@@ -12,6 +13,9 @@
 
 /* Prints nothing if the job has no steps. `width` is that of a FieldLayout. */
 void next_steps_print(FILE *f, const JobView *job, size_t width);
+
+/* Prints the steps of a finding, or else its command. */
+void finding_print_fix(const FieldLayout *layout, const FindingRecord *f);
 
 bool job_has_next_steps(const JobView *job);
 

@@ -96,10 +96,18 @@ static bool is_left_task(const char *id) {
         return !strv_contains(others, id);
 }
 
-static void list_left(NextSteps *steps) {
-        FOREACH_TASK (task, &steps->next)
+static void list_left(char *const *outdated, NextSteps *steps) {
+        _cleanup_free_ char *hosts = strv_join_and(outdated);
+
+        FOREACH_TASK (task, &steps->next) {
                 if (is_left_task(task->id))
                         tasks_add_copy(&steps->left, task);
+                if (outdated && streq(task->id, "installer"))
+                        tasks_add(&steps->left, "clients",
+                                  format("Until the installer has run, the clients on %s use the old list of members",
+                                         hosts ?: "?"),
+                                  NULL);
+        }
 
         if (tasks_have_id(&steps->next, "add"))
                 return;
@@ -116,7 +124,7 @@ static void list_left(NextSteps *steps) {
 
 static int describe_unfinished(const SiteFacts *site, const Tasks *change, NextSteps *steps) {
         UnfinishedInstallation *unfinished = &steps->unfinished;
-        bool is_known = change->n > 0 && !streq(change->items->id, "cnf-check");
+        bool is_known = change->n > 0 && change->items->command && !streq(change->items->id, "cnf-check");
 
         unfinished->text = site->unfinished;
         unfinished->host = pool_strdup(&steps->pool, is_known ? change->items->host : site->dir_host);
@@ -233,7 +241,7 @@ static int find_steps(const Situation *s, NextSteps *steps) {
         if (r < 0)
                 return r;
 
-        list_left(steps);
+        list_left(s->site ? s->site->outdated : NULL, steps);
         return steps->next.out_of_memory || steps->give_up.out_of_memory || steps->left.out_of_memory ? -ENOMEM : 0;
 }
 

@@ -6,24 +6,59 @@
  * of the tasks. */
 
 #include "basic/names.h"
+#include "basic/string-util.h"
 #include "job-kind.h"
 #include "job-record.h"
 #include "tasks.h"
 
 #define START_ETCD_COMMAND "systemctl start " DH_ETCD_UNIT
 
-/* How a cluster.cnf differs from the member list. The lists are those of CnfStatus. */
+/* A node of cluster.cnf. The installer and etcd may know a host by different addresses. */
+typedef struct CnfHost {
+        const char *label;   /* the address or name by which "dhetcd cnf" finds the node */
+        const char *address; /* the one that etcd uses or would use, if that is known; otherwise the label */
+        char *const *other_roles;
+} CnfHost;
+
+/* How a cluster.cnf differs from the member list. The lists of nodes contain labels, and an empty list is NULL. */
 typedef struct CnfDifference {
-        bool known; /* the file was read */
-        bool has_errors;
-        bool uncertain; /* `missing` and `others` may be the same hosts with different addresses */
-        char *const *missing, *const *unresolved, *const *removed, *const *others;
+        bool known;      /* the file was read */
+        bool has_errors; /* the lists are empty then */
+        bool indirect;   /* the file has a member under another address than etcd */
+        bool uncertain;  /* a node with any role may be one of the missing members */
+
+        char *const *missing;   /* the members that are not known to be etcd nodes of the file */
+        char *const *undecided; /* the etcd nodes that may be those members */
+        char *const *removed;   /* the etcd nodes that a job of this host has removed from the cluster */
+        char *const *others;    /* the other etcd nodes that are certainly not members */
+        char *const *to_ask;    /* the hosts whose addresses would make the result more exact */
+        CnfHost *hosts;         /* all nodes, in the order of the file */
+        size_t n_hosts;
 } CnfDifference;
+
+static inline bool cnf_may_differ(const CnfDifference *cnf) {
+        return cnf->has_errors || cnf->missing || cnf->removed || cnf->others;
+}
+
+/* For the file to be right, each missing member would have to be one of the undecided nodes. */
+static inline bool cnf_certainly_differs(const CnfDifference *cnf) {
+        return cnf->removed || cnf->others || strv_length(cnf->missing) != strv_length(cnf->undecided);
+}
+
+/* Finds a node by its label or its address. For an unknown host, both are `name`. */
+CnfHost cnf_host(const CnfDifference *cnf, const char *name);
+
+/* Returns the addresses with which `others` would be added to etcd. Caller frees. */
+char **cnf_new_addresses(const CnfDifference *cnf);
+
+/* Returns the address of the new node if the only difference is one node in place of one member, or else NULL. */
+const char *cnf_replacement(const CnfDifference *cnf);
 
 /* The cluster and the Deephaven installation. */
 typedef struct SiteFacts {
         char *const *members;    /* NULL if the member list is unknown */
         char *const *silent;     /* members that are known not to answer */
+        char *const *former;     /* the hosts of the history that are not members */
         char *const *gone;       /* former members that were unreachable when they left, and have not returned */
         const char *member_host; /* a member that can run etcd jobs; NULL if this host can */
 
@@ -39,6 +74,7 @@ typedef struct SiteFacts {
         JobOptions options;     /* of the job that started the installation, or else of this job */
         char *const *schedules; /* the first nodes of the pending schedules that would add a new node */
 
+        bool after_job;        /* the facts are for a summary; at any other time, a host in `gone` may be back */
         bool members_changed;  /* the job has changed the members, and the installer has not completed since */
         bool awaits_nodes;     /* the job was the first installer run, which has failed as expected */
         bool edited_by_job;    /* the job has added its nodes to cluster.cnf, and was rolled back */

@@ -55,6 +55,7 @@ DEFINE_RECORD(ClientResult, client_result,
         FIELD_LIST(endpoints, endpoint_result));
 
 DEFINE_RECORD(CnfEtcdNode, cnf_etcd_node,
+        FIELD(other_roles, .empty = EMPTY_OMIT),
         FIELD(host),
         FIELD(addresses));
 

@@ -90,6 +90,7 @@ DECLARE_RECORD_PART(ClientResult, client_result);
 typedef struct CnfEtcdNode {
         const char *host;
         char *const *addresses;
+        char *const *other_roles;
 } CnfEtcdNode;
 DECLARE_RECORD_PART(CnfEtcdNode, cnf_etcd_node);
 

@@ -132,6 +132,7 @@ static int read_cnf(SurveyAnswer *answer, Error **reterr) {
                         answer->cnf_nodes[answer->n_cnf_nodes++] = (CnfEtcdNode){
                                 .host = pool_text(&answer->pool, host),
                                 .addresses = pool_texts(&answer->pool, node->addresses),
+                                .other_roles = pool_texts(&answer->pool, node->other_roles),
                         };
         }
         return 0;

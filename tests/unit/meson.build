@@ -13,7 +13,7 @@ else
     'client-folder' : [[], survey],
     'client-servers' : [['../../src/dhetcdd/account-clients.c'], engine],
     'cluster-cnf' : [[], disk],
-    'cnf-compare' : [[], inspect],
+    'cnf-match' : [[], inspect],
     'config' : [[], basic],
     'config-settings' : [[], disk],
     'config-yaml' : [[], disk],

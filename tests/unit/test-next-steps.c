@@ -12,6 +12,7 @@
 #define LIST(...) ((char *const[]){ __VA_ARGS__, NULL })
 #define SITE(...) (&(SiteFacts){ .dir = "/i", __VA_ARGS__ })
 #define CNF(...) { .known = true, __VA_ARGS__ }
+#define WITH_ROLES(node, ...) .hosts = &(CnfHost){ (node), (node), LIST(__VA_ARGS__) }, .n_hosts = 1
 #define FITS { .known = true }
 #define ORDER(name, ...) .order = &(JobOrder){ .job = "0badcafe", .kind = (name), __VA_ARGS__ }
 #define GROW(...) ORDER("grow", .nodes = LIST("b", "c"), .options = { .installer_dir = "/i", __VA_ARGS__ })
@@ -41,7 +42,7 @@ static const struct {
             SITE(.members = LIST("a", "b"), .members_changed = true, .outdated = LIST("q"),
                  .edited = CNF(.missing = LIST("b")), .installed = CNF(.missing = LIST("b"))),
             .tasks = TASKS({ "restart", "Restart" }) },
-          "cnf-add: dhetcd cnf add" AT " b\n" INSTALL "clients\nrestart\n" },
+          "cnf-add: dhetcd cnf add" AT " b\n" INSTALL "restart\n" },
 
         { "a typed command was refused", { JOB(GROW(), .state = JOB_REFUSED) }, FIX },
         { "a unit was refused",
@@ -161,11 +162,23 @@ static const struct {
           "cnf-add: dhetcd cnf add" AT " c\ncnf-remove: dhetcd cnf remove" AT " d\n" INSTALL },
         { "a rescue has left a lost host and a running one",
           { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
-            SITE(.members = LIST("a"), .gone = LIST("c"), .members_changed = true,
-                 .edited = CNF(.others = LIST("b", "c")), .installed = CNF(.others = LIST("b", "c"))),
+            SITE(.members = LIST("a"), .gone = LIST("c"), .members_changed = true, .after_job = true,
+                 .installed = CNF(.others = LIST("b", "c"), WITH_ROLES("c", "QUERY"))),
             .tasks = TASKS({ "revoke", "Revoke", "revoke" }, { "stop-member", "Stop", "stop", "b" }) },
-          "stop-member@b: stop\ncnf-remove: dhetcd cnf remove" AT " b\n"
-          "cnf-remove: dhetcd cnf remove --all-roles" AT " c\n" INSTALL "revoke: revoke\n" },
+          "stop-member@b: stop\ncnf-remove: dhetcd cnf remove --all-roles" AT " c\n"
+          "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL "revoke: revoke\n" },
+        { "a lost infrastructure node was removed",
+          { JOB(ORDER("remove"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a"), .gone = LIST("c"), .after_job = true, .unfinished = "x",
+                 .installed = CNF(.removed = LIST("c"), WITH_ROLES("c", "QUERY", "INFRA"))) },
+          "cnf-remove\ninstaller\n" },
+        { "the doctor finds a lost query server",
+          { .site = SITE(.members = LIST("a"), .gone = LIST("c"),
+                         .installed = CNF(.others = LIST("c"), WITH_ROLES("c", "QUERY"))) },
+          "cnf-remove\ninstaller\n" },
+        { "the doctor finds a lost host without other roles",
+          { .site = SITE(.members = LIST("a"), .gone = LIST("c"), .installed = CNF(.others = LIST("c"))) },
+          "cnf-remove: dhetcd cnf remove" AT " c\n" INSTALL },
 
         /* An unknown fact leads to a question, and to no command that may stop Deephaven. */
         { "the members are unknown", { JOB(ORDER("install"), .state = JOB_FAILED), SITE(.unfinished = "x") },
@@ -177,11 +190,11 @@ static const struct {
           "cnf-check: dhetcd cnf check" AT "\ninstaller\n" },
         { "a name does not resolve",
           { .site = SITE(.members = LIST("a"), .unfinished = "x",
-                         .edited = CNF(.missing = LIST("a"), .unresolved = LIST("name"))) },
+                         .edited = CNF(.missing = LIST("a"), .undecided = LIST("name"))) },
           "cnf-check: dhetcd cnf show" AT "\ninstaller\n" },
         { "a node may be another address of a member",
           { .site = SITE(.members = LIST("a"), .unfinished = "x",
-                         .edited = CNF(.uncertain = true, .missing = LIST("a"), .others = LIST("m"))) },
+                         .edited = CNF(.uncertain = true, .missing = LIST("a"), .undecided = LIST("m"))) },
           "cnf-check: dhetcd cnf show" AT "\ninstaller\n" },
         { "a host did not answer after the installer",
           { .deephaven = &(DeephavenNote){ .unasked = &(ProcessNote){ "q", .command = "summary" }, .n_unasked = 1 } },

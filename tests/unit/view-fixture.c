@@ -239,7 +239,7 @@ void fixture_view(json_t *description, View *ret) {
         ret->installer.unusable = pool_take(&ret->pool, read_error(description, "installer_unusable"));
         ret->installer.denied = json_is_true(json_object_get(description, "installer_denied"));
         ret->installer.cnf_fault = json_get_string(description, "installer_cnf");
-        ret->installer.cnf_commands = "dhetcd cnf remove";
+        ret->installer.site.dir = "/installer";
         if (json_object_get(description, "further_node")) {
                 ret->further_nodes = pool_calloc(&ret->pool, 1, sizeof(DeephavenFacts));
                 assert_non_null(ret->further_nodes);

@@ -12,6 +12,7 @@
 #include "cli/table.h"
 #include "cli/waiting.h"
 #include "disk/outbox.h"
+#include "protocol/next-steps-text.h"
 #include "protocol/probe.h"
 #include "systemd/unit-run.h"
 
@@ -63,7 +64,7 @@ static void print_row_details(const DoctorAnswer *answer, const FindingRecord *f
                 next = find_in_row(answer, f, f + 1);
                 field_print_evidence(&layout, f);
                 if (f->command && !(next && streq(next->command, f->command) && streq(next->where, f->where)))
-                        field_print_fix(&layout, f);
+                        finding_print_fix(&layout, f);
         }
 }
 

@@ -5,11 +5,14 @@
 #include <arpa/inet.h>
 #include <assert.h>
 #include <netdb.h>
+#include <pthread.h>
 #include <strings.h>
 
+#include "basic/json-util.h"
 #include "basic/string-util.h"
 
 #define LOOKUPS_USEC (20 * USEC_PER_SEC)
+#define CACHE_USEC (60 * USEC_PER_SEC)
 
 const char *cnf_address(const char *text, char buffer[static ADDRESS_MAX]) {
         struct in6_addr binary;
@@ -69,7 +72,7 @@ static int append_own_addresses(char ***list) {
 
 DEFINE_CLEANUP(struct addrinfo *, freeaddrinfo)
 
-static int system_addresses_of(const char *name, char ***ret) {
+static int look_up_addresses(const char *name, char ***ret) {
         _cleanup_(freeaddrinfop) struct addrinfo *found = NULL;
         _cleanup_strv_ char **addresses = NULL;
         int r;
@@ -97,6 +100,32 @@ static int system_addresses_of(const char *name, char ***ret) {
                 return -ENOENT;
         *ret = TAKE_PTR(addresses);
         return 0;
+}
+
+/* A job reads cluster.cnf for every login, from several threads. Failures are cached too, since they take longest. */
+static int system_addresses_of(const char *name, char ***ret) {
+        static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
+        static json_t *cache; /* { NAME: [ADDRESS], or a negative errno } */
+        static uint64_t expires;
+        const json_t *known;
+        int r;
+
+        pthread_mutex_lock(&mutex);
+        if (now_boot() >= expires) {
+                json_decref(cache);
+                cache = json_object();
+                expires = now_boot() + CACHE_USEC;
+        }
+
+        known = json_object_get(cache, name);
+        r = known ? (int) json_integer_value(known) : look_up_addresses(name, ret);
+        if (!known)
+                (void) json_object_set_new(cache, name, r < 0 ? json_integer(r) : json_from_strv(*ret));
+        for (size_t i = 0; i < json_array_size(known); i++)
+                RET_GATHER(r, strv_append(ret, json_string_value(json_array_get(known, i))));
+
+        pthread_mutex_unlock(&mutex);
+        return r;
 }
 
 static int system_name_of(const char *address, char **ret) {
@@ -130,6 +159,7 @@ CnfNodes *cnf_nodes_free(CnfNodes *nodes) {
                 free(nodes->items[i].name);
                 free(nodes->items[i].host);
                 free(nodes->items[i].route);
+                strv_free(nodes->items[i].other_roles);
                 strv_free(nodes->items[i].spellings);
                 strv_free(nodes->items[i].addresses);
                 free(nodes->items[i].unresolved);
@@ -152,8 +182,9 @@ static int read_node(const ClusterCnf *c, CnfNode *node) {
                 const CnfEntry *e = c->entries + i;
 
                 if (e->node == node->number && !e->generated && strncmp(e->suffix, "ROLE_", 5) == 0 &&
-                    !streq(e->suffix, "ROLE_ETCD") && streq(e->value, "true"))
-                        node->other_roles = true;
+                    !streq(e->suffix, "ROLE_ETCD") && streq(e->value, "true") &&
+                    strv_append(&node->other_roles, e->suffix + 5) < 0)
+                        return -ENOMEM;
         }
 
         node->name = copy_or_null(name);

@@ -11,13 +11,14 @@ typedef struct CnfResolver {
         int (*name_of)(const char *address, char **ret);
 } CnfResolver;
 
-/* The resolver of this host. It needs the network. A name for a loopback address yields this host's addresses. */
+/* The resolver of this host. It needs the network. A name for a loopback address yields this host's addresses. The
+ * addresses of a name are cached for up to a minute. */
 extern const CnfResolver cnf_system_resolver;
 
 typedef struct CnfNode {
         unsigned number;    /* the n of DH_NODE_n_… */
         bool etcd;          /* ROLE_ETCD=true */
-        bool other_roles;   /* any other role is true */
+        char **other_roles; /* the other roles that are true, such as "QUERY"; or NULL */
         char *name;         /* NAME, or NULL */
         char *host;         /* HOST, else NAME, else the key that a file without names has (ADDRESS); or NULL */
         char *route;        /* INSTALLER_ROUTE, or NULL */

@@ -91,6 +91,32 @@ void finding_fix(Finding *f, const FindingFix *fix) {
                 f->fix = TAKE_PTR(copy);
 }
 
+void finding_steps(Examiner *e, Finding *f, const SiteFacts *site) {
+        _cleanup_free_ char *command = NULL, *give_up = NULL;
+        const char *comment = NULL;
+
+        if (!f || next_steps_find(&(Situation){ .site = site }, &f->steps) < 0) {
+                e->out_of_memory = true;
+                return;
+        }
+
+        command = tasks_join_commands(&f->steps.next);
+        if (!command) {
+                command = cnf_command(f->steps.next.n > 0 ? "show" : "check", site->dir, /* hosts= */ NULL);
+                return finding_command(f, NULL, "%s", command ?: "dhetcd cnf show");
+        }
+
+        FOREACH_TASK (task, &f->steps.next)
+                if (task->command && strstr(command, task->command))
+                        comment = comment ? pool_format(&f->steps.pool, "%s. %s", comment, task->text) : task->text;
+
+        const char *host = f->steps.next.items->host;
+        give_up = tasks_join_commands(&f->steps.give_up);
+        finding_command(f, host, "%s", command, comment ? advise_text("%s", comment) : NULL,
+                        give_up ? advise_on(host ? f->host : NULL, "Or, to give the new nodes up", "%s", give_up)
+                                : NULL);
+}
+
 void findings_done(Findings *findings) {
         while (findings->first) {
                 Finding *f = findings->first;
@@ -102,6 +128,7 @@ void findings_done(Findings *findings) {
                 free(f->command);
                 free(f->where);
                 free(f->message);
+                next_steps_done(&f->steps);
                 if (f->fix)
                         finding_fix_done(f->fix);
                 free(f->fix);
@@ -197,6 +224,10 @@ int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
                 .fixable = f->fix,
                 .fix = f->fix,
                 .next = all->next,
+                .next_steps = f->steps.next.items,
+                .n_next_steps = f->steps.next.n,
+                .give_up_steps = f->steps.give_up.items,
+                .n_give_up_steps = f->steps.give_up.n,
         };
         return 0;
 }

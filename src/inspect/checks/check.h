@@ -59,6 +59,7 @@ struct Finding {
         char *where;     /* the host of the fix; NULL for this one */
         Error *message;  /* what a job says, where that is not made of the other texts */
         FindingFix *fix; /* what "doctor --fix" needs; NULL: it is not fixable */
+        NextSteps steps; /* only `next` and `give_up`; see finding_steps() */
         int error;
         bool known; /* the baseline has it */
 };
@@ -104,6 +105,9 @@ struct Examiner {
 #define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
 #define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))
 void finding_fix(Finding *f, const FindingFix *fix); /* copies it */
+
+/* Gives the finding the steps for a site. Its command consists of the first steps, as far as they can run unasked. */
+void finding_steps(Examiner *e, Finding *f, const SiteFacts *site);
 
 Finding *finding_take(Examiner *e, const char *host, const char *subject, Error *evidence);
 void finding_take_command(Finding *f, const char *where, Error *command);

@@ -25,7 +25,7 @@ static bool an_installation_is_unfinished(const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (h->deephaven.unfinished_by)
                         return true;
-        return v->unfinished_installation;
+        return v->installation.unfinished;
 }
 
 /* A site may keep some processes stopped, while the others on that host run. */
@@ -102,31 +102,11 @@ void check_installer_cnf(Examiner *e, const ViewHost *h) {
         const View *v = e->view;
         Finding *f;
 
-        if (!h->this_host || !v->installer.cnf_fault || v->unfinished_installation || a_job_may_be_at_work(v))
+        if (!h->this_host || !v->installer.cnf_fault || v->installation.unfinished || a_job_may_be_at_work(v))
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", v->installer.cnf_fault);
-        finding_command(f, NULL, "%s", v->installer.cnf_commands,
-                        v->installer.cnf_has_newcomers ? advise_text("unless the nodes are added first") : NULL);
-}
-
-/* The finding has the commands for one host. The next run of the doctor shows those that follow. */
-static void report_own_installation(Examiner *e, const ViewHost *h) {
-        const NextSteps *steps = &e->view->installation_steps;
-        _cleanup_free_ char *finish = tasks_join_commands(&steps->next),
-                            *give_up = tasks_join_commands(&steps->give_up);
-        Finding *f = finding_add(e, h->address, NULL, "%s", e->view->unfinished_installation);
-        const LeftTask *first = steps->next.items;
-        bool has_condition = finish && (streq(first->id, "replace") || streq(first->id, "cnf-check"));
-
-        if (!finish)
-                return;
-
-        finding_command(
-                f, first->host, "%s", finish,
-                advise_text("%s", has_condition ? first->text : "the installer may stop Deephaven"),
-                give_up ? advise_on(first->host ? h->address : NULL, "Or, to give the new nodes up", "%s", give_up)
-                        : NULL);
+        finding_steps(e, f, &v->installer.site);
 }
 
 void check_installation(Examiner *e, const ViewHost *h) {
@@ -149,6 +129,7 @@ void check_installation(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address, "dhetcd doctor",
                                 advise_text("shows how to finish it, or to give it up"));
         }
-        if (h->this_host && e->view->unfinished_installation)
-                report_own_installation(e, h);
+        if (h->this_host && e->view->installation.unfinished)
+                finding_steps(e, finding_add(e, h->address, NULL, "%s", e->view->installation.unfinished),
+                              &e->view->installation);
 }

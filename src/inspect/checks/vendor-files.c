@@ -3,7 +3,7 @@
 /* Whether the package and cluster.cnf name the members that exist. The vendor's installer goes by them. */
 
 #include "basic/advice.h"
-#include "deephaven/cnf/cluster-cnf.h"
+#include "inspect/cnf-match.h"
 #include "subjects.h"
 
 static bool is_started_voter(const ViewMember *m) {
@@ -59,84 +59,6 @@ void check_package(Examiner *e, const ViewHost *h) {
 
 /* ---- cluster.cnf ---- */
 
-/* A host may have several addresses, and the installer may know it by another one than etcd. */
-static bool names_member(const View *v, const CnfEtcdNode *node, const ViewMember *m) {
-        const HostFacts *facts = view_facts(v, m->address);
-
-        STRV_FOREACH (address, node->addresses)
-                if (streq(*address, m->address) || (facts && strv_contains(facts->addresses, *address)))
-                        return true;
-        return false;
-}
-
-static const CnfEtcdNode *find_unresolved(const SurveyAnswer *survey) {
-        FOREACH_ITEM (node, survey, cnf_nodes)
-                if (strv_length(node->addresses) == 0)
-                        return node;
-        return NULL;
-}
-
-static bool lists_member(const View *v, const SurveyAnswer *survey, const ViewMember *m) {
-        FOREACH_ITEM (node, survey, cnf_nodes)
-                if (names_member(v, node, m))
-                        return true;
-        return false;
-}
-
-static bool is_member(const View *v, const CnfEtcdNode *node) {
-        FOREACH_VIEW_MEMBER (m, v)
-                if (member_address(m) && names_member(v, node, m))
-                        return true;
-        return false;
-}
-
-/* Returns the commands that correct the installer's cluster.cnf, and install it. */
-static char *commands_to_update(const View *v, char *const *strangers, char *const *missing) {
-        _cleanup_(next_steps_done) NextSteps steps = {};
-        const SiteFacts site = {
-                .members = (char *const[]){ NULL }, /* They are known, but only the differences matter. */
-                .gone = v->gone,
-                .dir = v->installer_dir,
-                .edited.known = v->installer_cnf_is_current,
-                .installed = { .known = true, .missing = missing, .others = strangers },
-        };
-
-        if (next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
-                return NULL;
-        return tasks_join_commands(&steps.next);
-}
-
-/* The installer fails until both kinds of fault are corrected, so each finding has the whole command. */
-static void report_cnf(Examiner *e, const ViewHost *h, char *const *strangers, char *const *missing) {
-        _cleanup_free_ char *command = NULL;
-        const struct {
-                const char *verb, *what;
-                char *const *addresses;
-        } faults[] = {
-                { "remove", "has etcd nodes that are not members", strangers },
-                { "add", "does not list these members as etcd nodes", missing },
-        };
-
-        if (!strangers && !missing)
-                return;
-
-        command = commands_to_update(e->view, strangers, missing);
-        if (!command) {
-                e->out_of_memory = true;
-                return;
-        }
-        for (size_t i = 0; i < ELEMENTSOF(faults); i++) {
-                _cleanup_free_ char *list = NULL;
-                Finding *f;
-
-                if (!faults[i].addresses)
-                        continue;
-                list = strv_join(faults[i].addresses, " ");
-                f = finding_add(e, h->address, faults[i].verb, "%s %s: %s", CNF_INSTALLED, faults[i].what, list ?: "?");
-                finding_command(f, NULL, "%s", command);
-        }
-}
-
 /* One copy of the file counts: this host's, or else that of the first member that has one. */
 static const ViewHost *host_with_cnf(const View *v) {
         const ViewHost *found = NULL;
@@ -150,43 +72,86 @@ static const ViewHost *host_with_cnf(const View *v) {
         return found;
 }
 
-void check_cnf(Examiner *e, const ViewHost *h) {
-        _cleanup_strv_ char **strangers = NULL, **missing = NULL;
-        const SurveyAnswer *survey = &h->survey;
+/* Matches the etcd nodes as that host has resolved them. A learner may or may not be among them. */
+static int match_installed_cnf(const View *v, const SurveyAnswer *survey, Pool **pool, SiteFacts *site) {
+        CnfNodes nodes = { .items = pool_calloc(pool, survey->n_cnf_nodes, sizeof(CnfNode)) };
+        _cleanup_json_ json_t *answers = view_host_addresses(v);
+        _cleanup_strv_ char **members = NULL;
 
-        if (!survey->cnf_nodes || !is_settled(e->view) || h != host_with_cnf(e->view))
-                return;
+        if (!nodes.items)
+                return -ENOMEM;
 
         FOREACH_ITEM (node, survey, cnf_nodes) {
-                const char *address = node->addresses ? node->addresses[0] : NULL;
+                bool resolved = strv_length(node->addresses) > 0 && cnf_host_is_valid(node->addresses[0]);
 
-                if (address && !is_member(e->view, node) && strv_append(&strangers, shell_word(address, "ADDRESS")) < 0)
-                        e->out_of_memory = true;
+                nodes.items[nodes.n++] = (CnfNode){
+                        .etcd = true,
+                        .other_roles = (char **) node->other_roles,
+                        .host = (char *) node->host,
+                        .addresses = resolved ? (char **) node->addresses : NULL,
+                };
         }
 
-        FOREACH_VIEW_MEMBER (m, e->view) {
-                if (find_unresolved(survey) || !is_started_voter(m) || lists_member(e->view, survey, m))
-                        continue;
-                if (strv_append(&missing, m->address) < 0)
-                        e->out_of_memory = true;
+        FOREACH_VIEW_MEMBER (m, v) {
+                bool counts = is_started_voter(m);
+
+                for (size_t i = 0; i < nodes.n; i++)
+                        counts = counts || cnf_node_among(nodes.items + i, (char *[]){ m->address, NULL }, answers);
+                if (counts && strv_append(&members, m->address) < 0)
+                        return -ENOMEM;
         }
-        report_cnf(e, h, strangers, missing);
+
+        site->members = pool_texts(pool, members);
+        return cnf_match(&nodes, &(CnfEvidence){ site, answers }, pool, &site->installed);
+}
+
+/* The installer fails until all differences are corrected, so each finding has all steps. */
+static void report_cnf(Examiner *e, const ViewHost *h, const SiteFacts *site, const char *subject, const char *fault,
+                       char *const *hosts) {
+        _cleanup_free_ char *list = strv_join(hosts, " ");
+
+        if (hosts)
+                finding_steps(e, finding_add(e, h->address, subject, CNF_INSTALLED " %s: %s", fault, list ?: "?"),
+                              site);
+}
+
+static void report_undecided(Examiner *e, const ViewHost *h, char *const *nodes) {
+        if (!nodes)
+                return;
+
+        const char *why = address_check(*nodes) < 0 ? "does not resolve on that host"
+                                                    : "may or may not be a member under another address";
+        add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(PURPOSE("its etcd node %s %s", SHORT(*nodes), why)));
+}
+
+/* This runs for two rows of the table: cnf-stale reports a certain difference, and not-checked a possible one. */
+void check_cnf(Examiner *e, const ViewHost *h) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        SiteFacts site = e->view->site;
+        const CnfDifference *cnf = &site.installed;
+
+        if (!h->survey.cnf_nodes || !is_settled(e->view) || h != host_with_cnf(e->view))
+                return;
+        if (match_installed_cnf(e->view, &h->survey, &pool, &site) < 0) {
+                e->out_of_memory = true;
+                return;
+        }
+
+        if (streq(e->check->id, "not-checked"))
+                return report_undecided(e, h, cnf->undecided);
+
+        report_cnf(e, h, &site, "remove", "has etcd nodes that are not members", cnf->others);
+        if (strv_length(cnf->missing) > strv_length(cnf->undecided))
+                report_cnf(e, h, &site, "add",
+                           cnf->undecided ? "lacks at least one of these members"
+                                          : "does not list these members as etcd nodes",
+                           cnf->missing);
 }
 
 void check_vendor_files_unknown(Examiner *e, const ViewHost *h) {
-        const CnfEtcdNode *unresolved = find_unresolved(&h->survey);
-        _cleanup_free_ char *why = NULL;
-
         if (h->survey.package.error)
                 add_unchecked(e, h->address, DH_PACKAGE, PLAIN(h->survey.package.error));
-        if (h != host_with_cnf(e->view))
-                return;
-
-        if (h->survey.cnf_error)
+        if (h->survey.cnf_error && h == host_with_cnf(e->view))
                 add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(h->survey.cnf_error));
-        if (!unresolved)
-                return;
-
-        why = format("the name of its etcd node %s does not resolve on that host", SHORT(unresolved->host ?: "?"));
-        add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(why ?: "a name does not resolve"));
+        check_cnf(e, h);
 }

@@ -31,6 +31,7 @@ const Plan plan_grow = {
         .missing_after_takeover = install_again_missing,
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,
+        .query_addresses = install_query_addresses,
         .list_nodes = install_list_nodes,
         .gather_start_facts = grow_gather_start_facts,
 };

@@ -14,5 +14,6 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) _must_
  * uncertain. With --expect=success it never fails for this reason. */
 int cnf_check_before_run(Work *w, const Installer *i, Error **reterr) _must_check_;
 
-/* Returns a sentence that describes how the file differs from the members. Caller frees; NULL on OOM. */
-char *cnf_describe_difference(const Installer *i, const CnfStatus *s);
+/* Fails with a certain difference as the cause, and with the commands that correct it as hints. */
+int cnf_explain_difference(Work *w, const Installer *i, char *const *members, const CnfDifference *s,
+                           Error **reterr) _must_check_;

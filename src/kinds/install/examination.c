@@ -6,7 +6,6 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
-#include "engine/hosts.h"
 #include "folder.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -18,58 +17,24 @@
 
 /* ---- cluster.cnf ---- */
 
-/* The installer may know a host by another of its addresses than etcd will use. Stores the address by which cluster.cnf
- * knows the host, or else the given one. A host that does not answer may not have dhetcd yet. */
-static int address_in_cnf(Work *w, const CnfNodes *nodes, const char *address, char ret[static ADDRESS_MAX]) {
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        int r;
-
-        (void) snprintf(ret, ADDRESS_MAX, "%s", address);
-        if (cnf_nodes_find(nodes, address))
-                return 0;
-
-        r = describe_address(w, address, &facts);
-        if (r <= 0)
-                return r;
-
-        for (size_t i = 0; i < strv_length(facts.addresses); i++) {
-                const char *other = facts.addresses[i];
-
-                /* Many hosts have the same address on a bridge for containers. */
-                if (address_check(other) >= 0 && address_is_local(other) == 0 && cnf_nodes_find(nodes, other)) {
-                        strcpy(ret, other);
-                        break;
-                }
-        }
-        return 0;
-}
-
 int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
-        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_strv_ char **missing = NULL;
+        CnfDifference cnf;
         int r;
 
         if (!w->request->kind->adds)
                 return 0;
 
-        r = cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes);
+        r = work_match_cnf(w, i->cnf, w->request->named, &cnf);
         if (r < 0)
                 return r;
 
-        STRV_FOREACH (named, w->request->named) {
-                char address[ADDRESS_MAX];
+        STRV_FOREACH (node, cnf.missing) {
+                char *address = (char *) cnf_host(&cnf, *node).label;
                 const CnfAddition addition = { .hosts = (char *[]){ address, NULL }, .resolver = &cnf_system_resolver };
                 _cleanup_free_ char *edited = NULL;
                 _cleanup_free_ Error *why = NULL;
-                const CnfNode *node;
 
-                r = address_in_cnf(w, nodes, *named, address);
-                if (r < 0)
-                        return r;
-
-                node = cnf_nodes_find(nodes, address);
-                if (node && node->etcd)
-                        continue;
                 r = cluster_cnf_add(i->cnf, &addition, &edited, &why);
                 if (r == -ENXIO)
                         return fail(reterr, r, "%s/" CNF_FILE ": %s", i->dir, CAUSE(why, r),
@@ -147,10 +112,8 @@ static bool has_node(const CnfNodes *nodes, const CnfNode *node) {
 /* The folder's file may be older than the installed one. A node may also have been dropped on purpose. */
 static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *future) {
         _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
 
-        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 ||
-            cluster_cnf_nodes(cnf, &cnf_system_resolver, &installed) < 0)
+        if (installed_cnf_nodes(&installed, NULL) < 0)
                 return;
 
         for (const CnfNode *node = installed->items; node < installed->items + installed->n; node++) {
@@ -262,12 +225,12 @@ int install_examine_again(Work *w, Error **reterr) {
 
 static bool installation_is_complete(Work *w) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        _cleanup_(cnf_status_done) CnfStatus installed = {};
+        CnfDifference installed;
         _cleanup_strv_ char **members = NULL;
 
         if (installation_is_unfinished(&run) || member_addresses(w, &members) < 0)
                 return false;
-        return cnf_status_read(w, CNF_INSTALLED, members, &installed) >= 0 && !cnf_status_differs(&installed);
+        return work_match_cnf_at(w, CNF_INSTALLED, members, &installed) >= 0 && !cnf_may_differ(&installed);
 }
 
 int install_skip_if_complete(Work *w, Error **reterr) {

@@ -30,7 +30,8 @@ int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 /* Returns whether master_install.sh has failed unexpectedly, and was neither terminated nor stopped by a timeout. */
 bool install_has_failed_by_itself(const Work *w);
 
-/* For Plan.list_nodes. */
+/* For Plan.query_addresses and Plan.list_nodes. */
+int install_query_addresses(Work *w, const char *node, char ***ret) _must_check_;
 int install_list_nodes(Work *w, struct CnfNodes **ret, Error **reterr) _must_check_;
 
 /* For Plan.after_rollback, Plan.run_on_node, Plan.describe_aftermath and Plan.missing_after_takeover. */

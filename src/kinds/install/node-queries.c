@@ -2,10 +2,8 @@
 
 #include "node-queries.h"
 
-#include "deephaven/installation-host.h"
-#include "engine/hosts.h"
 #include "engine/processes/login.h"
-#include "inspect/cnf-compare.h"
+#include "inspect/cnf-match.h"
 #include "install.h"
 #include "node-replies.h"
 #include "state.h"
@@ -13,9 +11,12 @@
 
 #define LAST_LOGIN_USEC (120 * USEC_PER_SEC) /* No further node is tried after this time. */
 
-static bool lists_node(const ClusterStatus *cluster, const CnfNode *node) {
+static bool lists_node(Work *w, const ClusterStatus *cluster, const CnfNode *node) {
+        _cleanup_strv_ char **own = NULL;
+
+        (void) (install_query_addresses(w, cnf_node_label(node), &own) < 0);
         FOREACH_ITEM (member, cluster, members)
-                if (strv_contains(node->addresses, member->address))
+                if (strv_contains(own ?: node->addresses, member->address))
                         return true;
         return false;
 }
@@ -24,7 +25,7 @@ static int query_node(Work *w, const CnfNode *node, ClusterStatus *ret, Error **
         _cleanup_free_ char *output = NULL;
         int r;
 
-        r = login_run(w, cnf_node_address(node), CLUSTER_QUERY, &output, reterr);
+        r = login_run(w, cnf_node_label(node), CLUSTER_QUERY, &output, reterr);
         if (r < 0)
                 return r;
 
@@ -33,7 +34,7 @@ static int query_node(Work *w, const CnfNode *node, ClusterStatus *ret, Error **
                 return r;
 
         /* A host outside the cluster may just be unable to reach the members. */
-        if (ret->lost && !lists_node(ret, node)) {
+        if (ret->lost && !lists_node(w, ret, node)) {
                 cluster_status_done(ret);
                 return fail(reterr, -EHOSTUNREACH, "it cannot reach a quorum");
         }
@@ -49,15 +50,15 @@ static int query_nodes(Work *w, const CnfNodes *nodes, ClusterStatus *ret, char 
                 ClusterStatus cluster = {};
                 int r;
 
-                if (!node->etcd || !cnf_node_address(node))
+                if (!node->etcd || !cnf_node_label(node))
                         continue;
                 if (now_boot() >= deadline || host_goes_down())
                         break;
 
                 r = query_node(w, node, &cluster, &why);
                 if (r < 0) {
-                        if (strv_append(failures,
-                                        PURPOSE("%s: %s", cnf_node_address(node), error_first_cause(why, r))) < 0)
+                        if (strv_append(failures, PURPOSE("%s: %s", cnf_node_label(node), error_first_cause(why, r))) <
+                            0)
                                 return -ENOMEM;
                         continue;
                 }
@@ -97,18 +98,16 @@ int install_query_cluster(Work *w, ClusterStatus *ret) {
         return r;
 }
 
-int install_query_addresses(Work *w, const char *address, HostFacts *ret) {
-        _cleanup_strv_ char **addresses = NULL;
+int install_query_addresses(Work *w, const char *node, char ***ret) {
         _cleanup_free_ char *output = NULL;
         int r;
 
-        r = describe_address(w, address, ret);
-        if (r != 0 || !on_installation_host())
+        if (!installer_dir(w) || (!w->transaction && (!w->shows_plan || w->request->options.no_ssh_check)))
+                return -EPERM;
+
+        r = login_run(w, node, ADDRESS_QUERY, &output, NULL);
+        if (r < 0)
                 return r;
 
-        if (login_run(w, address, ADDRESS_QUERY, &output, NULL) < 0 || address_reply_parse(output, &addresses) < 0)
-                return 0;
-
-        ret->addresses = pool_texts(&ret->pool, addresses);
-        return ret->addresses ? 1 : -ENOMEM;
+        return address_reply_parse(output, ret);
 }

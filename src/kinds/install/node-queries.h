@@ -8,6 +8,3 @@
 
 /* For Plan.query_cluster. Tries the etcd nodes of cluster.cnf in turn, and warns if none gives a usable reply. */
 int install_query_cluster(Work *w, ClusterStatus *ret) _must_check_;
-
-/* Like describe_address(), but an installation host asks the node for its addresses, and learns no other facts. */
-int install_query_addresses(Work *w, const char *address, HostFacts *ret) _must_check_;

@@ -104,7 +104,7 @@ static bool quorum_is_seen_lost(const Work *w, const ClusterStatus *cluster) {
 /* A member that the file lacks is being replaced, and the installer does not know it. */
 static int list_stopped_members(Work *w, const ClusterStatus *cluster, char ***ret) {
         _cleanup_strv_ char **members = NULL, **down = NULL;
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
+        CnfDifference cnf;
         _cleanup_(installer_done) Installer i = {};
         int r;
 
@@ -123,7 +123,7 @@ static int list_stopped_members(Work *w, const ClusterStatus *cluster, char ***r
         if (r < 0)
                 return r;
 
-        r = cnf_status_of(w, i.cnf, members, &cnf);
+        r = work_match_cnf(w, i.cnf, members, &cnf);
         if (r < 0)
                 return r;
 

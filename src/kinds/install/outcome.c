@@ -26,9 +26,8 @@ static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, 
         return installer_ssh_finds(w, i, node, DH_LATEST, reterr);
 }
 
-/* `status` is NULL where the members are unknown; then every etcd node is asked. */
-static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, const CnfStatus *status,
-                           Error **reterr) {
+/* If the members are unknown, every etcd node is asked. */
+static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, char *const *members, Error **reterr) {
         int result = 0;
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
@@ -38,8 +37,8 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
 
                 if (!node->etcd || !label)
                         continue;
-                if (status && node->addresses && !strv_contains(status->others, label) &&
-                    !strv_contains(w->request->named, label))
+                if (cnf_node_among(node, members, w->host_addresses) &&
+                    !cnf_node_among(node, w->request->named, w->host_addresses))
                         continue;
 
                 r = node_has_deephaven(w, i, node, &why);
@@ -57,28 +56,15 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
 
 /* ---- a failure ---- */
 
-/* Compares the installer's cluster.cnf with the member list. Fails on a host that cannot ask etcd. */
-static int read_cnf_status(Work *w, const Installer *i, CnfStatus *ret) {
-        _cleanup_strv_ char **members = NULL;
-        int r;
-
-        r = member_addresses(w, &members);
-        if (r < 0)
-                return r;
-
-        return cnf_status_of(w, i->cnf, members, ret);
-}
-
 static Advice *advise_output(const Work *w) {
         return advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job);
 }
 
 int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
-        _cleanup_(cnf_status_done) CnfStatus status = {};
+        _cleanup_strv_ char **members = NULL;
         _cleanup_free_ Error *why = NULL;
-        _cleanup_free_ char *difference = NULL;
-        bool members_known, differs;
+        CnfDifference cnf = {};
         int r;
 
         r = cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes);
@@ -91,11 +77,11 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
                           ?: PLAIN(INSTALLER_SCRIPT " ended with exit status 0, but " CNF_INSTALLED
                                                     " still has other etcd nodes");
 
-        members_known = read_cnf_status(w, i, &status) >= 0;
-        differs = members_known && (status.missing || status.removed || status.others);
+        if (member_addresses(w, &members) >= 0)
+                (void) (work_match_cnf(w, i->cnf, members, &cnf) < 0);
 
-        if (expects && (differs || !members_known || status.unresolved)) {
-                r = check_new_nodes(w, i, nodes, members_known ? &status : NULL, &why);
+        if (expects && (!cnf.known || cnf_may_differ(&cnf))) {
+                r = check_new_nodes(w, i, nodes, members, &why);
                 if (r == -ECANCELED)
                         return r;
                 if (r < 0)
@@ -103,15 +89,11 @@ int installer_judge(Work *w, const Installer *i, const Error *failure, bool expe
                 return 0;
         }
 
-        if (!differs || status.unresolved)
+        if (!cnf_certainly_differs(&cnf))
                 return fail(reterr, -EREMOTEIO, "%s", failure, advise_output(w),
                             advise("If the error is about etcd, run", "dhetcd doctor"));
 
-        /* The job's next steps have the commands that correct the file. */
-        difference = cnf_describe_difference(i, &status);
-        if (!difference)
-                return -ENOMEM;
-
-        return fail(reterr, -EREMOTEIO, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, difference,
+        r = cnf_explain_difference(w, i, members, &cnf, &why);
+        return fail(reterr, -EREMOTEIO, "%s. It cannot pass " INSTALLER_EXPECTED ", because %s", failure, CAUSE(why, r),
                     advise_output(w));
 }

@@ -10,5 +10,6 @@ const Plan plan_install = {
         .describe_aftermath = install_describe_aftermath,
         .run_on_node = install_run_on_node,
         .query_cluster = install_query_cluster,
+        .query_addresses = install_query_addresses,
         .list_nodes = install_list_nodes,
 };

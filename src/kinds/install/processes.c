@@ -17,15 +17,8 @@
 #define DEFAULT_ADMIN_USER "irisadmin"
 
 static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *hosts) {
-        STRV_FOREACH (address, node->addresses) {
-                if (strv_contains(hosts, *address))
-                        return true;
-
-                FOREACH_HOST (h, w, HOSTS_PRESENT)
-                        if (strv_contains(h->facts.addresses, *address))
-                                return true;
-        }
-        return cnf_node_is_this_host(node) && !on_installation_host();
+        return cnf_node_among(node, hosts, w->host_addresses) ||
+               (cnf_node_is_in_job(w, node) && !on_installation_host());
 }
 
 /* Lists the hosts that are queried through dhetcd. An installation host has no key for that, and no services. */
@@ -80,8 +73,8 @@ static int ask_every_node(Work *w, bool with_further, ProcessHosts *ret, Error *
 
         n_own = strv_length(hosts);
         for (const CnfNode *node = nodes->items; with_further && node < nodes->items + nodes->n; node++)
-                if (cnf_node_address(node) && !is_among_hosts(w, node, hosts) &&
-                    strv_append_once(&hosts, cnf_node_address(node)) < 0)
+                if (cnf_node_label(node) && !is_among_hosts(w, node, hosts) &&
+                    strv_append_once(&hosts, cnf_node_label(node)) < 0)
                         return -ENOMEM;
 
         return process_hosts_ask_first(w, hosts, n_own, assume_admin_user(&i), ret);

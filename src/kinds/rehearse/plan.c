@@ -402,5 +402,6 @@ const Plan plan_rehearse = {
         .examination = &examination,
         .is_refusal = problems_refuse_addition,
         .run_on_node = install_run_on_node,
+        .query_addresses = install_query_addresses,
         .list_nodes = install_list_nodes,
 };

@@ -56,16 +56,9 @@ static bool may_have_been_member(const Work *w, const Host *node) {
 
 /* Nobody has seen the client folders of the installation's other hosts. */
 static bool job_has_all_hosts(const Work *w) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
-        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_strv_ char **others = NULL;
 
-        if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0 || cluster_cnf_nodes(cnf, &cnf_system_resolver, &nodes) < 0)
-                return false;
-
-        for (size_t i = 0; i < nodes->n; i++)
-                if (!cnf_node_is_in_job(w, nodes->items + i))
-                        return false;
-        return true;
+        return list_nodes_outside_job(w, &others) >= 0 && !others;
 }
 
 static bool a_node_listens(const Work *w, uint16_t port) {

@@ -11,24 +11,9 @@
 
 /* Returns 0 if cluster.cnf cannot be read, and 1 if the list is complete. */
 static int list_outside_hosts(const Work *w, char ***ret) {
-        _cleanup_(cnf_status_done) CnfStatus cnf = {};
-        int r;
+        int r = list_nodes_outside_job(w, ret);
 
-        r = cnf_status_read(w, CNF_INSTALLED, /* members= */ NULL, &cnf);
-        if (r == -ENOMEM)
-                return r;
-        if (r < 0 || !cnf.nodes || cnf.nodes->n == 0)
-                return 0;
-
-        for (const CnfNode *node = cnf.nodes->items; node < cnf.nodes->items + cnf.nodes->n; node++) {
-                if (cnf_node_is_in_job(w, node))
-                        continue;
-
-                r = strv_append(ret, cnf_node_label(node) ?: "a node without a valid name");
-                if (r < 0)
-                        return r;
-        }
-        return 1;
+        return r == -ENOMEM ? r : r >= 0;
 }
 
 int outside_hosts(const Work *w, char **ret) {
