@@ -17,6 +17,7 @@
 typedef struct Login {
         Work *work;
         const Installer *installer;
+        const CnfNode *node;
         const char *user, *host;
         bool is_query; /* as in Program */
 } Login;
@@ -26,6 +27,7 @@ static bool find_login(Work *w, const Installer *i, const CnfNode *node, Login *
         *ret = (Login){
                 .work = w,
                 .installer = i,
+                .node = node,
                 .user = installer_setting(i, "DH_SSH_USER") ?: i->user,
                 .host = node->route,
         };
@@ -61,8 +63,19 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
 }
 
 static Advice *advise_trying(const Login *l, const char *command) {
-        return advise("To try it, run", "sudo -u %s ssh -t %s@%s %s", shell_word(l->installer->user, "USER"), l->user,
-                      l->host, command);
+        return advise("To test the login, run", "sudo -u %s ssh -t %s@%s %s", shell_word(l->installer->user, "USER"),
+                      l->user, l->host, command);
+}
+
+/* The hint has no command of its own, because the host may be down only for a moment. */
+static Advice *advise_deleting(const Login *l) {
+        _cleanup_free_ char *roles = strv_join(l->node->other_roles, ", ");
+
+        return advise_text(
+                "The installer cannot run while a node is unreachable. If %s is permanently gone, %sdelete it "
+                "with \"dhetcd cnf remove --all-roles --installer-dir=%s %s\". The site then loses its roles (%s)",
+                l->host, l->node->etcd ? "remove or replace its etcd member, and " : "",
+                SHELL_QUOTED(l->installer->dir), l->host, roles && *roles ? roles : "ETCD");
 }
 
 static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
@@ -89,7 +102,8 @@ static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) 
                                l->host));
 
         return fail(reterr, -EHOSTUNREACH, "%s", what,
-                    advise("To try it, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host));
+                    advise("To test the login, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host),
+                    ssh_says(end, "Permission denied") ? NULL : advise_deleting(l));
 }
 
 static bool sudo_has_denied(const ProgramEnd *end) {
