@@ -106,11 +106,15 @@ static int add_schedules(SiteFacts *site, Pool **pool) {
         return keep_list(nodes, pool, &site->schedules);
 }
 
+/* A host outside the cluster can run etcd jobs if it has the root client, but it cannot add itself. */
 static const char *find_member_host(const SiteFacts *site) {
+        bool can_run_jobs = access(DH_ROOT_CLIENT_DIR, F_OK) >= 0;
         const char *found = NULL;
 
+        STRV_FOREACH (node, site->edited.others ?: site->new_nodes)
+                can_run_jobs = can_run_jobs && address_is_local(*node) <= 0;
         STRV_FOREACH (member, site->members) {
-                if (address_is_local(*member) > 0)
+                if (can_run_jobs || address_is_local(*member) > 0)
                         return NULL;
                 if (!found && !strv_contains(site->silent, *member))
                         found = *member;
