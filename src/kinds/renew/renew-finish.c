@@ -142,11 +142,13 @@ int renewal_finish_host(Work *w, Host *h, Error **reterr) {
 
 /* ---- the files ---- */
 
-/* The result offers no command, because the second phase must wait for the other tasks of renewal_list_tasks(). */
+/* Programs find the command in the field "next". The tasks of renewal_list_tasks() must come first. */
 static int end_first_phase(Work *w, const char *why, Error **reterr) {
+        Advice *advice = advise("After the other next steps, run", "dhetcd renew --continue");
+
         if (w->request->options.pauses)
-                return note_summary(w, reterr, FIRST_PHASE_RESULT);
-        return note_summary(w, reterr, FIRST_PHASE_RESULT ". The job stopped there, because %s", why);
+                return note_summary(w, reterr, FIRST_PHASE_RESULT, advice);
+        return note_summary(w, reterr, FIRST_PHASE_RESULT ". The job stopped there, because %s", why, advice);
 }
 
 static int drop_added_trust(Work *w, Host *h, Error **reterr) {

@@ -170,6 +170,7 @@ class Maintenance(StepsCase):
 
         job = self.ends("renew", "--yes", "--first-phase")
         self.assertEqual((self.ids(job)[0], self.ids(job)[-1]), ("clients", "renew"))
+        self.assertEqual([entry["command"] for entry in job["next"]], ["dhetcd renew --continue"])
         self.follow(job, voters=3)
 
     def test_rollback_of_a_success(self):
