@@ -132,11 +132,19 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
 /* Adds tasks for the hosts that have left and keep their keys. An addition that was undone is usually tried again, and
  * the hosts that a rescue or restore leaves out exchange their history with this side when they return. */
 static void leave_kept_keys(Work *w, char *const *members, Tasks *left) {
+        _cleanup_(history_done) History history = {};
         _cleanup_strv_ char **gone = NULL;
         _cleanup_free_ char *words = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->number > 0 && !strv_contains(members, h->address) && strv_append(&gone, h->address) < 0)
+                        return;
+
+        /* The roster of a rescue has only the survivor. */
+        (void) (history_load(HISTORY_PATH, &history, NULL) < 0);
+        FOREACH_ITEM (host, &history.last, hosts)
+                if (streq(host->left_by, w->job) && !strv_contains(members, host->address) &&
+                    strv_append_once(&gone, host->address) < 0)
                         return;
 
         words = strv_join(gone, " ");

@@ -185,6 +185,25 @@ class Maintenance(StepsCase):
         self.follow(self.ends("rescue", "--yes-i-lose-quorum"), voters=1)
 
 
+class LostHosts(StepsCase):
+    seconds = 150
+    lab_options = {**StepsCase.lab_options, "members": 2}
+
+    def test_rescue(self):
+        self.said("setup", "--yes")
+        self.off = {"dh2"}
+        self.lab.cut_power("dh2")
+        job = self.ends("rescue", "--yes-i-lose-quorum")
+        self.assertEqual(self.ids(job)[-3:], ["cnf-remove", "installer", "revoke"])
+
+        # The doctor cannot tell whether the query server has come back, so it leaves the choice to the operator.
+        finding = next(f for f in self.findings() if f["id"] == "cnf-stale")
+        self.assertEqual([(step["id"], step["command"]) for step in finding["next_steps"]],
+                         [("cnf-remove", None), ("installer", None)])
+        self.assertNotIn("--all-roles", finding["command"])
+        self.follow(job, voters=1)
+
+
 class Replacement(StepsCase):
     seconds = 150
     lab_options = {"hosts": 4, "members": 3, "keys": 30, "switches": {"monit": "unit", "installer": "stops"}}
