@@ -365,6 +365,8 @@ installer's _cluster.cnf_. It looks for the installer in the directory given to 
 the directory last used on this host, or in _DH_LOCAL_DIR_. If one of these facts is unknown, a step asks you
 to find it out, and no step has a command that would run the installer unchecked.
 
+Processes that cannot use etcd until they are restarted, as after a rescue, come before the installer.
+
 The steps describe the moment when the job ended. After a later job, follow the summary of that job.
 
 Each step has one of these IDs:

@@ -21,13 +21,21 @@ static void add_all(Tasks *to, const Tasks *from) {
         to->out_of_memory = to->out_of_memory || from->out_of_memory;
 }
 
-/* A member that has to be stopped may be serving clients from another cluster, so that comes before all else. */
+/* A member that has to be stopped may be serving clients from another cluster, so that comes before all else. Processes
+ * that cannot use etcd are restarted before the installer, which can wait, and would make a later restart needless. */
+static bool is_urgent(const Situation *s, const LeftTask *task) {
+        if (streq(task->id, "restart"))
+                return s->site && !s->etcd && s->deephaven && s->deephaven->n_needs_restart > 0 &&
+                       !tasks_have_id(s->tasks, "clients");
+        return streq(task->id, "stop-member");
+}
+
 static void add_further_tasks(const Situation *s, bool urgent, Tasks *tasks) {
         if (!s->tasks)
                 return;
 
         FOREACH_TASK (task, s->tasks)
-                if (streq(task->id, "stop-member") == urgent)
+                if (is_urgent(s, task) == urgent)
                         tasks_add_copy(tasks, task);
 }
 

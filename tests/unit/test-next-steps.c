@@ -167,6 +167,11 @@ static const struct {
             .tasks = TASKS({ "revoke", "Revoke", "revoke" }, { "stop-member", "Stop", "stop", "b" }) },
           "stop-member@b: stop\ncnf-remove: dhetcd cnf remove --all-roles" AT " c\n"
           "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL "revoke: revoke\n" },
+        { "Deephaven cannot use etcd after a rescue",
+          { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a"), .installed = CNF(.others = LIST("b"))),
+            .deephaven = &(DeephavenNote){ .n_needs_restart = 1 }, .tasks = TASKS({ "restart", "Restart", "x", "a" }) },
+          "restart@a: x\ncnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
         { "a lost infrastructure node was removed",
           { JOB(ORDER("remove"), .state = JOB_SUCCEEDED),
             SITE(.members = LIST("a"), .gone = LIST("c"), .after_job = true, .unfinished = "x",
