@@ -239,6 +239,9 @@ A client directory, _/etc/sysconfig/deephaven/etcd/client/USER_, contains the en
 password of one etcd user. The doctor tests each directory on its own host, as its owner. It tests up to 64
 directories per host, and up to 16 endpoints per directory.
 
+Checking a password takes etcd about 0.1 s, so each host tests one login at a time. A host has 40 s for its
+tests, plus one second for each directory.
+
 *root-client-missing* (error)
 	This host has no root client directory, or a file is missing from the root client here or on a member.
 	If this host is not a member, run the doctor on a member instead. On a member, copy the directory from

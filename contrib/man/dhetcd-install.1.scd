@@ -474,6 +474,8 @@ The *cnf* commands run with your own permissions, and never execute anything in 
 generated section, which starts at _DH_NODE_COUNT=_, and preserves all unrelated lines byte for byte. It
 prints a diff, and saves the previous file as _cluster.cnf.TIME.bak_.
 
+The generated section may contain any shell syntax, such as arrays and values that span several lines.
+
 A node matches an etcd member if one of these keys resolves to the address of the member:
 
 _DH_NODE_n_NAME_

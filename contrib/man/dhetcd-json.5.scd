@@ -850,6 +850,9 @@ These fields are present only if the job would not be refused.
 *login_refused* (boolean)
 	Whether etcd rejected the login of the root client.
 
+*config_error* (string)
+	Why the _config.yaml_ of this host cannot be read. It is absent if the file is usable or does not exist.
+
 *alarms* (string or null)
 	The active etcd alarms.
 
@@ -1196,6 +1199,9 @@ Unknown values are omitted, except where null is mentioned.
 
 *changes* (object)
 	The files that it changed; see CHANGED FILES.
+
+*system* (string)
+	The current versions of the distribution, the kernel, systemd and Deephaven on this host.
 
 *lines* (array)
 	The journal entries of the job.

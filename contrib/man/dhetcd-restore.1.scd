@@ -84,7 +84,9 @@ For the general options and the exit status, see *dhetcd*(1).
 	Such a host must have the address of one of the members in the backup.
 
 *restore-stage*
-	Restores the backup next to the data of each member, while the cluster keeps running.
+	Restores the backup next to the data of each member, while the cluster keeps running. A member that
+	already has a copy of the backup checks its SHA-256, and uses that copy. The backup is sent to members
+	whose copy is missing or damaged.
 
 *restore-try*
 	Starts each member's etcd in isolation, on a copy of the restored data. If that fails, the job is

@@ -31,7 +31,24 @@ A script can also write to _/var/log/deephaven_, the *sudo*(8) logs, _/run/lock_
 the directories in _/var/lib/etcd_, but not their contents. Any other write fails, and the job reports
 the *WritePaths=* setting that would allow it; see *dhetcd.conf*(5).
 
+A script gets the variables DH\_\*\_USER and DH\_\*\_GROUP from _dh_users_, if their values consist of letters,
+digits, ".", "\_" and "-". That file is read in a sandbox. Set any other variable with *Environment=*.
+
+The link _/etc/etcd/dh/latest_ may belong to any user, provided that it points to a directory directly in
+_/etc/etcd/dh_, and not to another link.
+
 Script output goes to the journal. If a script fails, its last lines are included in the job summary.
+
+In the output of the scripts and the installer, dhetcd replaces these secrets with "[masked]":
+
+- The passwords in the client directories and the configuration package of the host that runs the script. A
+  password with fewer than eight characters is masked only where it appears as a whole word.
+- Private keys in PEM format, if they are printed with their BEGIN line.
+- Answers that *Answer=* has read from a file, except in the output of the installer.
+
+Masking is best effort. It does not recognize encoded or newly generated passwords, and a separate
+installation host usually has no passwords to compare with. Log files that a script writes itself are not
+masked.
 
 ## Rollback
 

@@ -191,7 +191,10 @@ _JOB_
 *report* _JOB_
 	Write a report to standard output, as a self-contained HTML page without scripts. It contains the
 	summary, a timeline of outages and fault tolerance, each step with its hashes, and the changed files.
-	The job's journal is included if you are allowed to read it.
+	The job's journal is included if you are allowed to read it. It lists the versions of the system, etcd
+	and Deephaven on the hosts that the job examined. If a step failed after the generator had run, it
+	also lists the files in the configuration package. Known passwords and private keys in script output
+	are masked, within the limits described in *dhetcd-steps*(7).
 
 *cluster*
 	Show the role, version, database size, raft index and health of each member. The output also gives the

@@ -46,10 +46,11 @@ _217/USER_, and its last journal line.
 	reachable. Unless *dh-etcd* has *Type=notify*, it also tests whether the local etcd is ready.
 
 *dhetcd-users-*_PID_*.service*
-	Reads DH_ADMIN_USER from Deephaven's _dh_users_ script, as an unprivileged user.
+	Reads DH_ADMIN_USER and the other users and groups from Deephaven's _dh_users_ script, as an
+	unprivileged user.
 
 *dhetcd-users-private-*_PID_*.service*
-	Reads DH_ADMIN_USER if the previous unit could not read a file. It runs only if the Deephaven scripts
+	Reads the same names if the previous unit could not read a file. It runs only if the Deephaven scripts
 	can be modified by root alone; see *WritableByOthers=* in *dhetcd.conf*(5). It can read everything
 	except the secrets listed in _dhetcd-users-private-.service.d/unreadable.conf_.
 

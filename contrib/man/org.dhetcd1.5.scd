@@ -322,7 +322,7 @@ require *org.dhetcd1.inspect*, and all others require *org.dhetcd1.host-manage*.
 ## Privileged queries
 
 *AdminUser*
-	Reports DH_ADMIN_USER.
+	Reports DH_ADMIN_USER, and the other users and groups that _dh_users_ sets.
 
 *TryConnect*
 	Tests whether ports on other hosts are reachable.
