@@ -158,7 +158,7 @@ int account_add_warnings(JobView *view) {
 
         r = add_needed_restarts(view);
         FOREACH_ITEM (member, etcd, members)
-                RET_GATHER(r, add_service(view, conditions[0].label, member));
+                RET_GATHER(r, add_service(view, member->condition ? "Not usable" : conditions[0].label, member));
         for (size_t i = 0; i < LEADING; i++)
                 RET_GATHER(r, add_services(view, i));
         if (view->deephaven && view->deephaven->not_started)

@@ -21,8 +21,9 @@ static bool is_silent(const Work *w, const ViewMember *m) {
         return !h || (host_votes(h) && !host_is_lost(h) && !host_leaves(h) && !h->member_down);
 }
 
-/* These return the state of an EtcdTrouble, or NULL if all is well, and list the voters that do not serve. */
-static const char *ask_etcd(Work *w, char ***silent) {
+/* These return the state of an EtcdTrouble, or NULL if all is well, and list the voters that do not serve. For
+ * those that accept connections, such as one with an untrusted certificate, `errors` maps the address to the error. */
+static const char *ask_etcd(Work *w, char ***silent, json_t *errors) {
         _cleanup_(host_facts_done) HostFacts own = {};
         _cleanup_(view_done) View v = {};
 
@@ -35,6 +36,10 @@ static const char *ask_etcd(Work *w, char ***silent) {
 
         if (v.cluster.source != LIST_OF_QUORUM)
                 return ETCD_DOWN;
+
+        FOREACH_VIEW_MEMBER (m, &v)
+                if (m->error && m->endpoint && !m->silent)
+                        (void) json_object_set_new(errors, m->address, json_string(error_first_cause(m->error, 0)));
         return *silent ? ETCD_DEGRADED : NULL;
 }
 
@@ -57,13 +62,14 @@ static const char *ask_other_host(Work *w, char ***silent) {
         return *silent ? ETCD_DEGRADED : NULL;
 }
 
-static const char *ask_cluster(Work *w, char ***silent) {
+static const char *ask_cluster(Work *w, char ***silent, json_t *errors) {
+        (void) json_object_clear(errors);
         strv_free(TAKE_PTR(*silent));
         if (host_goes_down())
                 return ETCD_UNKNOWN;
         if (cluster_is_queried_elsewhere(w))
                 return ask_other_host(w, silent);
-        return ask_etcd(w, silent);
+        return ask_etcd(w, silent, errors);
 }
 
 void etcd_note_trouble(Work *w) {
@@ -72,11 +78,12 @@ void etcd_note_trouble(Work *w) {
         const char *command = job_has_run_installer(w) ? START_ETCD_COMMAND : "dhetcd doctor";
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_strv_ char **silent = NULL;
+        _cleanup_json_ json_t *errors = json_object();
         EtcdTrouble trouble = {};
 
         w->etcd = etcd_client_free(w->etcd); /* a rollback and the installer both change the root client's files */
         do
-                trouble.state = ask_cluster(w, &silent);
+                trouble.state = ask_cluster(w, &silent, errors);
         while (trouble.state && !streq(trouble.state, ETCD_UNKNOWN) && now_boot() < deadline &&
                work_sleep(w, VERIFY_INTERVAL) >= 0);
 
@@ -94,9 +101,12 @@ void etcd_note_trouble(Work *w) {
         trouble.members = pool_calloc(&pool, strv_length(silent), sizeof(ProcessNote));
         STRV_FOREACH (address, silent) {
                 ProcessNote note = { *address, "etcd", "it does not serve", command };
+                const char *error = json_get_string(errors, *address);
 
                 if (!trouble.members || streq(trouble.state, ETCD_UNKNOWN))
                         continue;
+                if (error)
+                        note = (ProcessNote){ *address, "etcd", error, "dhetcd doctor", .condition = SERVICE_FAILING };
                 for (size_t i = 0; earlier && i < earlier->n_members; i++)
                         if (streq(earlier->members[i].host, *address))
                                 note = earlier->members[i];

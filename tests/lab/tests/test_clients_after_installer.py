@@ -45,8 +45,13 @@ class AfterTheLastRun(SiteCase):
 
     def test_certificate_that_clients_reject(self):
         job = self.grow_with_damage(NEW[1], OTHER_CERTIFICATE)
+        self.assertEqual([(step["id"], step["host"]) for step in job["next_steps"]], [("check-etcd", NEW[1])])
+        self.assertNotIn("tolerance", job)
+
+    def test_name_that_the_certificates_lack(self):
+        job = self.grow_with_damage(NEW[1], f"echo other >{CLIENTS}/schema/authority")
         self.assertIn("check-clients", tasks(job))
-        self.assertNotEqual(job.get("tolerance"), {"voters": 3, "failures": 1})
+        self.assertIn(NEW[1], job["tolerance"]["problems"][0])
 
     def test_server_without_sudo(self):
         server, = self.grow_with_damage(SERVER, TAKE_SUDO)["client_servers"]
