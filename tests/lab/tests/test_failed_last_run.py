@@ -21,9 +21,9 @@ class LastRunCase(SiteCase):
 class Started(LastRunCase):
     seconds = 180
 
-    def lose(self, host: str, step: str, phase: str) -> None:
+    def lose(self, host: str) -> None:
         wanted = {one for one in night.daemons(self.lab) if one.host != host}
-        fault = When(self.lab, step, phase, lambda: self.lab.cut_power(host))
+        fault = When(self.lab, "unlock", "done", lambda: self.lab.cut_power(host))
         job = self.grow(expect=FAILED)
         fault.done()
 
@@ -33,11 +33,11 @@ class Started(LastRunCase):
         self.assertIn(("check-services", self.lab.host(host).address),
                       [(step["id"], step.get("host")) for step in job["next_steps"]])
 
-    def test_member_lost_before_the_run(self):
-        self.lose("dh3", "unlock", "done")
+    def test_lost_member(self):
+        self.lose("dh3")
 
-    def test_member_lost_after_its_promotion(self):
-        self.lose("dh3", "promote-2", "done")
+    def test_lost_merge_server(self):
+        self.lose("dh4")
 
 
 class NotStarted(LastRunCase):
