@@ -123,8 +123,8 @@ For the options of an addition, the general options and the exit status, see *dh
 
 # BEFORE THE INSTALLER RUNS
 
-Deephaven requires a web certificate that is valid for every machine, including the new ones. dhetcd does not
-check this certificate. It does check the following, and refuses the job if a check fails:
+Deephaven requires a valid TLS certificate for every machine, including the new ones. dhetcd does not
+check these certificates. It does check the following, and refuses the job if a check fails:
 
 Permissions
 	Only root and the owner of the installer directory may be able to modify _cluster.cnf_, the jar,
