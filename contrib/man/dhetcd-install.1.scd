@@ -381,7 +381,7 @@ Each step has one of these IDs:
 	Services that should be running on one host are stopped.
 
 *check-services*
-	Services are failing, are still starting or could not be checked, or Deephaven was already down before
+	Services are failing, are still starting or could not be checked, or Deephaven may have been down before
 	the job.
 
 *fix-cause*
@@ -390,6 +390,10 @@ Each step has one of these IDs:
 
 *decide*
 	The job was the preview of a rescue. Like *fix-cause*, the step lists alternatives.
+
+*repair*
+	A replacement has failed after it removed the dead member, and the files of the remaining members
+	still list that member.
 
 *repeat*
 	The job has to be run again, or a schedule has to be created again.
