@@ -61,6 +61,7 @@ else
     'notification-text' : [['../../src/monitor/notification-text.c'], [traits, protocol]],
     'package' : [[], disk],
     'pager' : [['../../src/cli/pager.c'], basic],
+    'plain-start' : [['../../src/host/plain-start.c', '../../src/host/etcd-binary.c'], inspect],
     'plan' : [[], kinds],
     'plan-history' : [[], kinds],
     'polkit' : [[], systemd],
