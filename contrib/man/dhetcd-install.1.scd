@@ -331,7 +331,7 @@ INSTALLED ETCD in *dhetcd-steps*(7).
 
 An installation host has the installer, but no *dh_monit*, etcd client or etcd configuration. It needs neither
 the root client nor an ssh key from *dhetcd setup*, and should not be given them. It can run *cnf*
-and *install*. Other jobs, plans and schedules are refused. _adding-nodes.md_ describes how to add nodes
+and *install*. Other jobs, plans and schedules are refused. _installation-host.md_ describes how to add nodes
 with such a host, also unattended.
 
 *install* learns the following through the installer's login:

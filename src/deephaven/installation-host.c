@@ -10,6 +10,6 @@ bool on_installation_host(void) {
 }
 
 Advice *advise_separate_installer(void) {
-        return advise_text("If the Deephaven installer is not on a member, follow \"Using a separate installation "
-                           "host\" in /usr/share/doc/dhetcd/adding-nodes.md");
+        return advise_text("If the Deephaven installer is not on a member, follow "
+                           "/usr/share/doc/dhetcd/installation-host.md");
 }

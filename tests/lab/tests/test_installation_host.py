@@ -15,7 +15,7 @@ from test_whole_night import AT, NightCase
 
 HOST = "dh4"
 NEW = (address(2), address(3))
-GUIDE = "adding-nodes.md"
+GUIDE = "installation-host.md"
 CHECK_WARNING = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0aa1"
 SUDOERS = "/etc/sudoers.d/deephaven"
 START_SCHEDULE_SOON = """
@@ -100,7 +100,7 @@ class Unattended(InstallationHostCase):
 
         for number in (3, 4, 5):
             self.type(*COPY_INSTALLER, number, HOST, user=SERVICE_USER)
-        self.assertNotIn(COPY_INSTALLER, self.untyped("adding-nodes"))
+        self.assertNotIn(COPY_INSTALLER, self.untyped("installation-host"))
         for host in ("dh1", "dh2", "dh3"):
             self.assertEqual(len(self.lab.read(host, f"/home/{SERVICE_USER}/.ssh/authorized_keys").splitlines()), 1)
 
@@ -118,7 +118,7 @@ class Unattended(InstallationHostCase):
         self.assert_install_is_refused()
 
         self.type(*ONLY_ETCD, 1, HOST)
-        self.assertNotIn(ONLY_ETCD, self.untyped("adding-nodes"))
+        self.assertNotIn(ONLY_ETCD, self.untyped("installation-host"))
         self.assert_deephaven_runs(self.last_job(HOST))
         self.lab.check_clients(complete=True)
         self.assert_has_no_access()

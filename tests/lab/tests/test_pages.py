@@ -25,10 +25,10 @@ REPLACING = ("runbook", "Replacing a dead member")
 SAME_ADDRESS = ("runbook", "If the host was reinstalled at the same address")
 UNDOING = ("adding-nodes", "Undoing an addition")
 # test_installation_host runs these.
-PREPARE_MEMBERS = ("adding-nodes", "Preparing the members")
-PREPARE_INSTALLATION_HOST = ("adding-nodes", "Preparing the installation host")
-COPY_INSTALLER = ("adding-nodes", "Unattended: copying the installer to a member")
-ONLY_ETCD = ("adding-nodes", "Unattended: scheduling only the etcd part")
+PREPARE_MEMBERS = ("installation-host", "Preparing the members")
+PREPARE_INSTALLATION_HOST = ("installation-host", "Preparing the installation host")
+COPY_INSTALLER = ("installation-host", "Unattended: copying the installer to a member")
+ONLY_ETCD = ("installation-host", "Unattended: scheduling only the etcd part")
 
 
 def blocks(page):
@@ -160,7 +160,7 @@ class Pages(PagesCase):
         self.restore()
         self.replace()
         self.remove()
-        self.assertEqual(self.untyped("installing", "adding-nodes", "backup-and-restore"),
+        self.assertEqual(self.untyped("installing", "adding-nodes", "installation-host", "backup-and-restore"),
                          NOT_RUN | {UNDOING, PREPARE_MEMBERS, PREPARE_INSTALLATION_HOST, COPY_INSTALLER, ONLY_ETCD})
 
 
