@@ -190,6 +190,7 @@ class LostHosts(StepsCase):
     lab_options = {**StepsCase.lab_options, "members": 2}
 
     def test_rescue(self):
+        self.typed("cp -p /etc/dhetcd/ssh/id_ed25519 /root/.ssh/")  # The setup uses the login of the operator.
         self.said("setup", "--yes")
         self.off = {"dh2"}
         self.lab.cut_power("dh2")
