@@ -18,6 +18,24 @@ void recall_nodes(Work *w) {
         }
 }
 
+static int delete_probe(Work *w, void *userdata, Error **reterr) {
+        return cluster_forget_probe(w, reterr);
+}
+
+/* The write tests of "sync" and "promote" leave their key if they are interrupted. The key is harmless, so a failure to
+ * delete it does not stop the rollback. */
+static void undo_write_tests(Work *w) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        if (!work_was_begun(w, &step_sync, 1))
+                return;
+
+        r = cluster_persist(w, delete_probe, /* userdata= */ NULL, &why);
+        if (r < 0)
+                work_progress(w, "the job's test key may remain in etcd: %s", error_first_cause(why, r));
+}
+
 int undo_members(Work *w, Error **reterr) {
         int r = cluster_wait_late(w, reterr);
 
@@ -32,7 +50,11 @@ int undo_members(Work *w, Error **reterr) {
          * started the job cannot go forward, so the members need not wait for the removal of the learner. */
         if (r < 0 && !work_was_begun(w, &step_start, 1))
                 (void) (on_hosts(w, is_member, undo_host, NULL) < 0);
-        return r;
+        if (r < 0)
+                return r;
+
+        undo_write_tests(w);
+        return 0;
 }
 
 static bool is_of_later_job(Work *w, const Host *h) {
