@@ -2,3 +2,4 @@
 subdir('unit')
 subdir('crash')
 subdir('fuzz')
+subdir('simulation')

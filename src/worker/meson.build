@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-executable('dhetcd-worker', 'dhetcd-worker.c', 'election.c', 'prove.c', 'terminal.c', dialog_sources,
+dhetcd_worker = executable('dhetcd-worker', 'dhetcd-worker.c', 'election.c', 'prove.c', 'terminal.c', dialog_sources,
   dependencies : kinds,
   install : true,
   install_dir : libexec)

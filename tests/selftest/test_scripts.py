@@ -98,7 +98,7 @@ class Run(TreeCase):
 
     def whole_run(self, *argv, status=0):
         """Runs tests/run with stand-ins for the compilers and etcd too. Returns its output."""
-        for name in ("old-compiler", "coverage", "lab/lives", "lab/vendor-systems"):
+        for name in ("old-compiler", "coverage", "lab/lives", "lab/vendor-systems", "simulation/run"):
             self.program(name)
         for name in ("bin/meson", "bin/ninja", "build-tests/gcc/tests/unit/test-etcd-client"):
             self.write(name, "#!/bin/sh\n")
@@ -116,7 +116,7 @@ class Run(TreeCase):
             self.assertIn(f"crash/run --seed {seed}{' --no-mutants' if 'mutants' in left_out else ''}", calls)
             self.assertLess({"check/format", "check/analyzer", f"lab/run-tests --seed {seed} --jobs 4"},
                             set(calls))
-            self.assertRegex(said, r"passed .* gcc: (.*\n)+passed .* clang: ")
+            self.assertRegex(said, r"passed .* gcc: (.*\n)+passed .* simulation: (.*\n)+passed .* clang: ")
 
         self.assertNotIn("left out", self.whole_run("--all", "--seed=3"))
         self.assertLess({*rare, "check/analyzer"}, {call.split()[0] for call in self.calls()})

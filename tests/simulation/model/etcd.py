@@ -1,0 +1,232 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The etcd cluster, with the behavior of etcd 3.5.16 when authentication is enabled.
+
+Replication and elections take no time. A Refusal is etcd's own answer. require() marks a request that etcd would carry
+out or reject, but that a correct worker never sends.
+"""
+
+import dataclasses
+import hashlib
+
+from . import SECOND, Json, Refusal, client_url, number_of, peer_url, require
+
+VERSION = "3.5.16"
+CLUSTER_ID = 0xE7CD
+DATABASE = bytes(4096)
+INITIAL_KEYS = {b"/deephaven/schema": b"value"}
+
+# etcd counts a voter as healthy only after it has been connected for this long.
+HEALTH_INTERVAL = 5 * SECOND
+MEMBERSHIP_CHANGES = ("MemberAdd", "MemberPromote", "MemberRemove")
+
+
+@dataclasses.dataclass
+class Member:
+    id: int  # ends with one byte that is the number of its host
+    learner: bool = False
+    has_started: bool = True
+
+
+@dataclasses.dataclass
+class Process:
+    """A running etcd. It reads its trusted CAs only at startup, which is why a new CA needs a rolling restart."""
+
+    started: int
+    issuer: str
+    trusted: frozenset[str]
+
+    def connects_to(self, peer: "Process") -> bool:
+        return peer.issuer in self.trusted and self.issuer in peer.trusted
+
+
+class Cluster:
+    """Members and processes are indexed by the number of their host."""
+
+    def __init__(self, size: int, now: int) -> None:
+        self.now = now
+        self.members = {number: Member(0x100 + number) for number in range(1, size + 1)}
+        self.processes = {number: Process(now - 600 * SECOND, "old", frozenset({"old"})) for number in self.members}
+        self.leader = 1
+        self.keys = dict(INITIAL_KEYS)
+        self.index = 1000
+        self.revision = 500
+        self.backed_up = False
+
+    # ---- quorum ----
+
+    def voters(self) -> set[int]:
+        return {number for number, member in self.members.items() if not member.learner}
+
+    def has_quorum(self) -> bool:
+        voters = self.voters()
+        return len(voters & self.processes.keys()) > len(voters) // 2
+
+    def healthy_voters(self, seen_from: int) -> set[int]:
+        """A connection is as old as the younger of its two processes."""
+        settled = {number for number, p in self.processes.items() if self.now - p.started >= HEALTH_INTERVAL}
+        return settled & self.voters() if seen_from in settled else {seen_from}
+
+    def elect(self) -> None:
+        candidates = self.voters() & self.processes.keys()
+        if candidates and self.leader not in candidates:
+            self.leader = min(candidates)
+
+    def commit(self) -> None:
+        if not self.has_quorum():
+            raise TimeoutError
+        self.index += 1
+
+    # ---- processes ----
+
+    def start(self, number: int, issuer: str, trusted: frozenset[str]) -> None:
+        require(number in self.members, f"etcd was started on dh{number}, which is not a member")
+        process = Process(self.now, issuer, trusted)
+        if not all(process.connects_to(peer) for peer in self.processes.values()):
+            raise Refusal("tls: bad certificate")
+        self.processes[number] = process
+        self.members[number].has_started = True
+        self.elect()
+
+    def die(self, number: int) -> None:
+        self.processes.pop(number, None)
+        self.elect()
+
+    def stop(self, number: int) -> None:
+        """Stops etcd at the worker's request. An outage is unavoidable only if this is the only voter."""
+        alone = self.voters() == {number}
+        require(alone or number != self.leader, f"the leader dh{number} was stopped without a handover")
+        self.die(number)
+        require(alone or self.has_quorum(), f"stopping dh{number} has cost the quorum")
+
+    # ---- requests ----
+
+    def serve(self, at: int, method: str, request: Json, token: str) -> Json:
+        """Answers a request to the member on host `at`."""
+        require(method in self.METHODS, f"the model lacks the etcd method {method}")
+        if at not in self.processes:
+            raise ConnectionRefusedError
+        member = self.members[at]
+        if member.learner and method != "Status":
+            raise Refusal("etcdserver: rpc not supported for learner")
+        if token and int(token) < self.processes[at].started:
+            raise Refusal("etcdserver: invalid auth token")
+
+        answer = self.METHODS[method](self, at, request) or {}
+        return {"header": {"cluster_id": CLUSTER_ID, "member_id": member.id, "revision": self.revision}, **answer}
+
+    def find(self, member_id: int) -> int:
+        for number, member in self.members.items():
+            if member.id == member_id:
+                return number
+        raise Refusal("etcdserver: member not found")
+
+    def describe(self, number: int) -> Json:
+        """A member publishes its name and its client URL when it first starts."""
+        member = self.members[number]
+        published = {"name": f"etcd-{number}", "client_urls": [client_url(number)]} if member.has_started else {}
+        return {"id": member.id, "peer_urls": [peer_url(number)], "is_learner": member.learner, **published}
+
+    def member_add(self, at: int, request: Json) -> Json:
+        number = number_of(request["peer_urls"][0])
+        require(request.get("is_learner"), f"dh{number} was added as a voter")
+        require(self.backed_up, "the member list was changed without a backup")
+        if number in self.members:
+            raise Refusal("etcdserver: Peer URLs already exists")
+        require(self.voters() == self.members.keys(), f"dh{number} was added as a second learner")
+        if self.healthy_voters(at) != self.voters():
+            raise Refusal("etcdserver: unhealthy cluster")
+
+        self.commit()
+        self.members[number] = Member(self.index << 8 | number, learner=True, has_started=False)
+        return {"member": self.describe(number)}
+
+    def member_promote(self, at: int, request: Json) -> None:
+        """etcd compares only the raft indexes, so it would promote a dead learner and could lose its quorum."""
+        if at != self.leader:
+            raise TimeoutError  # A follower forwards the request without its token.
+        number = self.find(request["id"])
+        if not self.members[number].learner:
+            raise Refusal("etcdserver: can only promote a learner member")
+        require(number in self.processes, f"the dead learner dh{number} was promoted")
+
+        self.commit()
+        self.members[number].learner = False
+
+    def member_remove(self, at: int, request: Json) -> None:
+        """A learner can always leave. A running voter can leave if the others have a healthy majority."""
+        number = self.find(request["id"])
+        others = self.voters() - {number}
+        votes = number in self.voters() and number in self.processes
+        if votes and len(others) > 1 and len(self.healthy_voters(at)) - 1 <= len(others) // 2:
+            raise Refusal("etcdserver: unhealthy cluster")
+        require(number != self.leader, f"the leader dh{number} was removed without a handover")
+
+        self.commit()
+        del self.members[number]
+        self.die(number)  # A removed member exits.
+        require(self.has_quorum(), f"removing dh{number} has cost the quorum")
+
+    def member_list(self, at: int, request: Json) -> Json:
+        if request.get("linearizable") and not self.has_quorum():
+            raise TimeoutError
+        return {"members": [self.describe(number) for number in self.members]}
+
+    def move_leader(self, at: int, request: Json) -> None:
+        target = self.find(request["target_id"])
+        if at != self.leader:
+            raise Refusal("etcdserver: not leader")
+        if target not in self.voters():
+            raise Refusal("etcdserver: bad leader transferee")
+        if target not in self.processes:
+            raise TimeoutError
+        self.leader = target
+
+    def authenticate(self, at: int, request: Json) -> Json:
+        """A member forgets its tokens when it restarts, so the token is simply the time of the login."""
+        self.commit()
+        return {"token": str(self.now)}
+
+    def status(self, at: int, request: Json) -> Json:
+        return {"version": VERSION, "db_size": len(DATABASE), "db_size_in_use": len(DATABASE), "raft_term": 2,
+                "raft_index": self.index, "raft_applied_index": self.index, "is_learner": self.members[at].learner,
+                "leader": self.members[self.leader].id if self.has_quorum() else 0}
+
+    def alarm(self, at: int, request: Json) -> None:
+        """Listing the alarms goes through the raft log. The worker uses that to test the quorum without a write."""
+        self.commit()
+
+    def hash_kv(self, at: int, request: Json) -> Json:
+        return {"hash": 1, "compact_revision": 1, "hash_revision": request.get("revision", self.revision)}
+
+    def snapshot(self, at: int, request: Json) -> Json:
+        self.backed_up = True
+        return {"blob": DATABASE + hashlib.sha256(DATABASE).digest()}
+
+    def get(self, at: int, request: Json) -> Json:
+        """The worker asks either for one key or for all of them."""
+        found = [{"key": key, "value": value} for key, value in self.keys.items()
+                 if "range_end" in request or key == request["key"]]
+        return {"kvs": found[:request.get("limit")], "count": len(found)}
+
+    def put(self, at: int, request: Json) -> None:
+        self.commit()
+        self.keys[request["key"]] = request["value"]
+        self.revision += 1
+
+    def delete(self, at: int, request: Json) -> None:
+        self.commit()
+        if self.keys.pop(request["key"], None):
+            self.revision += 1
+
+    METHODS = {"MemberAdd": member_add, "MemberPromote": member_promote, "MemberRemove": member_remove,
+               "MemberList": member_list, "MoveLeader": move_leader, "Authenticate": authenticate, "Status": status,
+               "Alarm": alarm, "HashKV": hash_kv, "Snapshot": snapshot, "Range": get, "Put": put, "DeleteRange": delete}
+
+    def metrics(self, at: int) -> str:
+        if at not in self.processes:
+            raise ConnectionRefusedError
+        own = self.members[at].id
+        peers = [f'etcd_network_active_peers{{Local="{own:x}",Remote="{self.members[number].id:x}"}} 1'
+                 for number in self.processes if number != at]
+        return "\n".join([f"etcd_server_quota_backend_bytes {2 << 30}",
+                          f"etcd_mvcc_db_total_size_in_bytes {len(DATABASE)}", *peers, ""])

@@ -1,0 +1,106 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The Host methods that only report. Their answers are the input of preflight, the gate and the verification."""
+
+from __future__ import annotations
+
+import pathlib
+import re
+from typing import TYPE_CHECKING
+
+from . import CONFIGURATION_ID, Json, address_of, certificates, client_url, etcd, number_of, peer_url
+
+if TYPE_CHECKING:
+    from .host import Files, Host
+
+FREE_BYTES = 100 << 30
+DHETCD_VERSION = re.findall(r"\bversion : '(.*?)'", (pathlib.Path(__file__).parents[3] / "meson.build").read_text())[0]
+
+
+def endpoints_in(request: Json) -> tuple[int, ...]:
+    return tuple(sorted(number_of(member["address"]) for member in request["members"]))
+
+
+def files_for(host: Host, request: Json) -> Files:
+    """The worker can ask how things would be after a rollback, or after the step "finish"."""
+    if request.get("after_undo"):
+        return host.original
+    if request.get("configure"):
+        return host.files._replace(endpoints=endpoints_in(request["configure"]))
+    return host.files
+
+
+def describe_unit(host: Host) -> Json:
+    unit = {"load_state": "not-found", "active_state": "inactive", "sub_state": "dead", "unit_file_state": ""}
+    if host.files.enabled:
+        unit |= {"load_state": "loaded", "unit_file_state": "enabled", "program": "/usr/bin/etcd", "user": "etcd"}
+    if process := host.etcd.processes.get(host.number):
+        unit |= {"active_state": "active", "sub_state": "running", "invocation_id": f"{process.started:032x}",
+                 "started_usec": process.started, "ready_usec": process.started}
+    return unit
+
+
+def describe_configuration(number: int, files: Files) -> Json:
+    port = {"chain": certificates.SERVERS[files.issuer, number], "anchor": certificates.bundle([files.issuer])}
+    return {
+        "has_config": True, "cluster_id": CONFIGURATION_ID, "authorities": certificates.bundle(files.trusted),
+        "tls": {"client": port, "peer": {**port, "trust": certificates.bundle(files.trusted)}},
+        "config": {"name": f"etcd-{number}", "initial_cluster": files.initial_cluster,
+                   "initial_cluster_state": files.initial_cluster_state, "initial_cluster_token": CONFIGURATION_ID,
+                   "initial_advertise_peer_urls": peer_url(number), "advertise_client_urls": client_url(number),
+                   "strict_reconfig_check": True, "settings": {}, "all_settings": {}},
+        "data_directory": {"path": f"/var/lib/etcd/dh/{CONFIGURATION_ID}", "state": files.data,
+                           "used_bytes": len(etcd.DATABASE), "free_bytes": FREE_BYTES},
+    }
+
+
+def describe(host: Host, request: Json) -> Json:
+    files = files_for(host, request)
+    return {
+        "version": DHETCD_VERSION, "hostname": f"dh{host.number}", "boot_id": f"{host.number:032x}",
+        "addresses": [address_of(host.number)], "time_usec": host.etcd.now, "after_undo": "after_undo" in request,
+        "listening": [2379, 2380] if host.number in host.etcd.processes else [], "unit": describe_unit(host),
+        "lock": host.lock, "history": {"last": host.last_entry()}, "deephaven_version": "1.20250101.001",
+        "state_free_bytes": FREE_BYTES, "data_parent_free_bytes": FREE_BYTES, "data_directory": {"state": "absent"},
+        **(describe_configuration(host.number, files) if files.issuer else {}),
+    }
+
+
+def try_peer(host: Host, peer: Json) -> Json:
+    """A new node without etcd runs a temporary listener, so that firewalls are found before anything is changed."""
+    process = host.etcd.processes.get(number_of(peer["url"]))
+    if not process and not peer.get("listener"):
+        return {"url": peer["url"], "error": "Connection refused", "refused": True}
+    if process and peer.get("tls") and host.files.issuer not in process.trusted:
+        return {"url": peer["url"], "error": "tls: bad certificate"}
+    return {"url": peer["url"]}
+
+
+def try_endpoint(cluster: etcd.Cluster, number: int, skip: list[str]) -> Json:
+    url = client_url(number)
+    if address_of(number) in skip:
+        return {"url": url, "skipped": True}
+    if number not in cluster.processes:
+        return {"url": url, "error": "Connection refused", "silent": True}
+    return {"url": url, "cluster_id": f"{etcd.CLUSTER_ID:x}", "member_id": f"{cluster.members[number].id:x}"}
+
+
+def survey(host: Host, request: Json) -> Json:
+    answer = {"peers": [try_peer(host, peer) for peer in request.get("peers", [])], "listen": "listen" in request,
+              "etcd": {"version": etcd.VERSION}}
+    if request.get("clients") and (numbers := files_for(host, request).endpoints):
+        endpoints = [try_endpoint(host.etcd, number, request["clients"].get("skip", [])) for number in numbers]
+        answer["clients"] = [{"folder": "root", "logged_in": host.etcd.has_quorum(), "endpoints": endpoints}]
+    return answer
+
+
+METHODS = {
+    "Describe": describe,
+    "Examine": describe,
+    "Survey": survey,
+    # The simulated site has default settings, silent scripts and no monit.
+    "AdminUser": lambda host, request: {"user": "irisadmin", "uid": 9000, "gid": 9000, "etcd_uid": 9001},
+    "Settings": lambda host, request: {"values": {}, "files": {}},
+    "ScriptOutput": lambda host, request: {"lines": []},
+    "Changes": lambda host, request: {"changes": {}},
+    "DescribeDeephaven": lambda host, request: {"answered": False, "processes": []},
+}

@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The files on the job's host that the worker reads directly. Call these functions only inside the sandbox."""
+
+import json
+import os
+import pathlib
+import shutil
+from collections.abc import Iterator
+
+from . import JOB, Json, address_of, client_url
+
+HOST = 1
+STATE = pathlib.Path("/var/lib/dhetcd")
+JOB_DIRECTORY = STATE / "jobs" / JOB
+LOG = JOB_DIRECTORY / "log.jsonl"
+RECORDS = STATE / "host" / JOB
+LOCK = STATE / "host/lock.json"
+ROOT_CLIENT = pathlib.Path("/etc/sysconfig/deephaven/etcd/client/root")
+
+# Simulated time is free, but the worker polls ten times a second while it waits.
+SETTINGS = "[recover]\nBudgetSec=30\n"
+
+
+def write(path: pathlib.Path, data: bytes) -> None:
+    os.makedirs(path.parent, exist_ok=True)
+    path.write_bytes(data)
+
+
+def write_record(path: pathlib.Path, record: Json) -> None:
+    write(path, json.dumps({"format": 1, **record}).encode())
+
+
+def install(members: list[int]) -> None:
+    shutil.rmtree(STATE, ignore_errors=True)
+    write(pathlib.Path("/etc/dhetcd/dhetcd.conf"), SETTINGS.encode())
+    write(ROOT_CLIENT / "user", b"root\n")
+    write(ROOT_CLIENT / "password", b"secret\n")
+    write(ROOT_CLIENT / "endpoints", "\n".join(map(client_url, members)).encode())
+
+
+def store_job(nodes: list[int], **flags: bool) -> None:
+    write_record(JOB_DIRECTORY / "job.json", {"job": JOB, "kind": "add", "nodes": list(map(address_of, nodes)),
+                                              "options": {}, "uid": 0, "user": "root", "state": "running", **flags})
+
+
+def store_lock(lock: Json, plan: Json | None) -> None:
+    write_record(LOCK, lock)
+    if plan:
+        write_record(RECORDS / "plan.json", plan)
+
+
+def store_package(package: bytes) -> None:
+    write(RECORDS / "package/dh_etcd_config.tgz", package)
+
+
+def store_history(lines: list[str]) -> None:
+    write(STATE / "history.jsonl", "".join(['{"format":2}\n', *lines]).encode())
+
+
+def store_outcome(outcome: str) -> None:
+    write_record(RECORDS / "outcome.json", {"outcome": outcome, "by": address_of(HOST)})
+    LOCK.unlink(missing_ok=True)
+    shutil.rmtree(RECORDS / "package", ignore_errors=True)
+
+
+def newest_records() -> Iterator[Json]:
+    return map(json.loads, reversed(LOG.read_bytes().splitlines()))
+
+
+def logged_outcome() -> str | None:
+    """Returns the outcome according to the job log, or None if the job has not ended."""
+    for record in newest_records():
+        if record["type"] == "revert-refused":
+            return "succeeded"
+        if record["type"] != "note":
+            return record.get("state")
+    return None
+
+
+def cancel_job() -> None:
+    path = JOB_DIRECTORY / "job.json"
+    write_record(path, {**json.loads(path.read_text()), "cancel": True})
