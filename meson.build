@@ -3,7 +3,8 @@ project('dhetcd', 'c',
   version : '1.8.0',
   license : 'LGPL-2.1-or-later',
   meson_version : '>= 0.56',
-  default_options : ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized'])
+  default_options : ['c_std=gnu17', 'warning_level=3', 'buildtype=debugoptimized',
+    'prefix=/usr', 'sysconfdir=/etc', 'localstatedir=/var'])
 
 cc = meson.get_compiler('c')
 add_project_arguments('-D_GNU_SOURCE', '-Wno-pedantic',
@@ -38,6 +39,10 @@ inih = dependency('inih')
 prefix = get_option('prefix')
 libexec = prefix / get_option('libexecdir') / 'dhetcd'
 units_dir = get_option('unitdir') != '' ? get_option('unitdir') : prefix / 'lib/systemd/system'
+if prefix / get_option('datadir') != '/usr/share' or prefix / get_option('sysconfdir') != '/etc'
+  warning('This build will not work when installed. D-Bus and polkit read their policies from /usr/share, and dhetcd ' +
+    'reads /etc/dhetcd. Use --prefix=/usr --sysconfdir=/etc.')
+endif
 
 src_inc = include_directories('src')
 subdir('src')

@@ -76,7 +76,10 @@ man_links = {
 
 # As meson 0.56 can do it: it has neither "feed" nor install_symlink().
 scdoc = find_program('scdoc', required : false)
-if get_option('man') and scdoc.found()
+if get_option('man')
+  if not scdoc.found()
+    error('The man pages need scdoc. Install it, or configure with -Dman=false.')
+  endif
   man_dir = get_option('mandir') / 'man'
   shell = find_program('sh')
   foreach page, source : man_pages
