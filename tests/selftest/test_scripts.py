@@ -98,7 +98,7 @@ class Run(TreeCase):
 
     def whole_run(self, *argv, status=0):
         """Runs tests/run with stand-ins for the compilers and etcd too. Returns its output."""
-        for name in ("old-compiler", "coverage", "lab/lives", "lab/vendor-systems", "simulation/run"):
+        for name in ("old-compiler", "coverage", "lab/lives", "lab/vendor-systems", "simulation/run", "unit/as-user"):
             self.program(name)
         for name in ("bin/meson", "bin/ninja", "build-tests/gcc/tests/unit/test-etcd-client"):
             self.write(name, "#!/bin/sh\n")

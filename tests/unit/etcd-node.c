@@ -145,18 +145,23 @@ static void make_certificate(const char *certificate, const char *key) {
             (char *) certificate);
 }
 
+static bool is_installed(const char *program) {
+        return wait_for(spawn((char *[]){ (char *) program, "--help", NULL })) != 127;
+}
+
 bool set_up(void) {
         _cleanup_free_ char *other_key = NULL;
 
-        etcd_bin = getenv("ETCD_BIN");
-        etcdctl_bin = getenv("ETCDCTL_BIN");
-        if (!etcd_bin || !etcdctl_bin || access(etcd_bin, X_OK) < 0 || access(etcdctl_bin, X_OK) < 0)
-                return false;
+        etcd_bin = getenv("ETCD_BIN") ?: "etcd";
+        etcdctl_bin = getenv("ETCDCTL_BIN") ?: "etcdctl";
 
         CHECK(mkdtemp(folder));
         parent = getpid();
         atexit(clean_up);
         log_file = in_folder("log");
+        if (!is_installed(etcd_bin) || !is_installed(etcdctl_bin))
+                return false;
+
         ca_file = in_folder("ca.pem");
         key_file = in_folder("key.pem");
         other_ca_file = in_folder("other-ca.pem");

@@ -215,7 +215,7 @@ static void change_mode(void) {
 static void change_directory_mode(void) {
         assert_int_equal(chmod(at("tree"), 0700), 0);
 }
-static void change_owner(void) {
+void change_owner(void) {
         assert_int_equal(lchown(at("tree/latest"), 1, 1), 0);
 }
 static void change_time(void) {

@@ -44,6 +44,7 @@ typedef struct Change {
 extern const Change changes[]; /* the last has no `what` */
 
 void change_content(void);
+void change_owner(void); /* needs root */
 void change_link(void);
 void change_all_gone(void);
 void change_lone(void);

@@ -218,6 +218,9 @@ static int import_output_of(const char *command) {
 
 /* A copied database has no checksum of its own. */
 static void test_compressed(void **state) {
+        if (geteuid() != 0) /* The scratch file has to belong to root. */
+                skip();
+
         save("./db", snapshot, DATABASE);
         assert_int_equal(import_output_of("gzip <db"), 0);
         assert_int_equal(import_output_of("gzip <db; head -c 700 /dev/zero"), 0);
@@ -238,6 +241,9 @@ static void test_compressed(void **state) {
 /* The compressors store noise as it is, so only the checksum shows a changed bit. */
 static void test_each_compression(void **state) {
         static const char *const programs[] = { "gzip", "bzip2", "xz", "zstd", "lz4", "lzip", "lzop" };
+
+        if (geteuid() != 0) /* The scratch file has to belong to root. */
+                skip();
 
         for (size_t i = PAGE; i < DATABASE; i++)
                 snapshot[i] = (uint8_t) random();

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Every call of etcd-client.h against a real etcd: TLS, passwords, restarts, a learner, and what goes wrong. Needs the
- * paths of etcd and etcdctl in ETCD_BIN and ETCDCTL_BIN, else it is skipped; loopback only, and nothing outside its own
- * folder. */
+/* Every call of etcd-client.h against a real etcd: TLS, passwords, restarts, a learner, and what goes wrong. It is
+ * skipped unless etcd and etcdctl are in PATH, or ETCD_BIN and ETCDCTL_BIN name them. It uses only the loopback
+ * interface and its own directory. */
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -596,7 +596,7 @@ int main(void) {
 
         setlinebuf(stdout);
         if (!set_up()) {
-                printf("skipped: ETCD_BIN and ETCDCTL_BIN do not name etcd and etcdctl\n");
+                printf("skipped: etcd or etcdctl was not found; set PATH, or ETCD_BIN and ETCDCTL_BIN\n");
                 return EXIT_SKIP;
         }
 

@@ -83,6 +83,9 @@ static void test_change_and_undo(void **state) {
                 _cleanup_free_ Error *why = NULL;
                 char changed[DIGEST_HEX_SIZE];
 
+                if (c->make == change_owner && geteuid() != 0)
+                        continue;
+
                 make_copies("before", c->make);
                 expect_digest(digest);
                 if (snapshot_change(in_store("before"), NULL, &why) <= 0)
