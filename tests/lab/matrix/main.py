@@ -3,6 +3,7 @@
 
 import argparse
 import random
+import re
 import signal
 import subprocess
 import sys
@@ -17,6 +18,7 @@ from .table import GOOD, Table
 NEW_CA_SHARE = 0.15  # of the seeded cases: each member trusts both CAs, so these take longer
 OTHERS = 1  # of the seeded cases is of a rescue, a stuck job or a repair, which take longer, and a lab of their own
 INTERRUPTS = 4  # of a batch of the seeded ones inject their fault at a random time
+NOT_SIMULATED = (r"^taken:|takeover\.", r"^daemon:host\.Undo\.")  # a sample has one point of each
 CASES = 24  # are drawn where no number is given
 BATCH = 24  # cases are sorted by the lab they need within so many; with --all within one turn of all points
 
@@ -70,7 +72,7 @@ def all_cases(declared, args, rng, other):
     for turn in range(args.faults or len(order)):
         for point in chosen:
             i = declared.index(point) + offset  # the same cases, whichever phases are chosen
-            possible = [f for f in order if f in kinds.of(point)[0].faults]
+            possible = faults_at(point, order, sample=bool(args.cases) and not args.fault)
             if turn < len(possible):
                 todo.append((point, kinds.where(point, possible[(i + turn) % len(possible)], i + turn)))
     return todo
@@ -79,7 +81,18 @@ def all_cases(declared, args, rng, other):
 def with_few_others(chosen, other):
     """Additions, and before them a few points of one other kind of job, as each kind needs a lab of its own."""
     few = [p for p in chosen if kinds.of(p)[0] is kinds.KINDS[other]][:OTHERS]
-    return few + [p for p in chosen if not p.startswith(tuple(f"{name}:" for name in kinds.OTHERS))]
+    additions = [p for p in chosen if not p.startswith(tuple(f"{name}:" for name in kinds.OTHERS))]
+    first = [next(p for p in additions if re.search(pattern, p)) for pattern in NOT_SIMULATED]
+    return few + first + [p for p in additions if p not in first]
+
+
+def faults_at(point: str, order: list[str], sample: bool) -> list[str]:
+    """A sample of an addition uses the faults that need real hosts, because tests/simulation covers the others."""
+    kind = kinds.of(point)[0]
+    possible = [fault for fault in order if fault in kind.faults]
+    if sample and kind in (kinds.KINDS[""], kinds.KINDS["pair"], kinds.KINDS["taken"]):
+        return [fault for fault in possible if fault.startswith(("power-", "reboot-"))]
+    return possible
 
 
 def shape_of(point, args, rng):
