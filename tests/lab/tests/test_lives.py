@@ -13,30 +13,27 @@ class ShortLife:
     seconds = 150
 
     def live(self, events):
-        """Returns the operator's commands and their answers."""
+        """Returns the operator's commands and their answers. Fails if an event had to be skipped."""
         lines = []
         try:
             live_in(self.lab, Life(self.lab.name, parse(events)), lines.append)
         finally:
             print(*lines, sep="\n")
-        return "\n".join(lines)
-
-    def live_whole(self, events):
-        said = self.live(events)
+        said = "\n".join(lines)
         self.assertNotIn("not possible:", said)
         return said
 
 
 class Clone(ShortLife, LabCase):
     def test_its_job_leaves_production_alone(self):
-        self.live_whole("defrag dh1; clone dh1 dh4; defrag dh4; timer")
+        self.live("defrag dh1; clone dh1 dh4; defrag dh4; timer")
 
 
 class RebuiltMember(ShortLife, LabCase):
     lab_options = {**ShortLife.lab_options, "hosts": 3}
 
     def test_it_stays_while_no_etcd_answers(self):
-        self.live_whole("purge dh3; off dh3; remove dh1 dh3; on dh3; page-add dh1 dh3; install dh3; timer; patch dh3")
+        self.live("purge dh3; off dh3; remove dh1 dh3; on dh3; page-add dh1 dh3; install dh3; timer; patch dh3")
 
 
 class FormerMember(ShortLife, LabCase):
@@ -99,13 +96,13 @@ class Night(ShortLife):
 
 class FailedNight(Night, LabCase):
     def test_the_job_starts_what_its_installer_has_stopped(self):
-        said = self.live_whole("same-ca; grow dh1 dh4 fails")
+        said = self.live("same-ca; grow dh1 dh4 fails")
         self.assertIn("the night is rolled-back; not running: none; started by the job: authentication_server", said)
 
 
 class NightTakenOver(Night, LabCase):
     def test_nothing_is_started(self):
-        said = self.live_whole("same-ca; grow dh1 dh4 at=run.start.applied cut=dh1; doctor dh2; on dh1")
+        said = self.live("same-ca; grow dh1 dh4 at=run.start.applied cut=dh1; doctor dh2; on dh1")
         self.assertIn("--takeover", said)
         self.assertRegex(said, r"the night is rolled-back; not running: .*db_query_server on dh2.*by the job: none")
 
