@@ -68,18 +68,28 @@ def kill(group, timeout=20):
         os.rmdir(mount() / TOP)
 
 
+def memory_hierarchy() -> pathlib.Path | None:
+    """Returns the root of the hierarchy that has the memory controller, in either version of cgroups."""
+    if (MEMORY / "memory.limit_in_bytes").exists():
+        return MEMORY
+    return mount() if "memory" in (mount() / "cgroup.subtree_control").read_text().split() else None
+
+
 @contextlib.contextmanager
 def out_of_memory(pid):
-    """The process gets no more memory: at its next need of some the kernel's OOM killer ends it. Gives what tells whether it
-    has. Only where the machine has the memory controller of cgroup 1."""
-    if not (MEMORY / "memory.limit_in_bytes").exists():
-        raise CannotRun("no memory controller of cgroup 1 here", hint="ls /sys/fs/cgroup/memory")
-    where = MEMORY / f"{TOP}-{pid}"
+    """Has the kernel kill the process when it next needs memory. Yields a function that returns whether it has."""
+    root = memory_hierarchy()
+    if not root:
+        raise CannotRun("the memory controller is not enabled", hint=f"cat {mount()}/cgroup.subtree_control")
+    limit, events = ("limit_in_bytes", "oom_control") if root == MEMORY else ("max", "events")
+    where = root / f"{TOP}-{pid}"
     where.mkdir()
     try:
-        (where / "memory.limit_in_bytes").write_text("4096")
+        (where / f"memory.{limit}").write_text("4096")
+        if (where / "memory.swap.max").exists():
+            (where / "memory.swap.max").write_text("0")
         (where / "cgroup.procs").write_text(str(pid))
-        yield lambda: "oom_kill 0\n" not in (where / "memory.oom_control").read_text()
+        yield lambda: "oom_kill 0\n" not in (where / f"memory.{events}").read_text()
     finally:
         wait_until(f"no process is left in {where}", lambda: not (where / "cgroup.procs").read_text(), 60)
         where.rmdir()

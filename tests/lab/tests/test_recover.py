@@ -195,8 +195,8 @@ class Recover(RecoverCase):
 
     def test_3_out_of_memory(self):
         """The kernel kills a worker, whose job is recovered, and then the ssh of another one, which connects anew."""
-        if not (cgroup.MEMORY / "memory.limit_in_bytes").exists():
-            self.skipTest("no memory controller of cgroup 1 here")
+        if not cgroup.memory_hierarchy():
+            self.skipTest("the memory controller is not enabled")
         shown = []
 
         def starve(name):
