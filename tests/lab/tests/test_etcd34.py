@@ -4,9 +4,11 @@
 import unittest
 
 from support import LabCase
-from test_rollback import Faults
+from test_rollback import Faults, only
 
 
+@only("test_04_generate_hangs", "test_06_trust_new_ca_and_the_quorum_is_lost", "test_07_add_learner_refused",
+      "test_08_start_etcd_does_not_start", "test_09_never_in_sync", "test_10_stop_in_start", "test_10_worker_killed")
 class RollbackEtcd34(Faults, LabCase):
     seconds, independent = 25, True
     lab_options = {"hosts": 4, "members": 3, "suite": "bookworm", "meson_options": ["-Dfailpoints=true"],

@@ -4,14 +4,26 @@ restarted for it."""
 
 import time
 import unittest
+from collections.abc import Callable
 
 from support import CONF, REFUSED, ROLLED_BACK, STOP_DAEMON, At, LabCase, When, address, members, states
 
 MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 
 
+def only(*names: str) -> Callable[[type], type]:
+    """Limits a subclass of Faults to the named tests."""
+    def limit(cls: type) -> type:
+        tests = {name for name in dir(Faults) if name.startswith("test_")}
+        assert tests.issuperset(names), set(names) - tests
+        for name in tests.difference(names):
+            setattr(cls, name, None)
+        return cls
+    return limit
+
+
 class Faults:
-    """Run with both kinds of CA: the undo differs."""
+    """RollbackNewCA runs all of these. The other classes repeat those that depend on how their labs differ."""
 
     @property
     def unpacks(self):
@@ -402,6 +414,9 @@ class RollbackNewCA(Faults, LabCase):
         cls.lab.set_switch(None, data_dir="wrong-owner")  # its first members could not have started with it
 
 
+@only("test_05_unpack_server_fails", "test_05_unpack_client_half", "test_05_unpack_data_directory_not_empty",
+      "test_07_add_learner_refused", "test_08_start_etcd_does_not_start_and_data_was_moved_aside",
+      "test_10_worker_killed")
 class RollbackSameCA(Faults, LabCase):
     seconds, independent = 20, True
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
