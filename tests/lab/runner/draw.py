@@ -21,7 +21,7 @@ CORE = {
     "grow": "test_grow.GrowOneByOne",
     "rollback": "test_rollback.RollbackSameCA.test_05_unpack_server_fails",
     "crash": "test_recover.Recover.test_1_job_host_off_in_start",
-    "lost host": "test_host_lost.LostOfThree.test_06_add_learner_dh2",
+    "lost host": "test_host_lost.LostOfThree.test_add_learner_dh2",
     "every kind": "test_kinds",
     "rights": "test_rights.Rights",
     "the unit": "test_unit.WholePage",

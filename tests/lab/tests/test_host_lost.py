@@ -4,26 +4,29 @@ a healthy cluster again, and can go on."""
 
 import re
 import unittest
+from collections.abc import Callable
 
-from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, When, address, members
+from support import CONF, FOUND, REFUSED, ROLLED_BACK, STUCK, SUCCEEDED, At, RealHostCase, address, members
 from dhlab import terminal
 
-STEPS = ("lock", "backup", "generate", "unpack", "trust-new-ca", "add-learner", "start", "sync", "promote", "add-learner-2",
-         "start-2", "sync-2", "promote-2", "finish", "verify", "unlock")
+FAILPOINTS = {"meson_options": ["-Dfailpoints=true"]}
+AFTER_COMMIT = ("finish", "verify", "unlock")
 COMMAND = r"(dhetcd (?:recover|remove|rescue)(?: (?:--[a-z][-a-z]*(?:=[0-9.]+[0-9])?|[0-9a-f]{8}\b|[0-9.]+[0-9]))+)"
 FOR_GOOD = re.compile(f"permanently lost(?:, run on [0-9.]+)?: {COMMAND}|{COMMAND} # if that host is permanently lost")
 ADVICE = re.compile(COMMAND)
 JOB_SECONDS = 500  # a busy machine needs 200 s for the job, which then waits StepTimeoutSec= for the lost host
 
 
-def each_phase(*hosts, steps=STEPS):
-    """A test for each step and host: test_03_generate_dh2."""
+def lost_in(**steps_by_host: tuple[str, ...]) -> Callable[[type], type]:
+    """Adds a test for each host and step, such as test_generate_dh2.
+
+    Each step stands for one state of the job and the host. tests/simulation interrupts the calls in between."""
     def with_tests(cls):
-        for number, step in enumerate(steps, 1):
-            for host in hosts:
+        for host, steps in steps_by_host.items():
+            for step in steps:
                 def test(self, step=step, host=host):
                     self.lose(step, host)
-                setattr(cls, f"test_{number:02}_{step.replace('-', '_')}_{host}", test)
+                setattr(cls, f"test_{step.replace('-', '_')}_{host}", test)
         return cls
     return with_tests
 
@@ -36,14 +39,11 @@ class LostCase(RealHostCase):
         for host in self.lab.hosts:
             self.lab.write(host.name, CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
 
-    def fault(self, step, action):
-        """Soon after the step has begun. What the tests assert must hold wherever the fault falls."""
-        return When(self.lab, step, "intent", action)
-
     def lose(self, step, host):
         """The job's host may be the lost one: the operator then sits at another member."""
         at = "dh2" if host == "dh1" else "dh1"
-        lost = self.fault(step, lambda: self.lab.cut_power(host))
+        phase = "forward" if step in AFTER_COMMIT else "run"
+        lost = At(self, f"{phase}.{step}.after-intent", lambda: self.lab.cut_power(host))
         done = self.dhetcd("add", *map(address, self.nodes), timeout=JOB_SECONDS)
         lost.done()
         if host != "dh1":
@@ -89,36 +89,34 @@ class LostCase(RealHostCase):
         return terminal.converse(self.lab.host(at), command, terminal.CONFIRM, 200).stdout
 
 
-@each_phase("dh2", "dh3")
+@lost_in(dh2=("add-learner", "promote", "add-learner-2", "finish"), dh3=("generate", "promote-2", "verify"))
 class LostOfThree(LostCase):
-    lab_options = {"hosts": 3, "members": 1}
+    lab_options = {"hosts": 3, "members": 1, **FAILPOINTS}
     nodes = (2, 3)
 
 
-@each_phase("dh1", steps=STEPS[STEPS.index("add-learner-2"):])
+@lost_in(dh1=("start-2", "finish"))
 class LostFirstOfThree(LostCase):
     """Before the second node votes, the first has the only data."""
 
-    lab_options = {"hosts": 3, "members": 1}
+    lab_options = {"hosts": 3, "members": 1, **FAILPOINTS}
     nodes = (2, 3)
 
 
-@each_phase("dh1", "dh2", "dh4", "dh5", steps=["add-early" if step == "add-learner" else step for step in STEPS])
+@lost_in(dh1=("trust-new-ca", "promote-2", "unlock"), dh2=("trust-new-ca", "start-2", "verify"), dh4=("sync-2",),
+         dh5=("unlock",))
 class LostOfFive(LostCase):
     seconds = 80
-    lab_options = {"hosts": 5, "members": 3}
+    lab_options = {"hosts": 5, "members": 3, **FAILPOINTS}
     nodes = (4, 5)
 
 
-@each_phase("dh2", "dh4", steps=("lock",))
+@lost_in(dh2=("lock",), dh4=("lock",))
 class LostBeforeItIsLocked(LostCase):
     """The job is refused, and cannot know whether its request for the lock has arrived."""
 
-    lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
+    lab_options = {"hosts": 4, "members": 3, **FAILPOINTS, "switches": {"ca": "same"}}
     nodes = (4,)
-
-    def fault(self, step, action):
-        return At(self, f"run.{step}.after-intent", action)
 
 
 if __name__ == "__main__":
