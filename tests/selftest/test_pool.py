@@ -120,6 +120,15 @@ class Resuming(PoolCase):
         self.reopen(resume=True)
         self.assertEqual(report.totals([], list(self.record.results.values()), 2, 2)[0],
                          "lab: 2 passed earlier and were not run again: 1 at first, 1 at second")
+        self.assertEqual(self.record.second_tries(), ["lab: 1 passed only on a second try: b"])
+
+    def test_results_from_other_product_files_do_not_count(self):
+        self.record.product = "another digest"
+        self.record.add(Result("a", "passed"))
+        for setting, passed in (("", set()), ("any", {"a"})):
+            with mock.patch.dict("os.environ", DHETCD_RESUME=setting):
+                self.reopen(resume=True)
+            self.assertEqual(self.record.passed(), passed)
 
     def test_a_new_run_keeps_the_previous_one_aside(self):
         self.record.add(Result("a", "passed"))

@@ -74,6 +74,7 @@ class Run(TreeCase):
     def setUp(self):
         super().setUp()
         self.copy("tests/seed")
+        self.copy("tests/product-digest")
         self.write("contrib/install-deps", "#!/bin/sh\n")
         self.write("tests/lab/lab", "#!/bin/sh\n")
         self.write("tests/lab/can-run", "#!/bin/sh\n")
@@ -194,6 +195,17 @@ class Run(TreeCase):
             said = self.call("tests/run", "--seed", "7", "--resume", "model", "fuzz", "lab")
             self.assertEqual(self.calls(), [*expected, "lab/run-tests --seed 7 --jobs 4 --resume"])
             self.assertIn("(earlier, at ", said)
+            self.assertEqual(re.findall(r"second try: (\w+)", said), ["fuzz"])
+
+    def test_results_from_other_product_files_do_not_count(self):
+        self.call("tests/run", "model")
+        self.write("contrib/docs/page.md", "new text")
+        self.assertIn("(earlier, at ", self.call("tests/run", "--resume", "model"))
+        self.write("src/a.c", "int b;\n")
+        self.assertIn("(earlier, at ", self.call("env", "DHETCD_RESUME=any", "tests/run", "--resume", "model"))
+        self.assertEqual(self.calls(), ["model/run"])
+        self.call("tests/run", "--resume", "model")
+        self.assertEqual(self.calls(), ["model/run"])
 
     def test_all(self):
         self.program("crash/run", '[ "$1" != --list ] || echo kills mutants')

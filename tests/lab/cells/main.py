@@ -15,7 +15,7 @@ import signal
 import threading
 import time
 
-from dhlab import Lab, LabError, etcd
+from dhlab import Lab, LabError, etcd, resume
 from dhlab.odd import STATES
 
 from .cell import KINDS, Cell
@@ -43,11 +43,12 @@ def parse() -> argparse.Namespace:
     return args
 
 
-def recorded(args: argparse.Namespace) -> dict[str, str]:
+def recorded(args: argparse.Namespace) -> list[tuple[str, str]]:
     if not (args.record and args.record.exists() and (args.resume or args.table)):
-        return {}
+        return []
     rows = [json.loads(line) for line in args.record.read_text().splitlines()]
-    return {row["cell"]: row["result"] for row in rows if row["etcd"] == args.etcd}
+    return [(row["cell"], row["result"]) for row in rows
+            if row["etcd"] == args.etcd and (args.table or resume.counts(row.get("product")))]
 
 
 def print_table(results: dict[str, str]) -> None:
@@ -61,7 +62,8 @@ def print_table(results: dict[str, str]) -> None:
 
 class Run:
     def __init__(self, args: argparse.Namespace) -> None:
-        self.args, self.results, self.lock = args, recorded(args), threading.Lock()
+        self.args, self.results, self.lock = args, dict(recorded(args)), threading.Lock()
+        self.product = resume.product()
         self.preparing = threading.Lock()  # Lab.up() is not for several threads at once
         self.deadline = time.monotonic() + 60 * args.minutes
         cells = list(dict.fromkeys(cell for pattern in args.patterns for cell in fnmatch.filter(CELLS, pattern)))
@@ -93,7 +95,8 @@ class Run:
                   sep="\n    ", flush=True)
             if self.args.record:
                 with self.args.record.open("a") as file:
-                    print(json.dumps({"cell": cell, "etcd": self.args.etcd, "result": result, "log": log}), file=file)
+                    print(json.dumps({"cell": cell, "etcd": self.args.etcd, "result": result, "log": log,
+                                      "product": self.product}), file=file)
 
     def work(self, number: int) -> None:
         labs: dict[str, Stage] = {}
@@ -123,4 +126,6 @@ def main() -> int:
         with concurrent.futures.ThreadPoolExecutor(args.jobs) as pool:
             list(pool.map(run.work, range(args.jobs)))
     print_table(run.results)
+    for line in resume.second_tries("states", [(cell, result != WRONG) for cell, result in recorded(args)]):
+        print(line)
     return int(WRONG in run.results.values())

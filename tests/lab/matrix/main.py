@@ -181,6 +181,8 @@ def work(site, args):
     status = 0 if args.resume and not todo else table.status(tried)
     for case in [item for item in bad if isinstance(item, Case) and status != 0][:3]:
         print(f"repeat: tests/lab/crash-matrix --shape {case.shape} --case {case.point}/{case.fault}")
+    for line in record.second_tries():
+        print(line)
     print(f"matrix: {count} of {sum(len(kinds.of(point)[0].faults) for point in table.declared)} cases ran")
     return status
 

@@ -4,6 +4,8 @@
 import json
 import os
 
+from dhlab import resume
+
 from .table import GOOD, Result
 
 
@@ -11,7 +13,7 @@ class Results:
     """`facts` are in each of its lines. Without a path nothing is written, and nothing was before."""
 
     def __init__(self, path, **facts):
-        self.path, self.facts = path, facts
+        self.path, self.facts = path, {**facts, "product": resume.product()}
 
     def write(self, **more):
         if self.path:
@@ -23,10 +25,16 @@ class Results:
     def note(self, item, point, fault, result):
         self.write(shape=item.shape, point=point, fault=fault, **result._asdict())
 
+    def attempts(self) -> list[tuple[tuple[str, str, str], bool]]:
+        return [((r["shape"], r["point"], r["fault"]), r["hit"] and r["outcome"] in GOOD)
+                for r in read([self.path] if self.path else []) if "point" in r and resume.counts(r.get("product"))]
+
+    def second_tries(self) -> list[str]:
+        return resume.second_tries("matrix", [("{1}/{2} ({0})".format(*case), good) for case, good in self.attempts()])
+
     def good(self):
         """(shape, point, fault) of those that need no other run."""
-        return {(r["shape"], r["point"], r["fault"]) for r in read([self.path] if self.path else [])
-                if "point" in r and r["hit"] and r["outcome"] in GOOD}
+        return {case for case, good in dict(self.attempts()).items() if good}
 
 
 def read(paths):

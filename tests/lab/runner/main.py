@@ -37,8 +37,8 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("--list", action="store_true", help="print the tests that would run, and run none")
     parser.add_argument("--prepare", action="store_true", help="unpack and compile what the tests need, and run none")
     parser.add_argument("--jobs", type=int, default=draw.LABS, help=f"labs at a time ({draw.LABS})")
-    parser.add_argument("--resume", action="store_true", help="keep the tests that have passed, at whichever commit, "
-                        "and run the failed and missing ones")
+    parser.add_argument("--resume", action="store_true", help="keep the tests that have passed with the same product "
+                        "files (with DHETCD_RESUME=any: with any), and run the failed and missing ones")
     parser.add_argument("--results", type=pathlib.Path, metavar="FOLDER",
                         help="for results.jsonl, logs/ and failed/ (build-tests/lab, or build-tests/lab-ETCD)")
     parser.add_argument("names", nargs="*", metavar="NAME", help="run this module, class or test")
@@ -122,6 +122,7 @@ def run_tests(classes: list[TestClass], chosen: set[str], record: Record, jobs: 
     ended = list(results.values())
     failed = [result for result in ended if result.outcome == FAILED]
     print(*report.underestimated(classes, ended), *report.failures(failed, todo, record, seed), "",
+          *record.second_tries(),
           *report.totals(ended, kept, len(chosen), sum(len(cls.tests) for cls in classes)), sep="\n")
     return 1 if failed or len(ended) < len(tests) else 0
 

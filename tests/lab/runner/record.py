@@ -9,6 +9,8 @@ import pathlib
 import shutil
 import threading
 
+from dhlab.resume import counts, product, second_tries
+
 from .catalog import UsageError
 
 PASSED, FAILED, SKIPPED = "passed", "failed", "skipped"
@@ -23,6 +25,7 @@ class Result:
     seconds: float = 0
     detail: str = ""
     commit: str = ""
+    product: str = ""
 
 
 class Record:
@@ -30,6 +33,8 @@ class Record:
 
     def __init__(self, folder: pathlib.Path, commit: str, resume: bool) -> None:
         self.folder, self.commit, self.path = folder, commit, folder / "results.jsonl"
+        self.product = product()
+        self.attempts: list[Result] = []
         self.mutex = threading.Lock()
         folder.mkdir(parents=True, exist_ok=True)
         self.lock = os.open(folder, os.O_RDONLY)
@@ -56,7 +61,7 @@ class Record:
                 (self.folder / name).rename(previous / name)
 
     def read(self) -> dict[str, Result]:
-        """The newest result of each test. A last line that a crash cut short is removed."""
+        """The newest result of each test, if it still counts. A last line that a crash cut short is removed."""
         if not self.path.exists():
             return {}
         whole = self.path.read_bytes().rpartition(b"\n")
@@ -68,10 +73,11 @@ class Record:
             try:
                 result = Result(**json.loads(line))
                 results[result.test] = result
+                self.attempts.append(result)
             except (ValueError, TypeError) as e:
                 raise UsageError(f"{self.path}:{number} is invalid ({e}); remove the line, or run without "
                                  "--resume") from e
-        return results
+        return {test: result for test, result in results.items() if counts(result.product)}
 
     def log(self, test: str) -> pathlib.Path:
         return self.folder / "logs" / f"{test}.log"
@@ -80,9 +86,10 @@ class Record:
         return self.folder / "failed" / f"{test}.log"
 
     def add(self, result: Result) -> None:
-        result = dataclasses.replace(result, commit=self.commit)
+        result = dataclasses.replace(result, commit=self.commit, product=self.product)
         with self.mutex:
             self.results[result.test] = result
+            self.attempts.append(result)
             self.failure_log(result.test).unlink(missing_ok=True)
             if result.outcome == FAILED:  # a link, because the hosts' journals follow the failure into the log
                 self.log(result.test).touch()
@@ -91,6 +98,10 @@ class Record:
                 f.write(json.dumps(dataclasses.asdict(result)) + "\n")
                 f.flush()
                 os.fsync(f.fileno())
+
+    def second_tries(self) -> list[str]:
+        return second_tries("lab", [(result.test, result.outcome == PASSED) for result in self.attempts
+                                    if result.outcome != SKIPPED and counts(result.product)])
 
     def passed(self) -> set[str]:
         return {test for test, result in self.results.items() if result.outcome == PASSED}
