@@ -160,11 +160,12 @@ static const char *host_of_step(const Work *w, const TxnReport *report) {
         return report->step->node > 0 ? w->request->nodes[report->step->node - 1] : NULL;
 }
 
-/* The layout of the generated package can make any later step fail, and the rollback removes the package. */
+/* The layout of the generated package can make any later step fail, and the rollback removes the package. Without
+ * a job ID, the list appears in the report but not in the journal that people read. */
 static void log_generated_package(const Work *w, const Step *failed) {
         _cleanup_free_ char *path = format(DHETCD_HOST_DIR "/%s/" PACKAGE_FOLDER "/" PACKAGE_NAME, w->job);
 
-        package_log_listing(path, &(EventContext){ .job = w->job, .step = failed->name });
+        package_log_listing(path, &(EventContext){ .step = failed->name });
 }
 
 static void log_phase(Work *w, const TxnReport *report) {

@@ -286,22 +286,24 @@ static int point_to_guide(const Work *w, int error, Error **reterr) {
         return fail(reterr, error, "%s", CAUSE(*reterr, error), advise_separate_installer());
 }
 
-/* "dhetcd report" includes these lines. After an early refusal, only this host's versions are known. */
-static void log_versions(Work *w, const Examined *x) {
+/* "dhetcd report" includes these lines. They have no job ID, which keeps them out of the journal that people read.
+ * After an early refusal, only this host's versions are known. */
+static void log_versions(const Work *w, const Examined *x) {
         if (w->reporter.warnings) /* A probe writes nothing to the journal. */
                 return;
 
         if (x->view.n_hosts == 0 && x->own.system)
-                work_event(w, EVENT_JOB_NOTE, LOG_DEBUG, NULL, "Versions on this host: %s", x->own.system);
+                log_event(EVENT_JOB_NOTE, LOG_DEBUG, &(EventContext){}, "Versions on this host: %s", x->own.system);
 
         FOREACH_VIEW_HOST (h, &x->view) {
                 const ViewMember *m = view_member_at(&x->view, h->address);
                 const char *etcd = m && member_answers(m) ? m->status.version : h->survey.etcd.version;
 
                 if (host_facts_known(&h->facts))
-                        work_event(w, EVENT_JOB_NOTE, LOG_DEBUG, NULL, "Versions on %s: %s, etcd %s, dhetcd %s",
-                                   h->address, h->facts.system ?: "unknown system", SHORT(etcd ?: "unknown"),
-                                   SHORT(h->facts.version ?: "unknown"));
+                        log_event(EVENT_JOB_NOTE, LOG_DEBUG, &(EventContext){},
+                                  "Versions on %s: %s, etcd %s, dhetcd %s", h->address,
+                                  h->facts.system ?: "unknown system", SHORT(etcd ?: "unknown"),
+                                  SHORT(h->facts.version ?: "unknown"));
         }
 }
 
