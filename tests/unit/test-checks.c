@@ -1541,6 +1541,17 @@ static void test_an_addition_hides_no_earlier_fault(void **state) {
         }
 }
 
+/* Two undecided nodes cannot both be the one member that the file seems to lack. */
+static void test_more_undecided_nodes_than_members(void **state) {
+        const Change one = { "hosts.0.survey.cnf.nodes.1", "{'addresses':['192.0.2.8']}" };
+        const Change another = { "hosts.0.survey.cnf.nodes.2", "{'addresses':['192.0.2.9']}" };
+        _cleanup_free_ char *possible = messages_of("cnf-stale", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one });
+        _cleanup_free_ char *certain = messages_of("cnf-stale", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one, another });
+
+        assert_string_equal(possible, "");
+        assert_non_null(strstr(certain, "192.0.2.8 192.0.2.9"));
+}
+
 static void test_few_displaced_files_take_no_room(void **state) {
         const Change set[CHANGES_MAX] = {
                 { F "set_aside", "[{'path':'" DISPLACED_DIR "/0badcafe','job':'0badcafe','bytes':4096},"
@@ -1894,6 +1905,7 @@ int main(void) {
                 cmocka_unit_test(test_restart_needed),
                 cmocka_unit_test(test_first_night_after_an_addition),
                 cmocka_unit_test(test_an_addition_hides_no_earlier_fault),
+                cmocka_unit_test(test_more_undecided_nodes_than_members),
                 cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_commands_of_a_finding),

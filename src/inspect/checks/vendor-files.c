@@ -141,6 +141,9 @@ void check_cnf(Examiner *e, const ViewHost *h) {
                 return report_undecided(e, h, cnf->undecided);
 
         report_cnf(e, h, &site, "remove", "has etcd nodes that are not members", cnf->others);
+        if (!cnf->others && strv_length(cnf->undecided) > strv_length(cnf->missing))
+                report_cnf(e, h, &site, "remove", "has too many etcd nodes. At least one of these is not a member",
+                           cnf->undecided);
         if (strv_length(cnf->missing) > strv_length(cnf->undecided))
                 report_cnf(e, h, &site, "add",
                            cnf->undecided ? "lacks at least one of these members"
