@@ -71,10 +71,15 @@ static Advice *advise_trying(const Login *l, const char *command) {
 static Advice *advise_deleting(const Login *l) {
         _cleanup_free_ char *roles = strv_join(l->node->other_roles, ", ");
 
+        if (strv_contains(l->node->other_roles, "INFRA"))
+                return advise_text("The installer cannot run while a node is unreachable. Bring %s back, or move its "
+                                   "roles (%s) to another node before you delete it from cluster.cnf",
+                                   l->host, roles ?: "?");
+
         return advise_text(
                 "The installer cannot run while a node is unreachable. If %s is permanently gone, %sdelete it "
                 "with \"dhetcd cnf remove --all-roles --installer-dir=%s %s\". The site then loses its roles (%s)",
-                l->host, l->node->etcd ? "remove or replace its etcd member, and " : "",
+                l->host, l->node->etcd ? "remove or replace any etcd member on it, and " : "",
                 SHELL_QUOTED(l->installer->dir), l->host, roles && *roles ? roles : "ETCD");
 }
 
