@@ -184,13 +184,15 @@ class Queries(InstallationHostCase):
 
         self.lab.exec(HOST, ["tee", CNF], input=original)
         self.sh(HOST, f"printf '#!/bin/sh\\n' >{vendor_site.INSTALLER_DIR}/master_install.sh")
-        trouble = self.install()["etcd_trouble"]
+        self.assertEqual(self.assert_install_is_refused(), ["dhetcd doctor"])
+        trouble = self.install("--expect=success")["etcd_trouble"]
         self.assertEqual((trouble["state"], [m["host"] for m in trouble["members"]]), ("degraded", [address(3)]))
 
-        # Without a quorum the members are unknown, so the same file is no longer refused.
+        # Without a quorum the members are unknown, so the refusal suggests no change to the same file.
         self.sh("dh1", "systemctl stop dh-etcd")
         self.lab.exec(HOST, ["tee", CNF], input=re.sub(r"DH_NODE_3_ROLE_ETCD=true\n", "", original))
-        trouble = self.install()["etcd_trouble"]
+        self.assertEqual(self.assert_install_is_refused(), ["dhetcd doctor"])
+        trouble = self.install("--expect=success")["etcd_trouble"]
         self.assertEqual(trouble["state"], "down")
         self.assertEqual({m["host"] for m in trouble["members"]}, {address(1), address(3)})
 

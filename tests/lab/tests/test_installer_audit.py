@@ -56,7 +56,7 @@ class InstallerAudit(Units, SiteCase):
     def test_failed_last_run(self):
         self.lab.break_script("dh1", "master_install", "half-fail")
         job = self.grow(expect=REFUSED)["job"]
-        self.assertIn("processes not running", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{NEW[1]}"))
+        self.assertIn("1 process not running", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{NEW[1]}"))
         self.assertEqual(json.loads(self.dhetcd("history", "--json=short").stdout)[-1]["outcome"], "failed")
         for argv in (["history"], ["list"], ["show", job]):
             text = self.dhetcd(*argv, host="dh2").stdout

@@ -96,11 +96,12 @@ class LeftToDo(SiteCase):
     def do_what_is_left(self, said, *expected):
         """Everybody is told the same, and the commands work as they are printed."""
         job = self.newest_job()["job"]
-        left = self.newest("show")["left"]
+        shown = self.newest("show")
+        left = shown["left"]
         self.assertEqual([item["id"] for item in left], list(expected))
         report = self.ends("report", job).replace("&#39;", "'")
         for place in (said, self.ends("show", job), report.split("<h2>")[0]):
-            for item in left:
+            for item in shown["next_steps"]:
                 self.assertIn(item["command"] or item["text"], place)
         for item in left:
             if item["command"]:
