@@ -104,13 +104,15 @@ static bool is_left_task(const char *id) {
         return !strv_contains(others, id);
 }
 
-static void list_left(char *const *outdated, NextSteps *steps) {
-        _cleanup_free_ char *hosts = strv_join_and(outdated);
+static void list_left(const SiteFacts *site, NextSteps *steps) {
+        _cleanup_free_ char *hosts = strv_join_and(site->outdated);
 
         FOREACH_TASK (task, &steps->next) {
                 if (is_left_task(task->id))
                         tasks_add_copy(&steps->left, task);
-                if (outdated && streq(task->id, "installer"))
+                if (site->edited_by_job && streq(task->id, "repeat"))
+                        tasks_add_copy(&steps->left, &(LeftTask){ "grow", task->text, task->command, task->host });
+                if (site->outdated && streq(task->id, "installer"))
                         tasks_add(&steps->left, "clients",
                                   format("Until the installer has run, the clients on %s use the old list of members",
                                          hosts ?: "?"),
@@ -249,7 +251,7 @@ static int find_steps(const Situation *s, NextSteps *steps) {
         if (r < 0)
                 return r;
 
-        list_left(s->site ? s->site->outdated : NULL, steps);
+        list_left(s->site ?: &(SiteFacts){}, steps);
         return steps->next.out_of_memory || steps->give_up.out_of_memory || steps->left.out_of_memory ? -ENOMEM : 0;
 }
 

@@ -258,6 +258,15 @@ static void test_older_fields_agree_with_the_lists(void **state) {
         }
 }
 
+static void test_left_offers_grow_in_an_unfinished_installation(void **state) {
+        _cleanup_(next_steps_done) NextSteps steps = {};
+
+        find((Situation){ .site = SITE(.members = LIST("a"), .unfinished = "x", .edited_by_job = true,
+                                       .edited = CNF(.others = LIST("b"))) },
+             &steps);
+        assert_tasks("left", &steps.left, "grow: dhetcd grow" AT " b\ncnf-remove: dhetcd cnf remove" AT " b\n");
+}
+
 static void test_finish_of_a_replacement(void **state) {
         _cleanup_(next_steps_done) NextSteps steps = {};
 
@@ -308,6 +317,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_steps),
                 cmocka_unit_test(test_older_fields_agree_with_the_lists),
+                cmocka_unit_test(test_left_offers_grow_in_an_unfinished_installation),
                 cmocka_unit_test(test_finish_of_a_replacement),
                 cmocka_unit_test(test_hints_stay_in_one_step),
                 cmocka_unit_test(test_number_of_steps_is_not_limited),
