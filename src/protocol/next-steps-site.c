@@ -9,6 +9,7 @@
 #include "next-steps-parts.h"
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
+#define UNLESS_ADDED ", unless you add them to the cluster first"
 #define MAY_STOP ". This may stop Deephaven"
 
 char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
@@ -335,11 +336,16 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
         if (cnf->undecided || (cnf->missing && cnf->uncertain))
                 return ask_about_names(site, cnf, next);
 
+        /* The hosts that a rescue or restore has left out are not the new nodes of an unfinished installation. */
+        STRV_FOREACH (node, site->members_changed ? cnf->others : NULL)
+                if (strv_contains(site->gone, cnf_host(cnf, *node).address))
+                        return follow_members(site, UNLESS_ADDED, next);
+
         /* A rollback may already have taken the job's nodes out of the file again. */
         if ((site->edited_by_job && !site->unfinished) || (cnf->others && (site->unfinished || site->awaits_nodes))) {
                 complete_addition(site, job, next);
                 return give_up_addition(site, give_up);
         }
 
-        follow_members(site, ", unless you add them to the cluster first", next);
+        follow_members(site, UNLESS_ADDED, next);
 }

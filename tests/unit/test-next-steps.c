@@ -167,6 +167,11 @@ static const struct {
             .tasks = TASKS({ "revoke", "Revoke", "revoke" }, { "stop-member", "Stop", "stop", "b" }) },
           "stop-member@b: stop\ncnf-remove: dhetcd cnf remove --all-roles" AT " c\n"
           "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL "revoke: revoke\n" },
+        { "a rescue during an unfinished installation",
+          { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
+            SITE(.members = LIST("a"), .gone = LIST("b"), .members_changed = true, .unfinished = "x",
+                 .edited = CNF(.others = LIST("b"))) },
+          "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
         { "Deephaven cannot use etcd after a rescue",
           { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
             SITE(.members = LIST("a"), .installed = CNF(.others = LIST("b"))),
