@@ -2,8 +2,8 @@
 """The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
 rest is for tests/check/surface.
 
-DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt. A version
-that dhlab/releases.py does not list yet is this tree's."""
+DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt and
+VERSION-optional-lab.txt. A version that dhlab/releases.py does not list yet is this tree's."""
 
 import json
 import os
@@ -35,9 +35,9 @@ def fields(value, path):
             yield from fields(item, f"{path}[]")
 
 
-def listed(wanted):
+def listed(suffix, wanted):
     """The lines of the releases that `wanted` selects by their version. Each line is only in its first release."""
-    return {line for path in LISTS.glob("*-lab.txt") if wanted(version(path.stem))
+    return {line for path in LISTS.glob(f"*[0-9]-{suffix}.txt") if wanted(version(path.stem))
             for line in path.read_text().splitlines() if not line.startswith("#")}
 
 
@@ -45,11 +45,13 @@ def version(text):
     return [int(number) for number in re.findall(r"\d+", text)]
 
 
-class PublicSurface(LabCase):
-    seconds = 120
-    lab_options = {"hosts": 2, "members": 1, "dhetcd": not PACKAGED,
-                   **(SHAPE if RELEASE == "1.0.0" else {"switches": {"ca": "same"}})}
+class SurfaceCase(LabCase):
     maxDiff = None
+
+    def setUp(self):
+        self.seen, self.said = set(), {}
+        if PACKAGED:
+            self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
 
     def see(self, what, shape, *argv):
         """Notes the exit code of a command as that of `what`, and its JSON as the fields of `shape`."""
@@ -60,23 +62,31 @@ class PublicSurface(LabCase):
         self.seen.update(f"json {line}" for line in fields(answer, shape) if shape)
         return answer
 
+    def assert_is_kept(self, suffix: str) -> None:
+        """Compares what was seen with the files VERSION-`suffix`.txt."""
+        if RELEASE:
+            typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
+            earlier = listed(suffix, lambda other: other < version(RELEASE))
+            earlier |= listed("lab", lambda other: other < version(RELEASE))
+            (LISTS / f"{RELEASE}-{suffix}.txt").write_text(
+                f"# JSON fields and exit codes that dhetcd {RELEASE} introduced.\n"
+                + "".join(f"{line}\n" for line in sorted(self.seen - typed - earlier)))
+        promised = sorted(listed(suffix, lambda other: not RELEASE or other <= version(RELEASE)))
+        self.assertGreater(len(promised), 30)
+        self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
+
+
+class PublicSurface(SurfaceCase):
+    seconds = 120
+    lab_options = {"hosts": 2, "members": 1, "dhetcd": not PACKAGED,
+                   **(SHAPE if RELEASE == "1.0.0" else {"switches": {"ca": "same"}})}
+
     def test_is_kept(self):
-        self.seen, self.said = set(), {}
-        if PACKAGED:
-            self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
         self.see_files()
         self.see_jobs()
         if RELEASE != "1.0.0":
             self.see_maintenance()
-        if RELEASE:
-            typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
-            earlier = listed(lambda other: other < version(RELEASE))
-            (LISTS / f"{RELEASE}-lab.txt").write_text(
-                f"# JSON fields and exit codes that dhetcd {RELEASE} introduced.\n"
-                + "".join(f"{line}\n" for line in sorted(self.seen - typed - earlier)))
-        promised = sorted(listed(lambda other: not RELEASE or other <= version(RELEASE)))
-        self.assertGreater(len(promised), 100)
-        self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
+        self.assert_is_kept("lab")
 
     def see_files(self):
         self.see("unknown verb", None, "frobnicate")
@@ -144,6 +154,72 @@ class PublicSurface(LabCase):
             self.see(f"plan {verb}", f"plan-{verb}", "plan", verb, *arguments)
             self.see(f"{verb} without --yes", None, verb, *arguments)
             see_job(verb, verb, "--yes", *arguments)
+
+
+@unittest.skipIf(RELEASE and version(RELEASE) < [1, 9, 0], "the lists of earlier releases come from their source")
+class OptionalFields(SurfaceCase):
+    """The fields that appear only with Deephaven's processes, with the installer, or after a failure."""
+
+    seconds = 240
+    lab_options = {"hosts": 3, "members": 1, "keys": 30, "dhetcd": not PACKAGED,
+                   "switches": {"ca": "same", "monit": "unit", "installer": "stops"}}
+    OPTIONAL = ("client_servers", "cnf_edited", "cnf_restored", "deephaven", "etcd_trouble", "first_backup",
+                "give_up_steps", "installer_ran", "left", "next_steps", "preview", "unfinished_installation", "warning")
+
+    def run_job(self, *argv: str) -> dict:
+        done = self.dhetcd(*argv, "--json=short")
+        job = json.loads(self.dhetcd("show", "--json=short", json.loads(done.stdout)["job"]).stdout)
+        self.said[job["job"]] = job["text"]
+        for name in job.keys() & self.OPTIONAL:
+            self.seen.update(f"json {line}" for line in fields(job[name], f"show.{name}"))
+        return job
+
+    def assert_suggests(self, job: dict, command: str) -> None:
+        """A field that is present but has lost its commands breaks a program too."""
+        self.assertIn(command, [item["command"].replace("'", "") for item in job["next"]])
+
+    def edit_cnf(self, *argv: str) -> None:
+        self.lab.exec("dh1", ["dhetcd", "cnf", *argv, INSTALLER])
+
+    def test_are_kept(self):
+        self.edit_cnf("add", "--role=QUERY", address(3))
+        self.edit_cnf("remove", address(3))
+        self.see_failed_installation()
+        self.see_addition()
+        self.see_lost_quorum()
+        self.lab.set_switch("dh1", ca="new")
+        self.assert_suggests(self.run_job("renew", "--yes", "--first-phase"), "dhetcd renew --continue")
+        self.assert_is_kept("optional-lab")
+
+    def see_failed_installation(self) -> None:
+        job = self.run_job("install", INSTALLER, "--expect=success")
+        self.assert_suggests(job, f"dhetcd cnf remove {INSTALLER} {address(2)}")
+        self.assert_suggests(job, f"dhetcd add {address(2)}")
+
+    def see_addition(self) -> None:
+        self.edit_cnf("remove", address(2))
+        self.lab.break_script("dh1", "config_generator", "fail")
+        self.run_job("grow", INSTALLER, address(2))
+        self.lab.fix("dh1")
+        self.run_job("add", address(2))
+
+        self.clients_work = False
+        self.lab.exec("dh2", ["nft", "-f", "-"], input=f"""table inet clients {{
+            chain incoming {{
+                type filter hook input priority 0; ip saddr {address(3)} tcp dport 2379 reject
+            }}
+        }}
+        """)
+        self.run_job("grow", INSTALLER, address(2))
+
+    def see_lost_quorum(self) -> None:
+        self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+        self.lab.set_switch("dh1", installer="keeps")
+        self.run_job("install", INSTALLER, "--expect=success")
+        self.lab.cut_power("dh2")
+        self.run_job("rescue")
+        left = self.run_job("rescue", "--yes-i-lose-quorum")["left"]
+        self.assertLessEqual({"cnf-remove", "installer", "clients", "restart"}, {task["id"] for task in left})
 
 
 if __name__ == "__main__":
