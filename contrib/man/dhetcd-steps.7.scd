@@ -387,7 +387,7 @@ members that would be restarted. The members keep serving meanwhile. If etcd doe
 back before any member is restarted or removed. It only warns, and quotes etcd, if the unit might start anyway:
 
 - *ExecStart=* does not name the etcd binary and _config.yaml_, or runs a script or further commands. A prefix
-  that only tunes etcd, such as *ionice* or *GOMAXPROCS=*, makes no difference.
+  that only tunes etcd, such as "ionice -c2" or *GOMAXPROCS=*, makes no difference.
 - The unit has a setting that prepares the start, such as *ExecStartPre=*, *EnvironmentFile=*,
   *StateDirectory=*, a credential or a bind mount.
 - _config.yaml_ names a file by a relative path, or in _/tmp_, _/var/tmp_ or _/dev_.
