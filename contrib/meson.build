@@ -33,6 +33,7 @@ install_data(
   'docs/backup-and-restore.md',
   'docs/getting-started.md',
   'docs/glossary.md',
+  'docs/installation-host.md',
   'docs/installing.md',
   'docs/limits.md',
   'docs/maintenance.md',
