@@ -9,7 +9,7 @@ from dhlab import terminal
 from test_install import CNF, INSTALLED
 from test_schedule import clock
 from test_unit import Units
-from test_vendor_night import NEW, SiteCase
+from test_vendor_night import NEW, PASSIVE, SiteCase
 from test_whole_night import AT, DIR, NightCase
 
 OLD = "/var/tmp/old-installer"
@@ -56,7 +56,8 @@ class InstallerAudit(Units, SiteCase):
     def test_failed_last_run(self):
         self.lab.break_script("dh1", "master_install", "half-fail")
         job = self.grow(expect=REFUSED)["job"]
-        self.assertIn("1 process not running", self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{NEW[1]}"))
+        self.assertIn(f"{PASSIVE.name} not running",
+                      self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{NEW[1]}"))
         self.assertEqual(json.loads(self.dhetcd("history", "--json=short").stdout)[-1]["outcome"], "failed")
         for argv in (["history"], ["list"], ["show", job]):
             text = self.dhetcd(*argv, host="dh2").stdout
