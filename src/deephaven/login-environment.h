@@ -3,6 +3,7 @@
 
 #include "basic/config.h"
 
-/* Gives this process the variables of its user's login, then `assignments`, and then those of Environment=, for the vendor's program that
- * it is about to execute. What cannot be taken over is reported on standard error, without any variable's value. */
+/* Gives this process the variables of its user's login, then `assignments`, and then those of Environment=, for the
+ * vendor's program that it is about to execute. What cannot be taken over is reported on standard error, without any
+ * variable's value. */
 void login_environment_apply(const Config *config, char *const *assignments);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* dhetcd can predict a failed start only if dh-etcd.service does nothing but run etcd with config.yaml. Anything else in
- * the unit may provide what seems to be missing. */
+/* dhetcd can predict a failed start only if dh-etcd.service does nothing but run etcd with config.yaml. Anything else
+ * in the unit may provide what seems to be missing. */
 
 #include <sys/stat.h>
 

@@ -91,7 +91,8 @@ static void test_many_services_share_a_line(void **state) {
                             " start \"$name\"; done\n");
 }
 
-/* An installer on another host may have stopped it, but monit shows the same after "unmonitor". Any other service may be stopped on purpose. */
+/* An installer on another host may have stopped it, but monit shows the same after "unmonitor". Any other service may
+ * be stopped on purpose. */
 static void test_outage_from_before_the_job_leads(void **state) {
         const DeephavenFacts down = HOST("a", STOPPED("configuration_server"), RUNS("sshd"));
         const DeephavenFacts broken = HOST("a", BROKEN("configuration_server"));

@@ -411,7 +411,8 @@ static int check_cluster(const Schedule *schedule) {
         const char *name;
         json_t *value;
 
-        /* The options of this command are those of a unit, which only an addition knows. The schedule also contains options that dhetcdd has added, and does not accept in a request. */
+        /* The options of this command are those of a unit, which only an addition knows. The schedule also contains
+         * options that dhetcdd has added, and does not accept in a request. */
         job_options_done(&args.options);
         json_object_foreach ((json_t *) schedule->options.json, name, value)
                 if (job_find_option(kind, name) && (json_is_string(value) || json_is_boolean(value)))

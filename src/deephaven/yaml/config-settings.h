@@ -25,7 +25,8 @@ int config_settings_apply(const char *text, size_t size, const char *hostname, c
 int config_settings_files(const json_t *settings, json_t **ret) _must_check_;
 int config_settings_set_file(json_t *settings, const char *id, const char *path) _must_check_;
 
-/* Like config_settings_files(), for all files that a config.yaml names, including the member's certificates and keys. */
+/* Like config_settings_files(), for all files that a config.yaml names, including the member's certificates and
+ * keys. */
 int config_all_files(const char *text, size_t size, json_t **ret) _must_check_;
 
 /* Whether the key or ID is a trusted-ca-file. */

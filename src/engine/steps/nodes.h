@@ -18,7 +18,8 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) _
 /* The same for a rescue: `own` stays, and the others of its initial-cluster and of the roster have left. */
 int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) _must_check_;
 
-/* Returns a membership without members, in which the hosts that jobs have removed have left, according to this host's history. */
+/* Returns a membership without members, in which the hosts that jobs have removed have left, according to this host's
+ * history. */
 int nodes_removed_by_jobs(MembershipRecord *ret) _must_check_;
 
 /* Adds a name by which endpoints may call a node of the membership. */

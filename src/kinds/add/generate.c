@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The step "generate" of an addition. The package shows whether the members have to restart, so the step ends with a trial
- * of those members. A member can run for months with a config.yaml from which it cannot start, and a rollback would not
- * bring it back. */
+/* The step "generate" of an addition. The package shows whether the members have to restart, so the step ends with a
+ * trial of those members. A member can run for months with a config.yaml from which it cannot start, and a rollback
+ * would not bring it back. */
 
 #include "add.h"
 #include "basic/advice.h"

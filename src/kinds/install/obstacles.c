@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Conditions under which a job would fail after its installer has stopped Deephaven. They are checked once, at the start
- * of the job, and never refuse a run that a stopped Deephaven is waiting for. */
+/* Conditions under which a job would fail after its installer has stopped Deephaven. They are checked once, at the
+ * start of the job, and never refuse a run that a stopped Deephaven is waiting for. */
 
 #include "basic/advice.h"
 #include "basic/time-of-day.h"

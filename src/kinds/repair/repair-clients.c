@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Removes former members from the client directories and the package. A failed replacement leaves them there, because its
- * rollback restores the files, but cannot add the dead member again. */
+/* Removes former members from the client directories and the package. A failed replacement leaves them there, because
+ * its rollback restores the files, but cannot add the dead member again. */
 
 #include "engine/hosts.h"
 #include "engine/notes.h"
