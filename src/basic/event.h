@@ -84,6 +84,7 @@
         X(TIMER_NOT_DUE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad6")                                                           \
         X(UNIT_ERROR, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ae8")                                                              \
         X(SNAPSHOT_INCOMPLETE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad7")                                                     \
+        X(REPORT_DETAIL, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ae1")                                                           \
         X(INSTALLER_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a38")
 
 typedef enum EventKind {

@@ -15,7 +15,7 @@
 static void log_entry(struct archive_entry *e, const EventContext *context) {
         const char *target = archive_entry_symlink(e) ?: archive_entry_hardlink(e);
 
-        log_event(EVENT_JOB_NOTE, LOG_DEBUG, context, "Package entry: %s%s/%s %" PRId64 " %s%s%s",
+        log_event(EVENT_REPORT_DETAIL, LOG_DEBUG, context, "Package entry: %s%s/%s %" PRId64 " %s%s%s",
                   archive_entry_strmode(e), SHORT(archive_entry_uname(e) ?: "?"), SHORT(archive_entry_gname(e) ?: "?"),
                   (int64_t) archive_entry_size(e), SHORT(archive_entry_pathname(e) ?: "?"), target ? " -> " : "",
                   SHORT(target ?: ""));
@@ -49,7 +49,7 @@ void package_log_listing(const char *path, const EventContext *context) {
 
         a = archive_read_new();
         if (!a || !log_entries(a, packed, size, context))
-                log_event(EVENT_JOB_NOTE, LOG_DEBUG, context, "The list of the package's entries is incomplete");
+                log_event(EVENT_REPORT_DETAIL, LOG_DEBUG, context, "The list of the package's entries is incomplete");
 
         (void) archive_read_free(a);
         explicit_bzero(packed, size);

@@ -293,14 +293,15 @@ static void log_versions(const Work *w, const Examined *x) {
                 return;
 
         if (x->view.n_hosts == 0 && x->own.system)
-                log_event(EVENT_JOB_NOTE, LOG_DEBUG, &(EventContext){}, "Versions on this host: %s", x->own.system);
+                log_event(EVENT_REPORT_DETAIL, LOG_DEBUG, &(EventContext){}, "Versions on this host: %s",
+                          x->own.system);
 
         FOREACH_VIEW_HOST (h, &x->view) {
                 const ViewMember *m = view_member_at(&x->view, h->address);
                 const char *etcd = m && member_answers(m) ? m->status.version : h->survey.etcd.version;
 
                 if (host_facts_known(&h->facts))
-                        log_event(EVENT_JOB_NOTE, LOG_DEBUG, &(EventContext){},
+                        log_event(EVENT_REPORT_DETAIL, LOG_DEBUG, &(EventContext){},
                                   "Versions on %s: %s, etcd %s, dhetcd %s", h->address,
                                   h->facts.system ?: "unknown system", SHORT(etcd ?: "unknown"),
                                   SHORT(h->facts.version ?: "unknown"));
