@@ -167,6 +167,8 @@ static void print_account(const char *text) {
         while (*text) {
                 _cleanup_free_ char *line = strndup(text, strcspn(text, "\n"));
 
+                if (streq(line, NEXT_STEPS_HEADING ":") && isatty(STDOUT_FILENO))
+                        puts("Commands: " JOB_COMMANDS_NEED_ROOT);
                 say(line ?: "");
                 text += strcspn(text, "\n");
                 text += *text == '\n';
@@ -501,6 +503,8 @@ static void print_summary(const JobView *job, const char *end) {
         }
 
         job_result(job, /* brief= */ true, ends_with_result ? print_unless_result : field_print, &layout);
+        if (job_has_next_steps(job) && isatty(STDOUT_FILENO))
+                field_print(&layout, "Commands", JOB_COMMANDS_NEED_ROOT, NULL);
         if (ends_with_result) {
                 next_steps_print(stdout, job, layout.width);
                 say(end);
@@ -508,7 +512,6 @@ static void print_summary(const JobView *job, const char *end) {
         if (!job->record.revert)
                 job_rollbacks(job, field_print, &layout);
         if (!ends_with_result && job_has_next_steps(job)) {
-                field_print(&layout, "Commands", JOB_COMMANDS_NEED_ROOT, NULL);
                 putchar('\n');
                 next_steps_print(stdout, job, layout.width);
         }
