@@ -120,7 +120,8 @@ class FailedAddition(StepsCase):
     def test_in_the_last_run_then_rolled_back(self):
         self.lab.make_ready()
         job = self.fail_in("dh1", "master_install", "half-fail", expect=FAILED)
-        self.assertEqual((self.ids(job), job["give_up_steps"]), (["start-services", "fix-cause", "installer"], []))
+        self.assertEqual((self.ids(job), job["give_up_steps"]),
+                         (["start-services", "fix-cause", "installer", "restart"], []))
         self.assertEqual(night.not_up(self.lab, night.daemons(self.lab), 0), {PASSIVE})
         self.follow(job, voters=3)
 
