@@ -10,6 +10,8 @@
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
 
+#define ASKING_USEC (120 * USEC_PER_SEC) /* After this time, the nodes that were not asked yet remain undecided. */
+
 /* ---- the jobs of this host ---- */
 
 typedef struct Node {
@@ -102,6 +104,7 @@ static int ask_next_host(Work *w, char *const *hosts) {
 
 int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDifference *ret) {
         SiteFacts site = { .members = members, .new_nodes = w->request->named };
+        uint64_t deadline = now_boot() + ASKING_USEC;
         json_t *answers = collect_answers(w);
         int r;
 
@@ -114,7 +117,7 @@ int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDiff
 
         do {
                 r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers, was_removed, w }, &w->cnf_pool, ret);
-                if (r < 0)
+                if (r < 0 || now_boot() >= deadline)
                         return r;
 
                 r = ask_next_host(w, ret->to_ask);
