@@ -9,26 +9,19 @@
 
 #define UNKNOWN_HOSTS "any other host (" CNF_INSTALLED " cannot be read here)"
 
-/* Returns 0 if cluster.cnf cannot be read, and 1 if the list is complete. */
-static int list_outside_hosts(const Work *w, char ***ret) {
-        int r = list_nodes_outside_job(w, ret);
-
-        return r == -ENOMEM ? r : r >= 0;
-}
-
 int outside_hosts(const Work *w, char **ret) {
         _cleanup_strv_ char **names = NULL;
         int r;
 
-        r = list_outside_hosts(w, &names);
-        if (r < 0)
+        r = list_nodes_outside_job(w, &names);
+        if (r == -ENOMEM)
                 return r;
-        if (r > 0 && !names) {
+        if (r == 0 && !names) {
                 *ret = NULL;
                 return 0;
         }
 
-        *ret = r > 0 ? strv_join(names, ", ") : strdup(UNKNOWN_HOSTS);
+        *ret = r == 0 ? strv_join(names, ", ") : strdup(UNKNOWN_HOSTS);
         return *ret ? 0 : -ENOMEM;
 }
 
@@ -43,7 +36,7 @@ static void add_client_task(const char *host, const char *need, Tasks *left) {
 static void add_client_tasks(const Work *w, const char *need, Tasks *left) {
         _cleanup_strv_ char **hosts = NULL;
 
-        if (list_outside_hosts(w, &hosts) <= 0)
+        if (list_nodes_outside_job(w, &hosts) < 0)
                 return add_client_task(/* host= */ NULL, need, left);
 
         STRV_FOREACH (host, hosts)
