@@ -384,8 +384,7 @@ void client_servers_add_tasks(Work *w, Tasks *tasks) {
 
         if (notes.tolerance && (strv_length(notes.tolerance->problems) > 0 || notes.tolerance->not_checked))
                 tasks_add(tasks, "check-clients",
-                          strdup("The members and clients did not pass their checks after the installer. To diagnose "
-                                 "them"),
+                          strdup("The job could not confirm that all members and clients work. To check them"),
                           strdup("dhetcd doctor"));
 
         FOREACH_ITEM (server, &notes, client_servers)
