@@ -99,6 +99,16 @@ class Cell:
             self.scene.sh(self.state.by_hand)
             need(self.operator.obey("dh1", answer.command), "it fails although the cause is mended")
             return "hand"
+
+        # The installer needs every node, and no suggested command deletes a server that may only be switched off.
+        off = [host for host in self.scene.members if not host.init_pid()]
+        if self.kind in ("grow", "install") and off and all(host.name in answer.text for host in off):
+            for host in off:
+                self.operator.boot(host)
+            self.operator.wait_booted(off)
+            need(self.operator.obey("dh1", answer.command), "it fails although the host is back")
+            return "hand"
+
         need(self.operator.follow(answer) or self.was_done_otherwise(), "the printed commands do not lead to success")
         return "led"
 
