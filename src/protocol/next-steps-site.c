@@ -313,6 +313,15 @@ static void give_up_addition(const SiteFacts *site, Tasks *tasks) {
         follow_members(site, "", tasks);
 }
 
+/* A host that a rescue or restore has left out is not a new node, unless the installation is to add it again. */
+static bool is_left_out(const SiteFacts *site, const char *address) {
+        if (!strv_contains(site->gone, address))
+                return false;
+        if (site->after_job || site->members_changed)
+                return site->members_changed;
+        return !strv_contains(site->new_nodes, address) && !streq(site->options.expect, "etcd-setup-check");
+}
+
 void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
         const CnfDifference *cnf = find_cnf(site);
 
@@ -336,9 +345,8 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
         if (cnf->undecided || (cnf->missing && cnf->uncertain))
                 return ask_about_names(site, cnf, next);
 
-        /* The hosts that a rescue or restore has left out are not the new nodes of an unfinished installation. */
-        STRV_FOREACH (node, site->members_changed ? cnf->others : NULL)
-                if (strv_contains(site->gone, cnf_host(cnf, *node).address))
+        STRV_FOREACH (node, cnf->others)
+                if (is_left_out(site, cnf_host(cnf, *node).address))
                         return follow_members(site, UNLESS_ADDED, next);
 
         /* A rollback may already have taken the job's nodes out of the file again. */
