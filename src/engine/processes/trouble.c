@@ -13,10 +13,14 @@
 #include "systemd/host-state.h"
 
 /* A member that the job has found dead, or has gone on without, is no news. */
-static bool is_silent(const Work *w, const ViewMember *m) {
+static bool is_silent(const Work *w, const View *v, const ViewMember *m) {
         const Host *h = work_find_host(w, m->address);
 
         if (m->learner || m->skipped || !member_address(m) || member_works(m) || member_runs_without_status(m))
+                return false;
+
+        /* Without a quorum, a member that answers is only waiting for the others. */
+        if (v->cluster.source != LIST_OF_QUORUM && m->health == MEMBER_NO_LEADER)
                 return false;
         return !h || (host_votes(h) && !host_is_lost(h) && !host_leaves(h) && !h->member_down);
 }
@@ -31,7 +35,7 @@ static const char *ask_etcd(Work *w, char ***silent, json_t *errors) {
                 return ETCD_UNKNOWN;
 
         FOREACH_VIEW_MEMBER (m, &v)
-                if (is_silent(w, m) && strv_append(silent, m->address) < 0)
+                if (is_silent(w, &v, m) && strv_append(silent, m->address) < 0)
                         return ETCD_UNKNOWN;
 
         if (v.cluster.source != LIST_OF_QUORUM)

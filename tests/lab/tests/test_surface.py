@@ -164,7 +164,8 @@ class OptionalFields(SurfaceCase):
     lab_options = {"hosts": 3, "members": 1, "keys": 30, "dhetcd": not PACKAGED,
                    "switches": {"ca": "same", "monit": "unit", "installer": "stops"}}
     OPTIONAL = ("client_servers", "cnf_edited", "cnf_restored", "deephaven", "etcd_trouble", "first_backup",
-                "give_up_steps", "installer_ran", "left", "next_steps", "preview", "unfinished_installation", "warning")
+                "give_up_steps", "installer_ran", "left", "next_steps", "preview", "tolerance",
+                "unfinished_installation", "warning")
 
     def run_job(self, *argv: str) -> dict:
         done = self.dhetcd(*argv, "--json=short")
@@ -196,6 +197,10 @@ class OptionalFields(SurfaceCase):
         self.assert_suggests(job, f"dhetcd cnf remove {INSTALLER} {address(2)}")
         self.assert_suggests(job, f"dhetcd add {address(2)}")
 
+        findings = json.loads(self.dhetcd("doctor", "--json=short").stdout)
+        finding = next(finding for finding in findings if finding["id"] == "installation-unfinished")
+        self.seen.update(f"json {line}" for line in fields(finding, "doctor[]"))
+
     def see_addition(self) -> None:
         self.edit_cnf("remove", address(2))
         self.lab.break_script("dh1", "config_generator", "fail")
@@ -215,7 +220,8 @@ class OptionalFields(SurfaceCase):
     def see_lost_quorum(self) -> None:
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
         self.lab.set_switch("dh1", installer="keeps")
-        self.run_job("install", INSTALLER, "--expect=success")
+        job = self.run_job("install", INSTALLER, "--expect=success")
+        self.assertEqual([member["host"] for member in job["etcd_trouble"]["members"]], [address(2)])
         self.lab.cut_power("dh2")
         self.run_job("rescue")
         left = self.run_job("rescue", "--yes-i-lose-quorum")["left"]
