@@ -2,7 +2,6 @@
 
 #include "basic/advice.h"
 #include "engine/gather.h"
-#include "engine/history/view-history.h"
 #include "engine/notes.h"
 #include "inspect/checks/check.h"
 #include "repair.h"
@@ -63,15 +62,7 @@ static int gather_as_doctor(Work *w, Examined *x, Error **reterr) {
                             v->cluster.error ?: PLAIN("no quorum"),
                             advise("To diagnose the cluster, run", "dhetcd doctor"));
 
-        /* Only the repair of client directories needs the following facts. */
-        if (v->removed.n_left == 0)
-                return 0;
-
-        r = view_gather_survey(w, 0, v);
-        if (r < 0)
-                return r;
-
-        return view_gather_sides(w, v, reterr);
+        return repair_gather_clients(w, v, reterr);
 }
 
 static int choose_repairs(Work *w, Examined *x, Error **reterr) {

@@ -3,10 +3,25 @@
 /* Removes former members from the client directories and the package. A failed replacement leaves them there, because
  * its rollback restores the files, but cannot add the dead member again. */
 
+#include "engine/gather.h"
+#include "engine/history/view-history.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/nodes.h"
 #include "repair.h"
+
+int repair_gather_clients(Work *w, View *v, Error **reterr) {
+        int r;
+
+        if (v->removed.n_left == 0)
+                return 0;
+
+        r = view_gather_survey(w, 0, v);
+        if (r < 0)
+                return r;
+
+        return view_gather_sides(w, v, reterr);
+}
 
 static int repair_clients_check(void *world, Error **ret_why) {
         if (!repair_find(world, "client-left-over", NULL))

@@ -12,6 +12,13 @@ static bool is_later(const char *id) {
         return streq(id, "dead-learner");
 }
 
+static bool should_be_fixed(const Work *w, const Finding *f) {
+        /* The job keeps the endpoints that no job has removed. */
+        if (streq(f->check->id, "client-left-over") && !f->fix)
+                return false;
+        return !is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: "");
+}
+
 /* What cannot be examined does not count as fixed. */
 static int check_seen(const Work *w, const View *v, Error **reterr) {
         const RepairNotes notes = NOTES(w, repair_notes);
@@ -45,12 +52,16 @@ static int repair_verify_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
+        r = repair_gather_clients(w, &v, reterr);
+        if (r < 0)
+                return r;
+
         r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
         if (r < 0)
                 return r;
 
         for (const Finding *f = findings.first; f; f = f->next)
-                if (!is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: ""))
+                if (should_be_fixed(w, f))
                         return fail(reterr, -EUCLEAN, "%s: \"%s\" is not fixed: %s", f->host ?: "the cluster",
                                     f->check->id, f->evidence);
         return 0;

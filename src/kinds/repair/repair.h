@@ -27,3 +27,6 @@ DECLARE_RECORD_PART(RepairNotes, repair_notes);
 
 /* Returns the fix of the first finding with that ID about that host (NULL: any); NULL if there is none. */
 const FindingFix *repair_find(const Work *w, const char *id, const char *host);
+
+/* Adds the facts that are needed to find removed members in the client directories, if a job has removed any. */
+int repair_gather_clients(Work *w, View *v, Error **reterr) _must_check_;

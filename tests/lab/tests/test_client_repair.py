@@ -1,0 +1,41 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""`doctor --fix` reports a removed member as gone from the client directories only if it is."""
+
+import json
+import unittest
+
+from support import SUCCEEDED, LabCase, address
+
+CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
+ENDPOINTS = f"{CLIENTS}/reports/endpoints"
+
+
+class ClientRepair(LabCase):
+    seconds = 60
+    lab_options = {"hosts": 2, "members": 2, "keys": 10}
+
+    def repair(self) -> str:
+        self.dhetcd("doctor", "--fix")
+        job = self.newest_job()
+        self.assertEqual(job["kind"], "repair")
+        return job["state"]
+
+    def test_linked_file_and_unknown_endpoint(self):
+        self.lab.exec("dh1", ["cp", "-aL", f"{CLIENTS}/root", "/srv/reports"])
+        self.assertEqual(self.dhetcd("remove", "--yes", address(2)).returncode, SUCCEEDED)
+
+        self.lab.exec("dh1", ["cp", "-a", "/srv/reports", CLIENTS])
+        self.lab.exec("dh1", ["ln", "-sf", "/srv/reports/endpoints", ENDPOINTS])
+        self.assertEqual(self.repair(), "rolled-back")
+        self.assertIn(address(2), self.lab.read("dh1", "/srv/reports/endpoints"))
+
+        self.lab.exec("dh1", ["rm", ENDPOINTS])
+        self.lab.write("dh1", ENDPOINTS, ",".join(f"https://{address(n)}:2379" for n in (1, 2, 9)) + "\n")
+        self.assertEqual(self.repair(), "succeeded")
+        self.assertEqual([n for n in (1, 2, 9) if address(n) in self.lab.read("dh1", ENDPOINTS)], [1, 9])
+        findings = json.loads(self.dhetcd("doctor", "--json=short").stdout)
+        self.assertIn("client-left-over", [finding["id"] for finding in findings])
+
+
+if __name__ == "__main__":
+    unittest.main()
