@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "inspect/site-facts.h"
+#include "install.h"
 #include "outcome.h"
 #include "state.h"
 
@@ -117,6 +118,12 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
         STRV_FOREACH (member, cnf.missing)
                 if (!strv_contains(w->request->named, *member) && strv_append(&lacking, *member) < 0)
                         return -ENOMEM;
+
+        /* Without the installer's login, it is unknown whether the file lists a new node under another address. */
+        if (!install_may_log_in(w) && !cnf.others && !cnf.removed &&
+            strv_length(lacking) <= strv_length(cnf.undecided) &&
+            strv_length(cnf.undecided) <= strv_length(cnf.missing))
+                return warn_of_undecided_node(w, i, &cnf);
 
         /* "dhetcd cnf add" recognizes a new node by its name, even if that name does not resolve. */
         cnf.missing = lacking;

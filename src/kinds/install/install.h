@@ -30,6 +30,9 @@ int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 /* Returns whether master_install.sh has failed unexpectedly, and was neither terminated nor stopped by a timeout. */
 bool install_has_failed_by_itself(const Work *w);
 
+/* A job may use the installer's login. The doctor may not, and neither may a plan with --no-ssh-check. */
+bool install_may_log_in(const Work *w);
+
 /* For Plan.query_addresses and Plan.list_nodes. */
 int install_query_addresses(Work *w, const char *node, char ***ret) _must_check_;
 int install_list_nodes(Work *w, struct CnfNodes **ret, Error **reterr) _must_check_;

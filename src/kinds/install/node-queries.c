@@ -98,11 +98,15 @@ int install_query_cluster(Work *w, ClusterStatus *ret) {
         return r;
 }
 
+bool install_may_log_in(const Work *w) {
+        return w->transaction || (w->shows_plan && !w->request->options.no_ssh_check);
+}
+
 int install_query_addresses(Work *w, const char *node, char ***ret) {
         _cleanup_free_ char *output = NULL;
         int r;
 
-        if (!installer_dir(w) || (!w->transaction && (!w->shows_plan || w->request->options.no_ssh_check)))
+        if (!installer_dir(w) || !install_may_log_in(w))
                 return -EPERM;
 
         r = login_run(w, node, ADDRESS_QUERY, &output, NULL);

@@ -3,7 +3,7 @@
 
 import unittest
 
-from support import address
+from support import SUCCEEDED, LabCase, address
 from dhlab.operator import Operator
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, DIR
@@ -44,6 +44,17 @@ class OtherAddresses(SiteCase):
         for n in range(1, 5):
             self.typed(f"ip address add {address(100 + n)}/24 dev host0", f"dh{n}")
         self.add_nodes()
+
+
+class PlanWithoutLogin(LabCase):
+    lab_options = {"hosts": 2, "members": 1, "keys": 10}
+
+    def test_new_node_with_a_translated_address(self):
+        self.assertIn("dh2", self.lab.read("dh1", f"{DIR}/cluster.cnf"))
+        self.lab.write("dh1", "/etc/hosts", self.lab.read("dh1", "/etc/hosts").replace(address(2), address(102)))
+        done = self.dhetcd("plan", AT, "--no-ssh-check", address(2))
+        self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assertIn(address(102), done.stdout + done.stderr)
 
 
 if __name__ == "__main__":
