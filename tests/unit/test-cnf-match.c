@@ -102,11 +102,26 @@ static void test_match(void **state) {
 }
 
 static unsigned n_lookups;
+static int lookup_result = EAI_AGAIN;
+static time_t seconds;
 
-/* This definition takes the place of the C library's. */
+/* These three definitions take the place of the C library's. */
 int getaddrinfo(const char *name, const char *service, const struct addrinfo *req, struct addrinfo **pai) {
+        static struct sockaddr_in address = { .sin_family = AF_INET };
+        static struct addrinfo answer = { .ai_addr = (struct sockaddr *) &address, .ai_addrlen = sizeof(address) };
+
         n_lookups++;
-        return EAI_AGAIN;
+        address.sin_addr.s_addr = htonl(0xc0000207); /* 192.0.2.7 */
+        *pai = &answer;
+        return lookup_result;
+}
+
+void freeaddrinfo(struct addrinfo *ai) {
+}
+
+int clock_gettime(clockid_t clock_id, struct timespec *tp) {
+        *tp = (struct timespec){ .tv_sec = seconds };
+        return 0;
 }
 
 static void test_each_name_is_looked_up_once(void **state) {
@@ -123,10 +138,26 @@ static void test_each_name_is_looked_up_once(void **state) {
         assert_int_equal(n_lookups, 2);
 }
 
+static bool resolves_an_hour_later(int result) {
+        _cleanup_strv_ char **addresses = NULL;
+
+        seconds += 3600;
+        lookup_result = result;
+        return cnf_system_resolver.addresses_of("dh7", &addresses) >= 0 && strv_contains(addresses, "192.0.2.7");
+}
+
+static void test_last_answer_outlasts_the_name_server(void **state) {
+        assert_true(resolves_an_hour_later(0));
+        assert_true(resolves_an_hour_later(EAI_AGAIN));
+        assert_false(resolves_an_hour_later(EAI_NONAME));
+        assert_false(resolves_an_hour_later(EAI_AGAIN));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_match),
                 cmocka_unit_test(test_each_name_is_looked_up_once),
+                cmocka_unit_test(test_last_answer_outlasts_the_name_server),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

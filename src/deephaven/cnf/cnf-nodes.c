@@ -102,10 +102,25 @@ static int look_up_addresses(const char *name, char ***ret) {
         return 0;
 }
 
+/* Returns the addresses, or a negative errno. While the name server is unreachable, its last answer remains valid. */
+static json_t *look_up_or_recall(const char *name, json_t *last_answers) {
+        _cleanup_strv_ char **addresses = NULL;
+        json_t *answer = json_object_get(last_answers, name);
+        int r;
+
+        r = look_up_addresses(name, &addresses);
+        if (r == -EAGAIN && answer)
+                return json_incref(answer);
+
+        answer = r < 0 ? json_integer(r) : json_from_strv(addresses);
+        (void) json_object_set(last_answers, name, answer);
+        return answer;
+}
+
 /* A job reads cluster.cnf for every login, from several threads. Failures are cached too, since they take longest. */
 static int system_addresses_of(const char *name, char ***ret) {
         static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
-        static json_t *cache; /* { NAME: [ADDRESS], or a negative errno } */
+        static json_t *cache, *last_answers; /* { NAME: [ADDRESS], or a negative errno } */
         static uint64_t expires;
         const json_t *known;
         int r;
@@ -117,10 +132,13 @@ static int system_addresses_of(const char *name, char ***ret) {
                 expires = now_boot() + CACHE_USEC;
         }
 
+        if (!last_answers)
+                last_answers = json_object();
+        if (!json_object_get(cache, name))
+                (void) json_object_set_new(cache, name, look_up_or_recall(name, last_answers));
+
         known = json_object_get(cache, name);
-        r = known ? (int) json_integer_value(known) : look_up_addresses(name, ret);
-        if (!known)
-                (void) json_object_set_new(cache, name, r < 0 ? json_integer(r) : json_from_strv(*ret));
+        r = known ? (int) json_integer_value(known) : -ENOMEM;
         for (size_t i = 0; i < json_array_size(known); i++)
                 RET_GATHER(r, strv_append(ret, json_string_value(json_array_get(known, i))));
 
