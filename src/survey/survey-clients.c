@@ -211,6 +211,9 @@ static void try_endpoint_again(void *item) {
 static int try_endpoints_with_login(const Folder *folder, Error **reterr) {
         size_t n = strv_length(folder->files->endpoints);
 
+        if (login_turn_is_over())
+                return 0;
+
         for (Try *try = folder->tries; try < folder->tries + n; try++) {
                 int r;
 
