@@ -10,7 +10,7 @@
 #include "engine/steps/trial.h"
 
 static Error *advise_on_failure(const Work *w, const Host *h, TrialFault fault) {
-        return error_new("The addition has to restart this member",
+        return error_new("The addition may have to restart this member",
                          advise_text("Correct " DH_ETCD_CONFIG
                                      " on %s, or the file that etcd reports. Do not restart etcd there until then",
                                      h->address));
