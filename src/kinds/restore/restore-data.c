@@ -312,8 +312,10 @@ int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, 
 
         if (!h->this_host || !link_backup(w)) {
                 r = stage_from_copy(w, h, step, request, reterr);
-                if (r != 0)
-                        return r < 0 ? r : 0;
+                if (r < 0)
+                        return r;
+                if (r > 0)
+                        return 0;
 
                 r = deliver_backup(w, h, reterr);
                 if (r < 0)
