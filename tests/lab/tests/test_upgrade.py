@@ -77,6 +77,11 @@ class UpgradeFrom170(Upgrade):
     packages = (release, "present")
 
 
+class UpgradeFrom180(UpgradeFrom170):
+    release = "1.8.0"
+    packages = (release, "present")
+
+
 class ScheduleOf150(UpgradeCase):
     release = "1.5.0"
     packages = (release, "present")
@@ -119,6 +124,11 @@ class TimersOf160(UpgradeCase):
 
 class TimersOf170(TimersOf160):
     release = "1.7.0"
+    packages = (release, "present")
+
+
+class TimersOf180(TimersOf160):
+    release = "1.8.0"
     packages = (release, "present")
 
 

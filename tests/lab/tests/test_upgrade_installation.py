@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""An installation that release 1.7.0 has left unfinished can be completed or given up after the upgrade."""
+"""An installation that an earlier release has left unfinished can be completed or given up after the upgrade."""
 
 import unittest
 
@@ -60,6 +60,11 @@ class UnfinishedInstallationOf170(StepsCase, UpgradeCase):
         finding = next(f for f in self.findings() if f["id"] == "installation-unfinished")
         self.operator.paste(self.lab.host("dh1"), finding["next"][0]["command"])
         self.assert_site_is_complete(voters=3)
+
+
+class UnfinishedInstallationOf180(UnfinishedInstallationOf170):
+    release = "1.8.0"
+    packages = (release, "present")
 
 
 if __name__ == "__main__":
