@@ -25,9 +25,11 @@ class ClientRepair(LabCase):
         self.assertEqual(self.dhetcd("remove", "--yes", address(2)).returncode, SUCCEEDED)
 
         self.lab.exec("dh1", ["cp", "-a", "/srv/reports", CLIENTS])
-        self.lab.exec("dh1", ["ln", "-sf", "/srv/reports/endpoints", ENDPOINTS])
+        # dhetcd does not write through a link into the member's own directory.
+        self.lab.exec("dh1", ["mv", ENDPOINTS, "/etc/etcd/dh/latest/endpoints"])
+        self.lab.exec("dh1", ["ln", "-s", "/etc/etcd/dh/latest/endpoints", ENDPOINTS])
         self.assertEqual(self.repair(), "rolled-back")
-        self.assertIn(address(2), self.lab.read("dh1", "/srv/reports/endpoints"))
+        self.assertIn(address(2), self.lab.read("dh1", ENDPOINTS))
 
         self.lab.exec("dh1", ["rm", ENDPOINTS])
         self.lab.write("dh1", ENDPOINTS, ",".join(f"https://{address(n)}:2379" for n in (1, 2, 9)) + "\n")
