@@ -1547,7 +1547,12 @@ static void test_more_undecided_nodes_than_members(void **state) {
         const Change another = { "hosts.0.survey.cnf.nodes.2", "{'addresses':['192.0.2.9']}" };
         _cleanup_free_ char *possible = messages_of("cnf-stale", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one });
         _cleanup_free_ char *certain = messages_of("cnf-stale", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one, another });
+        _cleanup_free_ char *unchecked = messages_of("not-checked", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one });
+        _cleanup_free_ char *repeated =
+                messages_of("not-checked", MOMENT_DOCTOR, (Change[CHANGES_MAX]){ one, another });
 
+        assert_non_null(strstr(unchecked, "192.0.2.8"));
+        assert_string_equal(repeated, "");
         assert_string_equal(possible, "");
         assert_non_null(strstr(certain, "192.0.2.8 192.0.2.9"));
 }

@@ -115,13 +115,18 @@ static void report_cnf(Examiner *e, const ViewHost *h, const SiteFacts *site, co
                               site);
 }
 
-static void report_undecided(Examiner *e, const ViewHost *h, char *const *nodes) {
-        if (!nodes)
-                return;
+static void report_undecided(Examiner *e, const ViewHost *h, const CnfDifference *cnf) {
+        const char *why = "may or may not be a member under another address";
 
-        const char *why = address_check(*nodes) < 0 ? "does not resolve on that host"
-                                                    : "may or may not be a member under another address";
-        add_unchecked(e, h->address, CNF_INSTALLED, PLAIN(PURPOSE("its etcd node %s %s", SHORT(*nodes), why)));
+        if (!cnf->undecided)
+                return;
+        if (address_check(cnf->undecided[0]) < 0)
+                why = "does not resolve on that host";
+        else if (cnf_certainly_differs(cnf))
+                return; /* The steps of cnf-stale ask about this node. */
+
+        add_unchecked(e, h->address, CNF_INSTALLED,
+                      PLAIN(PURPOSE("its etcd node %s %s", SHORT(cnf->undecided[0]), why)));
 }
 
 /* This runs for two rows of the table: cnf-stale reports a certain difference, and not-checked a possible one. */
@@ -138,7 +143,7 @@ void check_cnf(Examiner *e, const ViewHost *h) {
         }
 
         if (streq(e->check->id, "not-checked"))
-                return report_undecided(e, h, cnf->undecided);
+                return report_undecided(e, h, cnf);
 
         report_cnf(e, h, &site, "remove", "has etcd nodes that are not members", cnf->others);
         if (!cnf->others && strv_length(cnf->undecided) > strv_length(cnf->missing))
