@@ -106,7 +106,8 @@ class Pages(PagesCase):
         self.assertIn("passed", self.type("adding-nodes", "Managing schedules"))
         self.type("adding-nodes", "3. Join the nodes to etcd", 1)
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
-        self.assertEqual([f["command"] for f in stale], ["dhetcd install --installer-dir='/opt/deephaven/installer'"])
+        self.assertEqual([f["next"][0]["command"] for f in stale],
+                         ["dhetcd install --installer-dir='/opt/deephaven/installer'"])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
         self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
         said = self.type("adding-nodes", "Finding out what changed", JOB=self.newest_job()["job"])
@@ -205,7 +206,8 @@ class SameAddress(PagesCase):
 
 
 class Runbook(PagesCase):
-    """Each block is typed in the state that its heading names, except that no certificate has expired."""
+    """Each block is typed in the state that its heading names, except that no certificate has expired, and that a
+    removal takes the place of a failed replacement."""
 
     seconds = 180
     lab_options = {"hosts": 4, "members": 3, "keys": 100, "switches": {"ca": "same"}}
@@ -227,6 +229,8 @@ class Runbook(PagesCase):
         job = self.stuck_job()[:4]
         self.type("runbook", "A job is stuck", codes=[ROLLED_BACK], JOB=job)
         self.assertIn("rolled back", self.type("runbook", "An addition failed", JOB=job))
+        self.type("runbook", "Reporting a problem", JOB=job)
+        self.assertIn(job, self.lab.read("dh1", "/root/report.html"))
 
         self.lab.exec("dh3", ["systemctl", "stop", "dh-etcd"])
         self.assertIn("no answer", self.type("runbook", "First checks", codes=[SUCCEEDED, REFUSED, FOUND]))
@@ -235,6 +239,7 @@ class Runbook(PagesCase):
         self.lab.wait_healthy(3)
         self.lab.cut_power("dh3")
         self.type("runbook", "A member is down", 2, ADDRESS=address(3))
+        self.type("runbook", "If the replacement fails", codes=[FOUND])
 
         self.lab.cut_power("dh2")
         self.wait("the quorum is lost", lambda: "LOST" in self.dhetcd("cluster").stdout)
