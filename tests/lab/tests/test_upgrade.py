@@ -77,7 +77,7 @@ class UpgradeFrom170(Upgrade):
     packages = (release, "present")
 
 
-class UpgradeFrom180(UpgradeFrom170):
+class UpgradeFrom180(Upgrade):
     release = "1.8.0"
     packages = (release, "present")
 
