@@ -977,7 +977,7 @@ The remaining fields are present only if the member responds.
 	What the check observed.
 
 *command* (string or null)
-	The command that fixes the problem.
+	The command that fixes the problem. It can end with a shell comment; *next* contains it without the comment.
 
 *where* (string or null)
 	The host on which to run that command. Null means this host.
