@@ -27,12 +27,13 @@ static bool has_entry(const ClusterCnf *c, const CnfEntry *like) {
         return false;
 }
 
-/* Above the part that the installer generates, each of the old entries is in the new text as it was, but for the role
- * and the empty route of the node that became one of etcd's. */
+/* Above the generated part, every old entry is unchanged. The exceptions belong to the added node: the two roles that
+ * were requested, and a value that was empty. */
 static void check_entries(const ClusterCnf *old, const ClusterCnf *new, unsigned node) {
         for (size_t i = 0; i < old->n_entries; i++) {
                 const CnfEntry *e = old->entries + i;
-                bool edited = e->node == node && (streq(e->suffix, "ROLE_ETCD") || !*e->value);
+                bool edited = e->node == node &&
+                              (streq(e->suffix, "ROLE_ETCD") || streq(e->suffix, "ROLE_QUERY") || !*e->value);
 
                 MUST(e->generated || edited || has_entry(new, e));
         }
@@ -59,6 +60,7 @@ static void check_addition(const char *text, size_t size, const char *host) {
         node = cnf_nodes_find(nodes, equals ? equals + 1 : host);
         MUST(node && node->etcd);
         MUST(new->n_nodes == old->n_nodes + (node->number > old->n_nodes));
+        MUST(streq(cluster_cnf_value(new, node->number, "ROLE_QUERY"), "true"));
         check_entries(old, new, node->number);
         MUST(cluster_cnf_add(new, &addition, &again, NULL) == 0 && strcmp(again, new->text) == 0);
 }
