@@ -19,6 +19,10 @@ static bool should_be_fixed(const Work *w, const Finding *f) {
         return !is_later(f->check->id) && repair_find(w, f->check->id, f->host ?: "");
 }
 
+static int fail_unchecked(const ViewHost *host, const char *id, const Error *why, Error **reterr) {
+        return fail(reterr, -EHOSTDOWN, "%s: could not check whether \"%s\" is fixed: %s", host->address, id, why);
+}
+
 /* What cannot be examined does not count as fixed. */
 static int check_seen(const Work *w, const View *v, Error **reterr) {
         const RepairNotes notes = NOTES(w, repair_notes);
@@ -31,9 +35,17 @@ static int check_seen(const Work *w, const View *v, Error **reterr) {
                 const char *id = repair->id;
                 const ViewHost *host = view_host(v, repair->host);
 
-                if (!is_later(id) && host && host->error)
-                        return fail(reterr, -EHOSTDOWN, "%s: could not check whether \"%s\" is fixed: %s",
-                                    host->address, id, host->error);
+                if (!host || is_later(id))
+                        continue;
+                if (host->error)
+                        return fail_unchecked(host, id, host->error, reterr);
+
+                if (!streq(id, "client-left-over"))
+                        continue;
+                if (host->survey_error)
+                        return fail_unchecked(host, id, host->survey_error, reterr);
+                if (strv_length(host->survey.failures) > 0)
+                        return fail_unchecked(host, id, PLAIN(host->survey.failures[0]), reterr);
         }
         return 0;
 }
@@ -48,11 +60,13 @@ static int repair_verify_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = check_seen(w, &v, reterr);
-        if (r < 0)
-                return r;
+        if (repair_find(w, "client-left-over", NULL)) {
+                r = repair_gather_clients(w, &v, reterr);
+                if (r < 0)
+                        return r;
+        }
 
-        r = repair_gather_clients(w, &v, reterr);
+        r = check_seen(w, &v, reterr);
         if (r < 0)
                 return r;
 

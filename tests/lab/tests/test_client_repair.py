@@ -4,21 +4,29 @@
 import json
 import unittest
 
-from support import SUCCEEDED, LabCase, address
+from support import SUCCEEDED, At, LabCase, address
 
 CLIENTS = "/etc/sysconfig/deephaven/etcd/client"
 ENDPOINTS = f"{CLIENTS}/reports/endpoints"
+SURVEY = "/usr/libexec/dhetcd/dhetcd-survey"
 
 
 class ClientRepair(LabCase):
     seconds = 60
-    lab_options = {"hosts": 2, "members": 2, "keys": 10}
+    lab_options = {"hosts": 2, "members": 2, "keys": 10, "meson_options": ["-Dfailpoints=true"]}
 
     def repair(self) -> str:
         self.dhetcd("doctor", "--fix")
         job = self.newest_job()
         self.assertEqual(job["kind"], "repair")
         return job["state"]
+
+    def repair_without_second_survey(self) -> str:
+        fault = At(self, "run.repair-verify.after-intent", lambda: self.lab.exec("dh1", ["chmod", "a-x", SURVEY]))
+        state = self.repair()
+        fault.done()
+        self.lab.exec("dh1", ["chmod", "a+x", SURVEY])
+        return state
 
     def test_linked_file_and_unknown_endpoint(self):
         self.lab.exec("dh1", ["cp", "-aL", f"{CLIENTS}/root", "/srv/reports"])
@@ -29,6 +37,7 @@ class ClientRepair(LabCase):
         self.lab.exec("dh1", ["mv", ENDPOINTS, "/etc/etcd/dh/latest/endpoints"])
         self.lab.exec("dh1", ["ln", "-s", "/etc/etcd/dh/latest/endpoints", ENDPOINTS])
         self.assertEqual(self.repair(), "rolled-back")
+        self.assertEqual(self.repair_without_second_survey(), "rolled-back")
         self.assertIn(address(2), self.lab.read("dh1", ENDPOINTS))
 
         self.lab.exec("dh1", ["rm", ENDPOINTS])
