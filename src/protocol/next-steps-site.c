@@ -322,6 +322,34 @@ static bool is_left_out(const SiteFacts *site, const char *address) {
         return !strv_contains(site->new_nodes, address) && !streq(site->options.expect, "etcd-setup-check");
 }
 
+/* The hosts that were left out leave the file. The nodes that an unfinished "grow" was to add are still added. */
+static void continue_without_lost_hosts(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
+        _cleanup_strv_ char **added = NULL, **dropped = NULL;
+        const CnfDifference *cnf = find_cnf(site);
+        SiteFacts rest = *site;
+        CnfDifference *split = site->edited.known ? &rest.edited : &rest.installed;
+
+        STRV_FOREACH (node, cnf->removed)
+                if (strv_append(&dropped, *node) < 0)
+                        next->out_of_memory = true;
+
+        STRV_FOREACH (node, cnf->others) {
+                const char *address = cnf_host(cnf, *node).address;
+                bool is_new = strv_contains(site->new_nodes, address) && !strv_contains(site->former, address) &&
+                              !is_left_out(site, address);
+
+                if (strv_append(is_new ? &added : &dropped, *node) < 0)
+                        next->out_of_memory = true;
+        }
+        if (!added || !site->unfinished)
+                return follow_members(site, UNLESS_ADDED, next);
+
+        split->others = added;
+        split->removed = dropped;
+        complete_addition(&rest, job, next);
+        give_up_addition(site, give_up);
+}
+
 void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
         const CnfDifference *cnf = find_cnf(site);
 
@@ -347,7 +375,7 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
 
         STRV_FOREACH (node, cnf->others)
                 if (is_left_out(site, cnf_host(cnf, *node).address))
-                        return follow_members(site, UNLESS_ADDED, next);
+                        return continue_without_lost_hosts(site, job, next, give_up);
 
         /* A rollback may already have taken the job's nodes out of the file again. */
         if ((site->edited_by_job && !site->unfinished) || (cnf->others && (site->unfinished || site->awaits_nodes))) {
