@@ -106,8 +106,9 @@ class Pages(PagesCase):
         self.assertIn("passed", self.type("adding-nodes", "Managing schedules"))
         self.type("adding-nodes", "3. Join the nodes to etcd", 1)
         stale = [f for f in json.loads(self.dhetcd("--json=short", "doctor").stdout) if f["id"] == "cnf-stale"]
-        self.assertEqual([f["next"][0]["command"] for f in stale],
-                         ["dhetcd install --installer-dir='/opt/deephaven/installer'"])
+        install = "dhetcd install --installer-dir='/opt/deephaven/installer'"
+        self.assertEqual([f["next"][0]["command"] for f in stale], [install])
+        self.assertEqual([f["command"].partition(" #")[0].rstrip() for f in stale], [install])
         self.assertIn("a rehearsal of dh1", self.dhetcd("list", host="dh2").stdout)
         self.assertIn("A host's backups are not listed", self.dhetcd("backup", "--list", host="dh2").stderr)
         said = self.type("adding-nodes", "Finding out what changed", JOB=self.newest_job()["job"])
