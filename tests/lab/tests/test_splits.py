@@ -68,7 +68,8 @@ class Splits(SequenceCase):
             by_hand.sh(self.lab, host, f"cat /root/config.yaml >{CONFIG}")
         by_hand.fire_recover_timer(self.lab, "dh1", *OLD)
         self.wait_split("dh1", *OLD)
-        self.assertEqual(self.get("dh2"), "precious")
+        # The client directory still lists both sides, so ask this member alone.
+        self.assertEqual(self.lab.etcdctl("dh2", "get", "--print-value-only", "/k").stdout.strip(), "precious")
 
     def test_no_job_spans_both_sides(self):
         self.split()
