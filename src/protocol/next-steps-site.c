@@ -10,6 +10,7 @@
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 #define UNLESS_ADDED ", unless you add them to the cluster first"
+#define AFTER_MANUAL_STEP "that is done, and every node of cluster.cnf is reachable"
 #define MAY_STOP ". This may stop Deephaven"
 
 char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
@@ -29,13 +30,17 @@ CnfHost cnf_host(const CnfDifference *cnf, const char *name) {
         return (CnfHost){ name, name };
 }
 
-char **cnf_new_addresses(const CnfDifference *cnf) {
+static char **cnf_addresses(const CnfDifference *cnf, char *const *nodes) {
         _cleanup_strv_ char **addresses = NULL;
 
-        STRV_FOREACH (node, cnf->others)
+        STRV_FOREACH (node, nodes)
                 if (strv_append(&addresses, cnf_host(cnf, *node).address) < 0)
                         return NULL;
         return TAKE_PTR(addresses);
+}
+
+char **cnf_new_addresses(const CnfDifference *cnf) {
+        return cnf_addresses(cnf, cnf->others);
 }
 
 const char *cnf_replacement(const CnfDifference *cnf) {
@@ -89,23 +94,30 @@ static bool installer_is_needed(const SiteFacts *site) {
                (site->members_changed && !site->installed.known);
 }
 
-/* The installer's command is only mentioned, because it is not known to succeed. */
-static void mention_installer(const SiteFacts *site, const char *condition, Tasks *tasks) {
-        _cleanup_free_ char *installer = steps_installer_command(site);
+/* Only mentions a command that runs the installer, because it is not known to succeed. Takes ownership of it. */
+static void mention_installer(const char *id, const char *condition, char *command, Tasks *tasks) {
+        char *text = NULL;
 
-        tasks_add(tasks, "installer",
-                  format("Only when %s, run \"%s\" on the host that has the installer" MAY_STOP, condition,
-                         installer ?: "dhetcd install"),
-                  NULL);
+        if (command)
+                text = format("Only when %s, run \"%s\" on the host that has the installer" MAY_STOP, condition,
+                              command);
+        tasks_add(tasks, id, text, NULL);
+        free(command);
+}
+
+/* Someone who only pastes the commands would skip such a step, so no later command may run the installer. */
+static bool has_manual_step(const Tasks *tasks) {
+        FOREACH_TASK (task, tasks)
+                if (!task->command)
+                        return true;
+        return false;
 }
 
 static void run_installer(const SiteFacts *site, Tasks *tasks) {
         _cleanup_free_ char *hosts = strv_join_and(site->outdated), *text = NULL;
 
-        FOREACH_TASK (task, tasks)
-                if (!task->command)
-                        return mention_installer(site, "that is done, and every node of cluster.cnf is reachable",
-                                                 tasks);
+        if (has_manual_step(tasks))
+                return mention_installer("installer", AFTER_MANUAL_STEP, steps_installer_command(site), tasks);
 
         if (site->outdated)
                 text = format("Run the installer; until then, the clients on %s use the old list of members" MAY_STOP,
@@ -206,7 +218,8 @@ static void follow_members(const SiteFacts *site, const char *condition, Tasks *
 static void add_question(const SiteFacts *site, const char *question, char *command, Tasks *tasks) {
         tasks_add(tasks, "cnf-check", strdup(question ?: "Check cluster.cnf"), command);
         if (installer_is_needed(site))
-                mention_installer(site, "the etcd nodes of cluster.cnf are the members", tasks);
+                mention_installer("installer", "the etcd nodes of cluster.cnf are the members",
+                                  steps_installer_command(site), tasks);
 }
 
 static void ask_for_members(const SiteFacts *site, Tasks *tasks) {
@@ -242,10 +255,15 @@ static void ask_about_names(const SiteFacts *site, const CnfDifference *cnf, Tas
 /* An installation host cannot add nodes, and "grow" cannot replace one. So the first run is a step here. */
 static void complete_first_run(const SiteFacts *site, Tasks *tasks) {
         const char *expect = site->options.expect;
+        char *command;
 
-        if (!site->awaits_nodes && streq(expect, "etcd-setup-check"))
-                add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
-                                  command_with_installer(site, "install", expect, /* nodes= */ NULL), tasks);
+        if (site->awaits_nodes || !streq(expect, "etcd-setup-check"))
+                return;
+
+        command = command_with_installer(site, "install", expect, /* nodes= */ NULL);
+        if (has_manual_step(tasks))
+                return mention_installer("repeat", AFTER_MANUAL_STEP, command, tasks);
+        add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP, command, tasks);
 }
 
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
@@ -269,6 +287,7 @@ static bool is_addition_without_installer(const JobOutcome *job) {
 
 static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
         _cleanup_strv_ char **all = NULL;
+        char *command;
 
         /* The command skips the nodes that are members already. */
         STRV_FOREACH (node, site->new_nodes)
@@ -278,21 +297,30 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
                 if (strv_append_once(&all, *node) < 0)
                         tasks->out_of_memory = true;
 
+        command = command_with_installer(site, "grow", /* expect= */ NULL, all);
+        if (has_manual_step(tasks))
+                return mention_installer("repeat", AFTER_MANUAL_STEP, command, tasks);
         tasks_add_on(tasks, site->dir_host, "repeat", strdup("Add the nodes and complete the installation" MAY_STOP),
-                     command_with_installer(site, "grow", /* expect= */ NULL, all));
+                     command);
 }
 
-static void complete_addition(const SiteFacts *site, const JobOutcome *job, Tasks *tasks) {
+/* Adds the `added` nodes of cluster.cnf to the cluster. The `dropped` ones leave the file first. */
+static void complete_addition(const SiteFacts *site, const JobOutcome *job, char *const *added, char *const *dropped,
+                              Tasks *tasks) {
         const CnfDifference *cnf = find_cnf(site);
         bool follows_add = is_addition_without_installer(job);
-        _cleanup_strv_ char **nodes = cnf_new_addresses(cnf);
+        _cleanup_strv_ char **nodes = cnf_addresses(cnf, added);
         JobCommand add = { "add", follows_add ? job->order->options : site->options, nodes };
 
         add_members_to_cnf(site, tasks);
         remove_from_cnf(site, cnf->removed, "", tasks);
+        remove_from_cnf(site, dropped, UNLESS_ADDED, tasks);
 
-        if (site->edited_by_job && !site->unfinished && job)
+        if (site->edited_by_job && !site->unfinished && job) {
+                if (has_manual_step(tasks))
+                        return grow(site, job->order->nodes, tasks);
                 return steps_repeat_job(job, "grow", tasks);
+        }
         if (!site->member_host && !site->awaits_nodes && !follows_add)
                 return grow(site, nodes, tasks);
 
@@ -326,12 +354,6 @@ static bool is_left_out(const SiteFacts *site, const char *address) {
 static void continue_without_lost_hosts(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
         _cleanup_strv_ char **added = NULL, **dropped = NULL;
         const CnfDifference *cnf = find_cnf(site);
-        SiteFacts rest = *site;
-        CnfDifference *split = site->edited.known ? &rest.edited : &rest.installed;
-
-        STRV_FOREACH (node, cnf->removed)
-                if (strv_append(&dropped, *node) < 0)
-                        next->out_of_memory = true;
 
         STRV_FOREACH (node, cnf->others) {
                 const char *address = cnf_host(cnf, *node).address;
@@ -344,9 +366,7 @@ static void continue_without_lost_hosts(const SiteFacts *site, const JobOutcome 
         if (!added || !site->unfinished)
                 return follow_members(site, UNLESS_ADDED, next);
 
-        split->others = added;
-        split->removed = dropped;
-        complete_addition(&rest, job, next);
+        complete_addition(site, job, added, dropped, next);
         give_up_addition(site, give_up);
 }
 
@@ -379,7 +399,7 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
 
         /* A rollback may already have taken the job's nodes out of the file again. */
         if ((site->edited_by_job && !site->unfinished) || (cnf->others && (site->unfinished || site->awaits_nodes))) {
-                complete_addition(site, job, next);
+                complete_addition(site, job, cnf->others, /* dropped= */ NULL, next);
                 return give_up_addition(site, give_up);
         }
 
