@@ -79,6 +79,8 @@ static bool measures_speed(const Survey *s, const ViewHost *h) {
 }
 
 static bool is_peer(const Survey *s, const ViewHost *h) {
+        if (s->flags & SURVEY_NO_PEERS)
+                return false;
         if (has_not_started(s->view, h))
                 return s->flags & SURVEY_NEW_NODES;
 

@@ -131,6 +131,7 @@ typedef enum SurveyFlags {
         SURVEY_CLIENT_PORTS = 1 << 6, /* every host tries their client port */
 
         SURVEY_INSTALLED_ETCD = 1 << 7, /* also members tell the version of their installed etcd */
+        SURVEY_NO_PEERS = 1 << 8,       /* no host tries the peer ports */
 } SurveyFlags;
 
 /* Has all hosts of the view that answered try their client folders and their peers, at once. Replaces an earlier

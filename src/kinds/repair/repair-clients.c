@@ -16,7 +16,7 @@ int repair_gather_clients(Work *w, View *v, Error **reterr) {
         if (v->removed.n_left == 0)
                 return 0;
 
-        r = view_gather_survey(w, 0, v);
+        r = view_gather_survey(w, SURVEY_NO_PEERS, v);
         if (r < 0)
                 return r;
 

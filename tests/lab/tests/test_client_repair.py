@@ -37,11 +37,12 @@ class ClientRepair(LabCase):
         self.lab.exec("dh1", ["mv", ENDPOINTS, "/etc/etcd/dh/latest/endpoints"])
         self.lab.exec("dh1", ["ln", "-s", "/etc/etcd/dh/latest/endpoints", ENDPOINTS])
         self.assertEqual(self.repair(), "rolled-back")
-        self.assertEqual(self.repair_without_second_survey(), "rolled-back")
         self.assertIn(address(2), self.lab.read("dh1", ENDPOINTS))
 
         self.lab.exec("dh1", ["rm", ENDPOINTS])
         self.lab.write("dh1", ENDPOINTS, ",".join(f"https://{address(n)}:2379" for n in (1, 2, 9)) + "\n")
+        self.assertEqual(self.repair_without_second_survey(), "rolled-back")
+        self.assertIn(address(2), self.lab.read("dh1", ENDPOINTS))
         self.assertEqual(self.repair(), "succeeded")
         self.assertEqual([n for n in (1, 2, 9) if address(n) in self.lab.read("dh1", ENDPOINTS)], [1, 9])
         findings = json.loads(self.dhetcd("doctor", "--json=short").stdout)
