@@ -267,7 +267,8 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 
 *recover --without=*_ADDRESS_ _JOB_
 	Recover a stuck job without a host that is permanently lost. The request is refused if that host
-	responds.
+	responds. It is also refused while *dhetcd-recover.timer* is retrying the job; wait for that attempt
+	with *watch*, and then repeat the command.
 
 *recover --takeover* _JOB_
 	Recover a job whose own host is permanently lost. Run this on another member that took part in the job

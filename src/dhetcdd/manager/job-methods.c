@@ -270,6 +270,15 @@ int manager_method_rollback_job(sd_bus_message *message, void *userdata, sd_bus_
         return sd_bus_reply_method_return(message, NULL);
 }
 
+/* The timer may have begun a retry since the operator was told that the job is stuck. */
+static int refuse_while_trying(const Job *j, sd_bus_error *error) {
+        _cleanup_free_ Error *why = error_new(
+                "Job %s is still trying to reach its hosts; a host can be left out only when the job is stuck", j->id,
+                advise("Wait for this attempt to end before you repeat the command", "dhetcd watch %s", j->id));
+
+        return manager_set_error(error, -EINVAL, why);
+}
+
 int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_without, sd_bus_message_handler_t self,
                                sd_bus_error *error) {
         const char *without = "";
@@ -291,10 +300,7 @@ int manager_answer_recover_job(Manager *m, sd_bus_message *message, bool has_wit
         if (j->state == JOB_STUCK)
                 job_request_recovery(&m->store, j, /* retry= */ false, *without ? without : NULL);
         else if (*without && j->state == JOB_RUNNING)
-                return sd_bus_error_setf(
-                        error, DHETCD_ERROR_REFUSED,
-                        "Job %s is still trying to reach its hosts; a host can be left out only when the job is stuck",
-                        j->id);
+                return refuse_while_trying(j, error);
         else if (j->state != JOB_RUNNING)
                 return sd_bus_error_setf(error, DHETCD_ERROR_REFUSED, "Job %s is %s: there is nothing to recover",
                                          j->id, job_state_to_string(j->state));

@@ -203,6 +203,13 @@ class LabCase(unittest.TestCase):
             self.assert_levels(self.newest_job(host)["job"], host)
         return done.stdout + done.stderr
 
+    def hold_recovery_timer(self, host: str) -> None:
+        """Keeps the timer from retrying a stuck job until the host's next boot. A retry refuses other commands."""
+        self.lab.write(host, "/run/systemd/system/dhetcd-recover.timer.d/10-hold.conf",
+                       "[Timer]\nOnCalendar=\nOnCalendar=2099-01-01\n")
+        self.lab.exec(host, ["systemctl", "daemon-reload"])
+        self.lab.exec(host, ["systemctl", "try-restart", "dhetcd-recover.timer"])
+
     def assert_levels(self, job, host):
         """Every event of the job has a level that fits: a success is no more than a notice, a rollback a warning, stuck
         critical, and again with nothing new quiet."""

@@ -421,6 +421,7 @@ class HostGone(RecoverCase):
     def setUp(self):
         super().setUp()
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=8\n[ssh]\nConnectTimeoutSec=5\n")
+        self.hold_recovery_timer("dh1")
 
     def add_and_cut(self, node, point, host, expect, options=()):
         """Its output, and the job."""
@@ -459,6 +460,14 @@ class HostGone(RecoverCase):
             done = self.dhetcd("recover", f"--without={wrong}", job)
             self.assertEqual(done.returncode, STUCK, done.stdout + done.stderr)
             self.assertIn(why, done.stdout + done.stderr)
+
+        self.lab.exec("dh1", ["systemctl", "start", "dhetcd-recover.service"])
+        self.wait("the job is retried", lambda: self.job(job)["state"] == "running")
+        done = self.dhetcd(*command.group().split()[1:])
+        self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
+        self.assertIn(f"dhetcd watch {job}", done.stderr)
+        self.assertEqual(self.dhetcd("watch", job, timeout=240).returncode, STUCK)
+
         done = self.dhetcd(*command.group().split()[1:])
         self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
         self.boot_and_follow("dh4")
