@@ -4,7 +4,7 @@
 import json
 import unittest
 
-from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, STUCK, At, LabCase, address, members, states
+from support import SUCCEEDED, CONF, REFUSED, ROLLED_BACK, At, LabCase, address, members, states
 
 from dhlab import by_hand
 
@@ -116,7 +116,7 @@ class Revert:
         finally:
             self.lab.exec("dh2", ["systemctl", "start", "dh-etcd"])
         self.assertEqual(refused.returncode, REFUSED, refused.stdout)
-        self.assertNotEqual(self.job(job)["state"], STUCK)
+        self.assertNotEqual(self.job(job)["state"], "stuck")
         self.lab.wait_healthy(2)
         self.assertEqual(self.dhetcd("rollback", "--yes", job).returncode, SUCCEEDED)
         self.assert_as_before()
