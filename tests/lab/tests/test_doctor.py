@@ -502,6 +502,7 @@ class DoctorLost(DoctorCase):
         self.assert_nothing_left()
 
     def test_2_another_one(self):
+        self.hold_recovery_timer("dh1")
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         job = self.fix_until("run.repair-verify.after-intent")

@@ -102,6 +102,7 @@ class Sequences(SequenceCase):
         """It waits while the host that has ended it is off."""
         other = self.do("backup", host="dh2")
         job = self.interrupt("run.restore-decide.after-commit", ["restore", self.do("backup")], "dh1", "dh3")
+        self.hold_recovery_timer("dh2")
         self.said("recover", "--takeover", job, expect=STUCK, host="dh2")
         self.do("restore", "--yes", "--others-are-off", other, job, host="dh2")
         self.put("dh2", "precious")

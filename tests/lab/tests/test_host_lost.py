@@ -42,6 +42,7 @@ class LostCase(RealHostCase):
     def lose(self, step, host):
         """The job's host may be the lost one: the operator then sits at another member."""
         at = "dh2" if host == "dh1" else "dh1"
+        self.hold_recovery_timer(at)
         phase = "forward" if step in AFTER_COMMIT else "run"
         lost = At(self, f"{phase}.{step}.after-intent", lambda: self.lab.cut_power(host))
         done = self.dhetcd("add", *map(address, self.nodes), timeout=JOB_SECONDS)

@@ -196,6 +196,7 @@ class Rescue(RescueCase):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=20\n")
         self.addCleanup(self.lab.exec, "dh1", ["rm", CONF])
         event = At(self, "forward.finish.after-intent", lambda: self.lab.cut_power("dh2"))
+        self.hold_recovery_timer("dh1")
         output = self.add(address(2), expect=STUCK, options=["--move-data-aside"], timeout=900)
         event.done()
         stuck = self.newest_job()
@@ -442,6 +443,7 @@ class RescueBesideLearner(RescueCase):
     def test_rescue(self):
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=5\n")
         event = At(self, "run.promote.before-intent", lambda: self.lab.cut_power("dh2"))
+        self.hold_recovery_timer("dh1")
         output = self.add(address(3), expect=STUCK, timeout=900)
         event.done()
         stuck = self.newest_job()["job"]
