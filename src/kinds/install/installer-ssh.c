@@ -67,10 +67,21 @@ static Advice *advise_trying(const Login *l, const char *command) {
                       l->user, l->host, command);
 }
 
+/* Returns whether the node is in cluster.cnf only in the version that this job would write. */
+static bool is_unlisted(const Login *l) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *listed = NULL;
+
+        return cluster_cnf_nodes(l->installer->cnf, /* resolver= */ NULL, &listed) >= 0 && l->node->number > listed->n;
+}
+
 /* The hint has no command of its own, because the host may be down only for a moment. */
-static Advice *advise_deleting(const Login *l) {
+static Advice *advise_unreachable(const Login *l) {
         _cleanup_free_ char *roles = strv_join(l->node->other_roles, ", ");
 
+        if (is_unlisted(l))
+                return advise_text(
+                        "%s is not in cluster.cnf. Check that the address is correct, and that the host is up",
+                        l->host);
         if (strv_contains(l->node->other_roles, "INFRA"))
                 return advise_text("The installer cannot run while a node is unreachable. Bring %s back, or move its "
                                    "roles (%s) to another node before you delete it from cluster.cnf",
@@ -108,7 +119,7 @@ static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) 
 
         return fail(reterr, -EHOSTUNREACH, "%s", what,
                     advise("To test the login, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host),
-                    ssh_says(end, "Permission denied") ? NULL : advise_deleting(l));
+                    ssh_says(end, "Permission denied") ? NULL : advise_unreachable(l));
 }
 
 static bool sudo_has_denied(const ProgramEnd *end) {
