@@ -18,6 +18,7 @@ void view_set_job(View *v, const Work *w) {
         v->job.force = w->request->force;
         v->job.before_installer = w->before_installer;
         v->job.after_installer = w->after_installer;
+        v->job.installer_output = w->installer_output;
         v->job.may_upgrade = w->may_upgrade;
 }
 

@@ -120,6 +120,7 @@ Work *work_free(Work *w) {
         notes_free(w->notes);
         pool_free(w->cnf_pool);
         json_decref(w->host_addresses);
+        strv_free(w->installer_output);
         if (w->state)
                 w->plan->state_free(w->state);
         free(w->taken_over_from);

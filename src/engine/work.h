@@ -57,6 +57,7 @@ struct Work {
         /* What the examination and the backup have found. */
         bool before_installer;     /* the examination leaves out what the vendor's installer will bring */
         bool after_installer;      /* it refuses a new node to which the installer has not brought that */
+        char **installer_output;   /* the last lines of a failed first run, which that refusal quotes */
         bool may_upgrade;          /* the installer is not known to bring the installed version of Deephaven */
         const char *needless;      /* why no further step has anything to do, static; or NULL */
         uint64_t db_size;          /* bytes of the largest member's database */

@@ -210,6 +210,7 @@ typedef struct View {
                 const char *replaces;        /* the stuck job that ends with it; NULL: none */
                 bool from_backup;            /* the members get the data of a backup, which has so many bytes: */
                 uint64_t backup_bytes;
+                char *const *installer_output; /* the last lines of the first run, if it has failed */
         } job;
 } View;
 

@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "deephaven/installation-host.h"
+#include "deephaven/installer.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
 
@@ -45,6 +46,20 @@ void check_dhetcd_version(Examiner *e, const ViewHost *h) {
                         advise_text("Install the same version on both"));
 }
 
+static void report_unprepared_node(Examiner *e, const ViewHost *h) {
+        const Quotation output = {
+                .source = INSTALLER_SCRIPT,
+                .lines = e->view->job.installer_output,
+                .restricted = true,
+        };
+        Finding *f;
+
+        f = finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
+                        advise("To read the installer's output, run", "journalctl DHETCD_JOB=%s", e->view->job.id));
+        if (f && output.lines)
+                error_attach(&f->evidence, &output);
+}
+
 void check_host_unfit(Examiner *e, const ViewHost *h) {
         const HostFacts *facts = &h->facts;
         const char *script;
@@ -56,6 +71,10 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                             facts->hostname ?: "unnamed");
                 return;
         }
+        if (e->view->job.after_installer && h->role == ROLE_JOINING && view_node_lacks(e->view, h)) {
+                report_unprepared_node(e, h);
+                return;
+        }
         json_object_foreach ((json_t *) facts->vendor_scripts, script, present)
                 if (!json_is_true(present) && !view_awaits_installer(e->view, h)) {
                         finding_add(e, h->address, NULL, "the script %s does not exist", script,
@@ -64,10 +83,7 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                         return;
                 }
 
-        if (e->view->job.after_installer && h->role == ROLE_JOINING && view_node_lacks(e->view, h))
-                finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
-                            advise("To read the installer's output, run", "journalctl DHETCD_JOB=%s", e->view->job.id));
-        else if (strv_length(facts->obstacles) > 0)
+        if (strv_length(facts->obstacles) > 0)
                 finding_add(e, h->address, NULL, "%s", host_facts_problem(facts, h->address, facts->obstacles[0]));
         else if (facts->vendor_scripts_refused)
                 finding_add(e, h->address, NULL, "%s",

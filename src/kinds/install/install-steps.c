@@ -291,10 +291,10 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
                 return r;
         }
 
-        work_progress(
-                w,
-                "the first installer run failed, as expected (exit status %d). Deephaven is installed on the new nodes",
-                end.status);
+        /* The preflight may still find that the run has not prepared a node. */
+        strv_free(w->installer_output);
+        w->installer_output = TAKE_PTR(end.lines);
+        work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven", end.status);
         return 0;
 }
 
@@ -535,7 +535,7 @@ static int install_apply(void *world, Error **reterr) {
                 return await_cluster(w);
         if (NOTES(w, install_notes).complete)
                 return note_summary(w, reterr, "the installer has completed the installation");
-        return note_summary(w, reterr, "the first installer run failed as expected, and installed the new nodes");
+        return note_summary(w, reterr, "the first installer run has ended, and the new nodes have Deephaven");
 }
 
 static void install_again_foresee(void *world, StepForecast *f) {

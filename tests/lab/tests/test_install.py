@@ -171,7 +171,6 @@ class Install(InstallerCase):
 
         self.cnf("add", f"--installer-dir={DIR}", address(2), address(3))
         said = self.install("--expect=etcd-setup-check")
-        self.assertIn("failed, as expected", said)
         self.assertRegex(said, f": dhetcd add {address(2)} {address(3)}\n.*: dhetcd install")
         self.assertEqual(self.newest_job()["state"], "succeeded")
         said = self.ends("failed", f"are not members: {address(2)} and {address(3)}", argv=("--expect=success",))

@@ -49,7 +49,7 @@ class Request(LabCase):
             said = self.grow("--until", clock(70), expect=ROLLED_BACK)
         finally:
             self.lab.fix("dh1", "master_install")
-        self.assertIn("failed, as expected", said)
+        self.assertIn("the first installer run exited with status", said)
         self.assertIn("the maintenance window has ended", said)
         self.assert_unchanged(self.before, self.list_before)
 

@@ -260,7 +260,7 @@ class ProcessesAtNight(NightCase):
 
         watched = ["env", "TERM=xterm", "script", "-qec", f"dhetcd grow {AT} {address(2)}", "/dev/null"]
         self.assertRegex(self.lab.exec("dh1", watched, timeout=600).stdout,
-                         r"(?s)FAILED: .*\d\d:\d\d:\d\d[^\n]* install: the first installer run failed, as expected")
+                         r"(?s)FAILED: .*\d\d:\d\d:\d\d[^\n]* install: the first installer run exited with status")
         job = self.shown()
         self.assertEqual((job["deephaven"]["state"], job["deephaven"]["running"]), ("as-before", 3))
         self.assertTrue(job["headline"].startswith("Job "), job["headline"])
