@@ -9,6 +9,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "deephaven/cnf/cluster-cnf.h"
+#include "history/history.h"
 #include "protocol/job-kind.h"
 
 /* clang-format off */
@@ -19,6 +20,8 @@ DEFINE_RECORD(InstallerRun, installer_run,
         FIELD_RECORD(options, job_options),
         FIELD(upgrade),
         FIELD(only_prepared, .empty = EMPTY_OMIT),
+        FIELD(awaits_nodes, .empty = EMPTY_OMIT),
+        FIELD(entry),
         FIELD(installed));
 /* clang-format on */
 
@@ -32,9 +35,13 @@ static char *stamp_installed(void) {
 
 int installer_run_note(const InstallerRun *run, Error **reterr) {
         _cleanup_free_ char *stamp = stamp_installed();
+        _cleanup_(history_done) History history = {};
         InstallerRun record = *run;
 
         assert(run->job && run->dir);
+
+        if (!record.entry && history_load(HISTORY_PATH, &history, NULL) >= 0)
+                record.entry = history_last_id(&history);
 
         record.installed = stamp;
         return installer_run_save(INSTALLER_RUN_PATH, &record, reterr);

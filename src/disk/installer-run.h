@@ -15,6 +15,8 @@ typedef struct InstallerRun {
         JobOptions options;    /* that a command needs to finish the installation; empty up to 1.7.0 */
         const char *upgrade;   /* the other version of Deephaven that the installer brings, or NULL */
         bool only_prepared;    /* the job has edited cluster.cnf and run the jar, but not master_install.sh */
+        bool awaits_nodes;     /* "dhetcd install" has made the first run, and has prepared the new nodes */
+        const char *entry;     /* the last entry of the history at the time of the run; NULL up to 1.9.0 */
         const char *installed; /* a stamp of the installed cluster.cnf when the record was written; NULL up to 1.4.0 */
 } InstallerRun;
 DECLARE_RECORD(InstallerRun, installer_run);

@@ -199,6 +199,7 @@ static int note_run(const Work *w, const char *upgrade, bool failed_as_expected,
 
         run.options = options;
         run.upgrade = upgrade;
+        run.awaits_nodes = failed_as_expected && install_expects_setup_check(w);
         return installer_run_note(&run, reterr);
 }
 
