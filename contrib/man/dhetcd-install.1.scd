@@ -283,28 +283,29 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 
 ## Starting services after a failure
 
-If *grow* is rolled back after the first installer run, or if its last run fails, it starts the services that
-monit was monitoring before the job. It starts _configuration_server_ first, then _authentication_server_, and
-then the rest. *install* starts no service.
+If *grow* fails or is rolled back after the installer has started, it starts the services that monit was
+monitoring before the job, whichever step has failed. It starts _configuration_server_ first,
+then _authentication_server_, and then the rest. Unreachable nodes are skipped. *install* and a
+later *dhetcd rollback* start no service.
 
-After a rollback, all of these conditions must hold:
+Nothing is started in the following cases, and the summary names the one that applied:
 
-- The addition failed or was canceled. Nothing is started after a crash, a shutdown, a terminated installer or
-  a later *dhetcd rollback*.
-- etcd has the same members as before the job, and all of them respond.
-- _/usr/illumon/latest_ has not changed on any node, and its target is known for every host of the job that
-  was running a service.
+- The job became stuck, for example because a member could not be rolled back. A lost new node does not have
+  to be rolled back.
+- The job was interrupted by a crash, a shutdown, or a direct stop of the worker's unit.
+- A cancellation terminated the installer or prevented its last run. If a canceled job is rolled back, it does
+  start the services.
+- The installer timed out, was terminated, or may still be running. An exit status that reports a signal
+  counts as a termination.
+- The etcd cluster has no quorum, or is not the cluster with which the job started.
+- The installer has changed _/usr/illumon/latest_ on a node that answers. If a reinstallation has only brought
+  an outdated node to the version of the members, just that node is skipped.
+- The job may have been an upgrade, because _DH_VERSION_ is not known to be the installed version. Such a job
+  starts services only after a rollback, and only if etcd has the same members as before, all of them serve,
+  and every host of the job that was running a service answers.
 
-After a failed last run, the conditions are these:
-
-- The installer exited by itself. It did not time out, was not terminated, and its exit status does not report
-  a signal. The job was not interrupted by a crash or a shutdown.
-- _DH_VERSION_ is the version that was installed before the job, and _/usr/illumon/latest_ has not changed on
-  any node that answers. Unreachable nodes are skipped.
-- The etcd members are the old and the new ones, and they have a quorum.
-
-Such a job still fails, and the installation remains unfinished. Deephaven's files may be incomplete, so fix
-the cause and run the installer again soon.
+Starting the services does not change the result of the job, and the installation remains unfinished.
+Deephaven's files may be incomplete, so fix the cause and run the installer again soon.
 
 The job uses "dh_monit start" for a service that was running or starting, unless the service is passive. For
 other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself is stopped on a

@@ -498,46 +498,64 @@ static void assert_start_depends_on(StartFacts *facts, bool *flag) {
         *flag = !*flag;
 }
 
-static void test_start_after_failed_installer(void **state) {
-        StartFacts facts = { .installer_failed = true,
-                             .keeps_version = FACT_YES,
-                             .quorum = FACT_YES,
-                             .expected_members = FACT_YES,
-                             .all_serve = FACT_NO };
-
-        assert_start_needs(&facts, &facts.keeps_version);
-        assert_start_needs(&facts, &facts.quorum);
-        assert_start_needs(&facts, &facts.expected_members);
-        assert_start_depends_on(&facts, &facts.installer_failed);
-        assert_start_depends_on(&facts, &facts.interrupted);
-        assert_start_depends_on(&facts, &facts.canceled);
-
-        assert_true(may_start(&facts, (DeephavenFacts){ .silent = true }));
-        assert_false(may_start(&facts, (DeephavenFacts){ .version = "/2" }));
-        assert_false(may_start(&facts, (DeephavenFacts){ .version = NULL }));
+static void assert_common_conditions(StartFacts *facts) {
+        assert_start_needs(facts, &facts->quorum);
+        assert_start_depends_on(facts, &facts->installer_exited);
+        assert_start_depends_on(facts, &facts->interrupted);
+        assert_start_depends_on(facts, &facts->stuck);
+        assert_false(may_start(facts, (DeephavenFacts){ .version = "/2" }));
+        assert_false(may_start(facts, (DeephavenFacts){ .version = NULL }));
 }
 
-static void test_start_after_rollback(void **state) {
+static void test_start_after_reinstallation(void **state) {
+        for (int rolled_back = 0; rolled_back <= 1; rolled_back++) {
+                StartFacts facts = { .rolled_back = rolled_back,
+                                     .installer_exited = true,
+                                     .keeps_version = FACT_YES,
+                                     .quorum = FACT_YES,
+                                     .same_members = FACT_NO,
+                                     .all_serve = FACT_NO };
+
+                assert_common_conditions(&facts);
+                assert_start_needs(&facts, &facts.keeps_version);
+                assert_true(may_start(&facts, (DeephavenFacts){ .silent = true }));
+
+                facts.canceled = true;
+                assert_int_equal(may_start(&facts, (DeephavenFacts){ .version = "/1" }), rolled_back);
+        }
+}
+
+static void test_start_after_possible_upgrade(void **state) {
         StartFacts facts = { .rolled_back = true,
-                             .canceled = true,
+                             .installer_exited = true,
                              .quorum = FACT_YES,
-                             .expected_members = FACT_YES,
+                             .same_members = FACT_YES,
                              .all_serve = FACT_YES };
 
+        assert_common_conditions(&facts);
         assert_start_needs(&facts, &facts.all_serve);
-        assert_start_needs(&facts, &facts.quorum);
-        assert_start_needs(&facts, &facts.expected_members);
-        assert_start_depends_on(&facts, &facts.rollback_incomplete);
-        assert_start_depends_on(&facts, &facts.interrupted);
-
+        assert_start_needs(&facts, &facts.same_members);
+        assert_start_depends_on(&facts, &facts.rolled_back);
         assert_false(may_start(&facts, (DeephavenFacts){ .silent = true }));
-        assert_false(may_start(&facts, (DeephavenFacts){ .version = "/2" }));
+}
+
+static void test_outdated_node_keeps_only_itself_down(void **state) {
+        const DeephavenFacts current = { .host = "a", .answered = true, .version = "/2" },
+                             outdated = { .host = "b", .answered = true, .version = "/1" };
+        const DeephavenFacts before[] = { current, outdated }, now[] = { current, current };
+        _cleanup_free_ char *why = NULL;
+
+        assert_true(versions_are_as_before(&(Comparison){ before, now, 2 }, /* reinstalls= */ true, &why));
+        assert_false(versions_are_as_before(&(Comparison){ before, now, 2 }, /* reinstalls= */ false, &why));
+        assert_null(processes_obstacle(&current, &current));
+        assert_non_null(processes_obstacle(&outdated, &current));
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_start_after_failed_installer),
-                cmocka_unit_test(test_start_after_rollback),
+                cmocka_unit_test(test_start_after_reinstallation),
+                cmocka_unit_test(test_start_after_possible_upgrade),
+                cmocka_unit_test(test_outdated_node_keeps_only_itself_down),
                 cmocka_unit_test(test_shutdown_file),
                 cmocka_unit_test(test_as_before),
                 cmocka_unit_test(test_configuration_server_comes_first),

@@ -346,6 +346,8 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
                 return "that host does not answer";
         if (!before->version || !now->version)
                 return "the version of Deephaven there is unknown";
+        if (!streq(before->version, now->version))
+                return "the installer has changed the Deephaven version there";
         if (now->answered)
                 return NULL;
 
@@ -356,18 +358,19 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
         return now->monit_down && !before->by_login ? NULL : "monit does not answer there";
 }
 
-bool versions_are_as_before(const Comparison *c, bool skip_unreachable, char **ret_why) {
-        const char *usual = NULL; /* for a node that had no Deephaven */
+bool versions_are_as_before(const Comparison *c, bool reinstalls, char **ret_why) {
+        const char *usual = NULL; /* the version of the first member */
 
         for (size_t i = 0; i < c->n; i++)
                 usual = usual ?: c->before[i].version;
 
         for (size_t i = 0; i < c->n; i++) {
                 const DeephavenFacts *before = c->before + i, *now = c->now + i;
-                bool unknown = !skip_unreachable && (before->silent || now->silent);
+                bool unknown = !reinstalls && (before->silent || now->silent);
                 bool got_another = !before->version && now->version && usual && !streq(now->version, usual);
 
-                if (skip_unreachable && now->silent)
+                /* A reinstallation also brings an outdated node to the version of the cluster. */
+                if (reinstalls && (now->silent || streq(now->version, usual)))
                         continue;
                 if (unknown && !before->outside && (before->silent || processes_are_alive(before))) {
                         *ret_why = format("it is unknown whether the installer has changed " DH_LATEST " on %s",

@@ -47,6 +47,6 @@ PutBack process_put_back(const DeephavenProcess *before, const DeephavenFacts *n
 /* Returns why the job leaves all services of a host alone; NULL if it puts them back, at once if monit is down. */
 const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFacts *now);
 
-/* Returns whether no host is known to have another /usr/illumon/latest. Without `skip_unreachable`, every host of the
- * job that ran a process must also have answered. If the result is false, *ret_why names the host. */
-bool versions_are_as_before(const Comparison *c, bool skip_unreachable, char **ret_why);
+/* Returns whether no host is known to have another /usr/illumon/latest. Unless the installer only reinstalls, every
+ * host of the job that ran a process must also have answered. If the result is false, *ret_why names the host. */
+bool versions_are_as_before(const Comparison *c, bool reinstalls, char **ret_why);

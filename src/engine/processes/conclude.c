@@ -225,9 +225,12 @@ static bool may_put_back(Conclusion *c, TxnState state) {
 
         if (!c->answers.installer_ran)
                 return false;
-        if (state == TXN_SUCCEEDED || job_aftermath(w).installer_ran || !w->plan->gather_start_facts) {
-                c->not_started = strdup("services are started automatically only if an addition is rolled back, or its "
-                                        "last installer run fails");
+        if (!w->plan->gather_start_facts) {
+                c->not_started = strdup("only a job that also adds the nodes starts services");
+                return false;
+        }
+        if (job_aftermath(w).installer_ran) {
+                c->not_started = strdup("the installer has finished, and is expected to start them");
                 return false;
         }
 
@@ -235,11 +238,8 @@ static bool may_put_back(Conclusion *c, TxnState state) {
         return processes_may_start(&facts, &c->answers, &c->not_started);
 }
 
-static int put_back_or_await(Conclusion *c, TxnState state) {
+static int put_back(Conclusion *c) {
         int r;
-
-        if (!may_put_back(c, state))
-                return await_processes(c, RANK_OTHERS);
 
         c->told = pool_calloc(&c->hosts.pool, c->hosts.n * PROCESSES_MAX, sizeof(ProcessNote));
         if (!c->told)
@@ -337,14 +337,23 @@ static int note_conclusion(Conclusion *c, bool is_final) {
 }
 
 static int look_and_start(Conclusion *c, TxnState state) {
+        bool may_start;
         int r;
 
         r = ask_first_time(c);
-        if (r < 0 || state == TXN_STUCK)
+        if (r < 0)
                 return r;
 
+        /* A stuck job waits for nothing, but its summary explains why the services stay down. */
+        may_start = may_put_back(c, state);
+        if (state == TXN_STUCK)
+                return 0;
+
         c->were_stopped = processes_have_changed(&c->answers);
-        r = put_back_or_await(c, state);
+        if (may_start)
+                r = put_back(c);
+        else
+                r = await_processes(c, RANK_OTHERS);
         if (r < 0 || !c->answers.installer_ran)
                 return r;
 

@@ -8,7 +8,7 @@
 /* trouble.c. Gives starting members a bounded time, and notes what is wrong then. */
 void etcd_note_trouble(Work *w);
 
-/* Waits a bounded time for the wanted services, after putting them back if Plan.may_start_processes allows that. Fails
+/* Waits a bounded time for the wanted services, after putting them back if processes_may_start() allows that. Fails
  * only with -ESHUTDOWN: then the next boot has to look. */
 int processes_conclude(Work *w, TxnState state, Error **reterr) _must_check_;
 

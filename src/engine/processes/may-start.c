@@ -4,45 +4,36 @@
 
 #include "basic/string-util.h"
 
-static const char *obstacle_after_rollback(const StartFacts *facts) {
-        if (facts->rollback_incomplete)
-                return "its rollback is incomplete";
-        if (facts->all_serve != FACT_YES || facts->quorum != FACT_YES)
-                return "not every etcd member is serving";
-        if (facts->expected_members != FACT_YES)
-                return "the etcd member list differs from before the job";
-        return NULL;
-}
-
-static const char *obstacle_after_failure(const StartFacts *facts) {
-        if (facts->canceled)
+static const char *find_obstacle(const StartFacts *facts) {
+        if (facts->stuck)
+                return "the job became stuck";
+        if (facts->interrupted)
+                return "the job was interrupted";
+        if (facts->canceled && !facts->rolled_back)
                 return "the job was canceled";
-        if (!facts->installer_failed)
-                return "the installer was terminated, or its last run did not start";
-        if (facts->keeps_version != FACT_YES)
-                return "the installer may have started to change the Deephaven version";
+        if (!facts->installer_exited)
+                return "the installer was terminated, or may still be running";
         if (facts->quorum != FACT_YES)
-                return "etcd is not known to have a quorum";
-        if (facts->expected_members != FACT_YES)
-                return "the installer has failed, and the etcd members are not those that it was run for";
+                return "the original etcd cluster is not known to have a quorum";
+        if (facts->keeps_version == FACT_YES)
+                return NULL;
+
+        if (!facts->rolled_back)
+                return "the installer may have started to change the Deephaven version";
+        if (facts->all_serve != FACT_YES)
+                return "the job may have been an upgrade, and not every etcd member is serving";
+        if (facts->same_members != FACT_YES)
+                return "the job may have been an upgrade, and the etcd member list differs from before the job";
         return NULL;
 }
 
 bool processes_may_start(const StartFacts *facts, const Comparison *hosts, char **ret_why) {
-        const char *obstacle;
+        const char *obstacle = find_obstacle(facts);
 
-        if (facts->interrupted)
-                obstacle = "the job was interrupted";
-        else if (facts->rolled_back)
-                obstacle = obstacle_after_rollback(facts);
-        else
-                obstacle = obstacle_after_failure(facts);
         if (obstacle) {
                 *ret_why = strdup(obstacle);
                 return false;
         }
 
-        /* A reinstallation cannot have changed the version on an unreachable host. After a rollback, the installer may
-         * have been an upgrade. */
-        return versions_are_as_before(hosts, /* skip_unreachable= */ !facts->rolled_back, ret_why);
+        return versions_are_as_before(hosts, /* reinstalls= */ facts->keeps_version == FACT_YES, ret_why);
 }

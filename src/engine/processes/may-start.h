@@ -7,19 +7,17 @@
 #include "engine/history/verdicts.h"
 
 typedef struct StartFacts {
-        bool interrupted; /* the host is shutting down, the worker's unit was stopped directly, or this is a recovery */
-        bool rolled_back; /* otherwise the job has failed */
-        Fact quorum;
-        Fact expected_members; /* the old ones after a rollback; otherwise the old and the new ones */
-
-        /* After a rollback */
-        bool rollback_incomplete;
-        Fact all_serve;
-
-        /* After a failure */
+        bool stuck;            /* now or earlier; otherwise a rollback is complete, except on lost new nodes */
+        bool interrupted;      /* by a shutdown, a direct stop of the worker's unit, or a crash */
+        bool rolled_back;      /* otherwise the job has failed */
         bool canceled;         /* by a request that does not spare the installer */
-        bool installer_failed; /* its latest run exited by itself, and left the installation unfinished */
+        bool installer_exited; /* every run that was started has exited by itself */
+        Fact quorum;           /* of the cluster that the job examined at its start */
         Fact keeps_version;    /* the installer was only reinstalling the current version */
+
+        /* These matter only if the job may have been an upgrade. */
+        Fact all_serve;
+        Fact same_members;
 } StartFacts;
 
 /* A pure function, for which an unknown fact allows nothing. If it returns false, *ret_why is a clause that follows

@@ -277,7 +277,13 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         if (r < 0)
                 return r;
 
+        r = NOTE(w, install_notes, exit_unconfirmed, true, reterr);
+        if (r < 0)
+                return r;
+
         r = run_and_judge_script(w, &script, &members, expects, &end, reterr);
+        if (end.not_started || !was_terminated(&end))
+                (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
         if (r > 0)
                 return note_complete(w, reterr);
 
@@ -286,7 +292,6 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
                          /* failed_as_expected= */ r == 0, NULL) < 0);
         if (r < 0) {
-                (void) (NOTE(w, install_notes, failed_by_itself, !was_terminated(&end), NULL) < 0);
                 error_attach(reterr,
                              &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
                 return r;
@@ -622,8 +627,8 @@ const Step step_install_again = {
         .abandon = abandon,
 };
 
-bool install_has_failed_by_itself(const Work *w) {
-        return NOTES(w, install_notes).failed_by_itself;
+bool install_runs_have_exited(const Work *w) {
+        return !NOTES(w, install_notes).exit_unconfirmed;
 }
 
 void install_describe_aftermath(Work *w, Aftermath *aftermath) {

@@ -27,8 +27,8 @@ int install_examine_nodes(Work *w, Error **reterr) _must_check_;
  * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
-/* Returns whether master_install.sh has failed unexpectedly, and was neither terminated nor stopped by a timeout. */
-bool install_has_failed_by_itself(const Work *w);
+/* Returns false if a run of master_install.sh was terminated, has timed out, or may still be running. */
+bool install_runs_have_exited(const Work *w);
 
 /* A job may use the installer's login. The doctor may not, and neither may a plan with --no-ssh-check. */
 bool install_may_log_in(const Work *w);

@@ -261,6 +261,7 @@ static int start_installer_unit(Run *r, const Program *p, sd_event *event, char 
         if (k < 0)
                 return k;
 
+        r->end->not_started = false;
         return run_installer_unit(r, p, ret_result, reterr);
 }
 
@@ -327,6 +328,7 @@ static int judge_program(const Run *r, const Program *p, int job, Error **reterr
         if (k < 0)
                 return k;
 
+        r->end->not_started = unit_failed_in_setup(&state);
         if (!r->canceled && !unit_failed_in_setup(&state) &&
             (streq(state.result, "success") || streq(state.result, "exit-code")))
                 r->end->status = state.exec_main_status;
@@ -355,7 +357,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                                         .is_check = !p->name };
         int r, k;
 
-        *ret = (ProgramEnd){ .status = -1 };
+        *ret = (ProgramEnd){ .status = -1, .not_started = true };
         r = unit ? bus_open_with_event(&bus, reterr) : -ENOMEM;
         if (r < 0)
                 return r;

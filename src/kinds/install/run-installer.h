@@ -31,7 +31,8 @@ typedef struct ProgramEnd {
         char **lines; /* the last ones that are not empty */
         char *output; /* of a query: all lines, as far as they fit */
         size_t output_size;
-        int status; /* -1: it has not exited by itself */
+        int status;       /* -1: it has not exited by itself */
+        bool not_started; /* the program has certainly not run */
 } ProgramEnd;
 
 void program_end_done(ProgramEnd *end);

@@ -8,6 +8,6 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(cnf_original, .key = "cnf-original"),
         FIELD(cnf_edited, .key = "cnf-edited"),
         FIELD(cluster_unknown, .key = "cluster-unknown"),
-        FIELD(failed_by_itself, .key = "installer-failed"),
+        FIELD(exit_unconfirmed, .key = "installer-exit-unconfirmed"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

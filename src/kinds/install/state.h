@@ -5,7 +5,7 @@
 
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
-        bool failed_by_itself;                 /* see install_has_failed_by_itself() */
+        bool exit_unconfirmed;                 /* see install_runs_have_exited() */
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *cluster_unknown;           /* why install_query_cluster() failed last */
