@@ -86,6 +86,7 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 
 	- a member is unhealthy, has different data, or does not have exactly one peer URL with an address
 	- the cluster has an alarm, a learner, a database close to its quota, or mixed minor versions
+	- a member could not start again; see TRIALS
 	- a second cluster responds
 	- a new node is unreachable, is missing dhetcd or the Deephaven scripts, has etcd data, or has
 	  _etcd.service_ enabled
@@ -126,8 +127,6 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 
 	The step fails if a new certificate is not valid for the _authority_ that the clients use, or if a
 	member's _allowed-cn_ would reject it.
-
-	If *trust-new-ca* or *restart* will run, the step then tests that the members can start; see TRIALS.
 
 *add-early*
 	Adds the first learner before the members are restarted. This saves time, because etcd rejects new
@@ -382,9 +381,14 @@ _dhetcd-trial-\*_.
 
 Defragmentations and renewals also run a shorter trial, which tests only the start, before they stop a member.
 
-Additions, replacements and rehearsals run the shorter trial at the end of *generate*, with empty data, on all
-members that would be restarted. The members keep serving meanwhile. If etcd does not start, the job is rolled
-back before any member is restarted or removed. It only warns, and quotes etcd, if the unit might start anyway:
+Additions, replacements and rehearsals run the shorter trial in their opening checks, and so do *dhetcd plan*
+and *dhetcd schedule*. It uses empty data, and covers every serving member, including one that is being
+replaced. The members keep serving meanwhile. *grow* runs it before the installer, and again in *preflight*.
+There is no trial if the nodes are already members, or when the doctor checks a schedule. A trial may take
+30 seconds in a plan and two minutes in a job, of which etcd gets half for its start.
+
+If etcd does not start, the job is refused, even if it might not have had to restart that member. The message
+names the host and quotes etcd. It is only a warning if the unit might start anyway:
 
 - *ExecStart=* does not name the etcd binary and _config.yaml_, or runs a script or further commands. A prefix
   that only tunes etcd, such as "ionice -c2" or *GOMAXPROCS=*, makes no difference.

@@ -327,6 +327,10 @@ require *org.dhetcd1.inspect*, and all others require *org.dhetcd1.host-manage*.
 *TryConnect*
 	Tests whether ports on other hosts are reachable.
 
+*TryStart*
+	Tests in isolation that the member's etcd starts with its current configuration and empty data. It
+	takes no path, data or credentials, and needs no lock. Concurrent callers share one trial.
+
 *TryLogins*
 	Tests which members this host can log in to.
 

@@ -32,11 +32,13 @@ static bool is_harmless_prefix(const char *word) {
         return matches_any(patterns, word);
 }
 
-static bool is_script(const char *path) {
+static bool may_be_script(const char *path) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
         char start[2];
 
-        return fd >= 0 && read(fd, start, sizeof(start)) == sizeof(start) && start[0] == '#' && start[1] == '!';
+        if (fd < 0) /* The sandbox of dhetcdd hides the home directories. */
+                return strv_covers((char *const[]){ "/home", "/root", NULL }, path);
+        return read(fd, start, sizeof(start)) == sizeof(start) && start[0] == '#' && start[1] == '!';
 }
 
 static bool is_live_config(const char *path) {
@@ -80,7 +82,7 @@ bool unit_starts_etcd_plainly(const UnitState *unit) {
                 return false;
 
         etcd = etcd_binary_find(unit, &guessed);
-        if (!command || !etcd || guessed || is_script(etcd) || strpbrk(command, ";&|\n"))
+        if (!command || !etcd || guessed || may_be_script(etcd) || strpbrk(command, ";&|\n"))
                 return false;
 
         (void) strsep(&rest, " "); /* argv[0] need not be the path of the program */

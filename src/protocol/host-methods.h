@@ -17,6 +17,7 @@ typedef enum MethodFlags {
         METHOD_DATA_ONLY = 1 << 8,   /* its unit may write etcd's data, but no configuration */
         METHOD_UNDOES = 1 << 9,   /* ends the job's other calls, and its unit may write whatever the job has changed */
         METHOD_SCRIPTS = 1 << 10, /* runs a vendor's script on copies, and its unit may write WritePaths= */
+        METHOD_SHARED = 1 << 11,  /* has no arguments, and callers share the running call even if their jobs differ */
 } MethodFlags;
 
 /* What dhetcdd keeps of a job, and does itself, at once: src/dhetcdd. */
@@ -55,6 +56,7 @@ typedef enum MethodFlags {
         X(ListBackups, list_backups, METHOD_INSPECTS)                                                                  \
         X(ManageBackups, manage_backups, 0)                                                                            \
         X(TryLogins, try_logins, 0)                                                                                    \
+        X(TryStart, try_start, METHOD_ADMIN | METHOD_SHARED)                                                           \
         X(SetTimer, set_timer, METHOD_LOCAL)                                                                           \
         X(RevokeKey, revoke_key, 0)                                                                                    \
         X(Settings, settings, 0)                                                                                       \

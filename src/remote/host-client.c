@@ -281,6 +281,12 @@ int host_try_member(HostClient *h, const char *job, const char *step, const TryM
                       trial_answer_type(), ret, reterr);
 }
 
+/* The grace period is short, because a plan has to finish even if the host is busy with a job's longer trial. */
+int host_try_start(HostClient *h, uint64_t timeout, TrialAnswer *ret, Error **reterr) {
+        return ask(h, HOST_METHOD(TryStart), for_call(&(HostCall){ .timeout = timeout }, json_object()),
+                   timeout + 5 * USEC_PER_SEC, trial_answer_type(), ret, reterr);
+}
+
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout, Error **reterr) {
         return change(h, HOST_METHOD(OwnDataDirectory), job, step, json_object(), timeout, NULL, NULL, reterr);
 }

@@ -162,6 +162,9 @@ int host_renew_answer(HostClient *h, const char *job, const char *step, const Re
 int host_try_member(HostClient *h, const char *job, const char *step, const TryMemberRequest *request, uint64_t timeout,
                     TrialAnswer *ret, Error **reterr) _must_check_;
 
+/* TryStart(): tests that etcd starts with the live configuration and empty data. It needs no lock. */
+int host_try_start(HostClient *h, uint64_t timeout, TrialAnswer *ret, Error **reterr) _must_check_;
+
 /* OwnDataDirectory(job, step): gives the data directory, /var/lib/etcd/dh and all their files to etcd. */
 int host_own_data_directory(HostClient *h, const char *job, const char *step, uint64_t timeout,
                             Error **reterr) _must_check_;

@@ -86,7 +86,8 @@ static HostOperation *find_running(const HostOperation *op) {
                 return NULL;
 
         for (HostOperation *i = op->host->operations; i; i = i->next)
-                if (i != op && i->method == op->method && streq(i->digest, op->digest))
+                if (i != op && i->method == op->method &&
+                    ((op->method->flags & METHOD_SHARED) || streq(i->digest, op->digest)))
                         return i;
         return NULL;
 }

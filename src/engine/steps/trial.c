@@ -16,6 +16,7 @@
 #include "protocol/proof.h"
 #include "verify.h"
 
+#define PLAN_TRIAL_TIMEOUT (30 * USEC_PER_SEC)
 #define SLOW_BYTES_PER_SEC ((uint64_t) 2 << 20) /* the data is copied, and read twice */
 #define BYTES_MAX ((uint64_t) 16 << 30)
 #define ROOT_FOLDER "root"
@@ -37,7 +38,6 @@ static void trials_done(Trials *t) {
 }
 
 static int try_member(Work *w, Host *h, void *userdata, Error **reterr) {
-        _cleanup_free_ Error *why = NULL;
         const Trials *t = userdata;
         bool thorough = !t->kind->start_only && !w->request->force;
         uint64_t bytes = t->kind->staged_bytes;
@@ -64,12 +64,21 @@ static int try_member(Work *w, Host *h, void *userdata, Error **reterr) {
         if (bytes > BYTES_MAX)
                 bytes = BYTES_MAX;
 
-        r = host_try_member(h->client, w->job, w->step->name, &request,
-                            TRIAL_TIMEOUT + bytes / SLOW_BYTES_PER_SEC * USEC_PER_SEC,
-                            t->answers + (h - w->roster.hosts), &why);
+        return host_try_member(h->client, w->job, w->step->name, &request,
+                               TRIAL_TIMEOUT + bytes / SLOW_BYTES_PER_SEC * USEC_PER_SEC,
+                               t->answers + (h - w->roster.hosts), reterr);
+}
+
+static int try_start(Work *w, Host *h, void *userdata, Error **reterr) {
+        uint64_t timeout = w->transaction ? TRIAL_TIMEOUT : PLAN_TRIAL_TIMEOUT;
+        _cleanup_free_ Error *why = NULL;
+        const Trials *t = userdata;
+        int r;
+
+        r = host_try_start(h->client, timeout, t->answers + (h - w->roster.hosts), &why);
         if (r >= 0)
                 return 0;
-        if (!t->kind->lenient || (r != -EREMOTEIO && r != -EINVAL && r != -ETIMEDOUT))
+        if (r != -EREMOTEIO && r != -EINVAL && r != -ETIMEDOUT && r != -EBUSY)
                 return fail_with(reterr, r, why);
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h, "It is unknown whether etcd can be restarted: %s",
@@ -124,7 +133,7 @@ static int warn_of_member(Work *w, const Host *h, const TrialAnswer *answer) {
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                    "%s: etcd did not start in a trial (%s). The trial may differ from " DH_ETCD_UNIT
-                   ", so the job continues",
+                   ", so this does not stop the job",
                    h->address, why,
                    advise_on(h->address, "To see how the unit starts etcd, run", "systemctl cat " DH_ETCD_UNIT));
         return 0;
@@ -203,7 +212,7 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
 }
 
 static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
-        if (kind->lenient && !answer->started && (is_inconclusive(answer) || !answer->represents_unit))
+        if (kind->unlocked && !answer->started && (is_inconclusive(answer) || !answer->represents_unit))
                 return warn_of_member(w, h, answer);
         if (is_inconclusive(answer))
                 return refuse_unknown(h, answer, reterr);
@@ -261,7 +270,7 @@ int trial_pass(Work *w, const Trial *trial, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = on_hosts_with(w, trial->wanted ?: is_member, try_member, &t, reterr);
+        r = on_hosts_with(w, trial->wanted ?: is_member, trial->unlocked ? try_start : try_member, &t, reterr);
         if (r < 0)
                 return r;
 

@@ -17,7 +17,7 @@ typedef enum TrialFault {
 typedef struct Trial {
         bool (*wanted)(const Work *w, const Host *h);
         bool start_only; /* before a member is stopped that will start as it is now */
-        bool lenient;    /* with start_only: a failure is only a warning, unless the unit would certainly fail too */
+        bool unlocked;   /* with start_only: needs no lock, and only warns unless the unit would certainly fail too */
 
         const char *staged_by; /* the step that has staged the data */
         uint64_t staged_bytes;

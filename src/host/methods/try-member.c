@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* TryMember: runs this member's etcd with its config.yaml, its certificates and its account, where nobody can reach it.
- * The unit can write nothing but a copy of the data. */
+ * The unit can write nothing but a copy of the data. TryStart does the same with empty data and without a login, so it
+ * needs neither a job nor the lock. */
 
 #include <sys/stat.h>
 
@@ -19,6 +20,7 @@
 #include "disk/backup/data-swap.h"
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
+#include "disk/own-address.h"
 #include "host/command.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
@@ -29,8 +31,8 @@
 
 #define SCRATCH_FOLDER PACKAGE_FOLDER "/trial" /* Unlock removes what a crash has left of it */
 
-static bool has_data(const Call *c) {
-        return c->request.try_member.staged_by || c->request.try_member.own_data;
+static bool has_data(const TrialInput *input) {
+        return input->request.staged_by || input->request.own_data;
 }
 
 /* ---- the data ---- */
@@ -90,8 +92,7 @@ static int copy_data(const Call *c, const char *scratch, Error **reterr) {
 
 /* ---- the settings ---- */
 
-static int set_config(const Call *c, const char *text, size_t size, const ConfigYaml *config, TrialInput *input,
-                      Error **reterr) {
+static int set_config(const char *text, size_t size, const ConfigYaml *config, TrialInput *input, Error **reterr) {
         _cleanup_free_ char *urls = strdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
         _cleanup_json_ json_t *outputs = json_pack("[s]", "stderr");
         _cleanup_strv_ char **entries = NULL;
@@ -117,7 +118,7 @@ static int set_config(const Call *c, const char *text, size_t size, const Config
                 { .key = "wal-dir" },
                 { .key = "initial-cluster", .value = cluster },
                 { .key = "initial-cluster-state", .value = "new" },
-                { .key = "force-new-cluster", .value = has_data(c) ? "true" : NULL, .plain = true },
+                { .key = "force-new-cluster", .value = has_data(input) ? "true" : NULL, .plain = true },
                 { .key = "log-outputs", .json = outputs },
                 { .key = "enable-log-rotation" },
                 { .key = "listen-client-http-urls" }, /* the quota is read from the metrics of the client port */
@@ -246,17 +247,22 @@ static int set_ports(const ConfigYaml *config, TrialInput *input, const char **r
 
 static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch, TrialAnswer *ret, Error **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", "trial", NULL };
-        _cleanup_free_ char *own = format(METHOD_UNIT, c->job, c->step, c->method),
-                            *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
+        _cleanup_free_ char *own = NULL, *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
         _cleanup_json_ json_t *json = trial_input_write(input), *answer = NULL;
         char *const binds[] = { scratch, (char *) TRIAL_DATA_DIR, NULL };
         int r;
 
         text = json ? json_to_text(json, JSON_COMPACT) : NULL;
-        if (!own || !output || !text)
+        if (!output || !text)
                 return -ENOMEM;
 
-        if (has_data(c)) {
+        if (c->flags & METHOD_CHANGES) {
+                own = format(METHOD_UNIT, c->job, c->step, c->method);
+                if (!own)
+                        return -ENOMEM;
+        }
+
+        if (has_data(input)) {
                 r = copy_data(c, scratch, reterr);
                 if (r < 0)
                         return r;
@@ -269,7 +275,7 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
                 .timeout = call_timeout(c),
                 .input = text,
                 .emptied = TRIAL_DIR,
-                .binds = has_data(c) ? binds : NULL,
+                .binds = has_data(input) ? binds : NULL,
                 .binds_to = own,
         };
         r = command_run(c->bus, &command, output, SURVEY_ANSWER_SIZE_MAX, reterr);
@@ -280,19 +286,16 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
         return trial_answer_read(answer, ret, reterr);
 }
 
-int try_member_run(const Call *c, json_t **ret, Error **reterr) {
-        _cleanup_(trial_input_done)
-                TrialInput input = { .request = c->request.try_member, .timeout = call_timeout(c) / 2 };
-        _cleanup_free_ char *scratch = format("%s/" SCRATCH_FOLDER, c->dir), *text = NULL;
+/* `scratch` is the directory for a copy of the data, if the request has any. */
+static int run_trial(const Call *c, const TryMemberRequest *request, char *scratch, json_t **ret, Error **reterr) {
+        _cleanup_(trial_input_done) TrialInput input = { .request = *request, .timeout = call_timeout(c) / 2 };
+        _cleanup_free_ char *text = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_(trial_answer_done) TrialAnswer answer = {};
         _cleanup_(unit_state_done) UnitState unit = {};
         const char *untried = NULL;
         size_t size;
         int r;
-
-        if (!scratch)
-                return -ENOMEM;
 
         r = untrusted_path_read(DH_ETCD_CONFIG, CONFIG_YAML_SIZE_MAX, &text, &size, reterr);
         if (r < 0)
@@ -315,7 +318,7 @@ int try_member_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = set_config(c, text, size, config, &input, reterr);
+        r = set_config(text, size, config, &input, reterr);
         if (r < 0)
                 return r;
 
@@ -324,7 +327,6 @@ int try_member_run(const Call *c, json_t **ret, Error **reterr) {
                 return r;
 
         r = run_trial_unit(c, &input, scratch, &answer, reterr);
-        (void) (remove_tree(scratch) < 0);
         if (r < 0)
                 return fail_prefix(reterr, r, "etcd could not be tried");
 
@@ -332,4 +334,25 @@ int try_member_run(const Call *c, json_t **ret, Error **reterr) {
         answer.represents_unit = !answer.started && trial_represents_unit(&unit, text, size, answer.why ?: "");
         *ret = trial_answer_write(&answer);
         return *ret ? 0 : -ENOMEM;
+}
+
+int try_member_run(const Call *c, json_t **ret, Error **reterr) {
+        _cleanup_free_ char *scratch = format("%s/" SCRATCH_FOLDER, c->dir);
+        int r;
+
+        if (!scratch)
+                return -ENOMEM;
+
+        r = run_trial(c, &c->request.try_member, scratch, ret, reterr);
+        (void) (remove_tree(scratch) < 0);
+        return r;
+}
+
+int try_start_run(const Call *c, json_t **ret, Error **reterr) {
+        _cleanup_strv_ char **addresses = host_addresses();
+
+        if (!addresses)
+                return fail(reterr, -EADDRNOTAVAIL, "the addresses of this host cannot be listed");
+
+        return run_trial(c, &(TryMemberRequest){ .addresses = addresses }, /* scratch= */ NULL, ret, reterr);
 }

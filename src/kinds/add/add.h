@@ -15,8 +15,8 @@ typedef struct AddNotes {
 } AddNotes;
 DECLARE_RECORD_PART(AddNotes, add_notes);
 
-extern const Step step_generate_and_try, step_add_early, step_trust_new_ca, step_unpack, step_add_learner, step_start,
-        step_sync, step_promote, step_restart;
+extern const Step step_add_early, step_trust_new_ca, step_unpack, step_add_learner, step_start, step_sync, step_promote,
+        step_restart;
 extern const Verification add_verification;
 extern const Plan plan_add;
 
@@ -37,7 +37,7 @@ int remove_late_nodes(Work *w, Error **reterr) _must_check_;
         STEP_PREFLIGHT,                                                                 \
         STEP_LOCK(.name = "lock"),                                                      \
         &step_backup,       /* etcd's data, kept */                                     \
-        &step_generate_and_try, /* the package, and a trial of the members */           \
+        &step_generate,     /* the package */                                           \
         &step_add_early,    /* the first learner, if members are restarted next */      \
         &step_trust_new_ca, /* only where the CA is new */                              \
         &step_unpack,       /* on the new node; a member keeps its configuration */     \

@@ -2,7 +2,6 @@
 kind_traits += files('traits.c')
 kind_sources += files(
   'add-learner.c',
-  'generate.c',
   'learner-permissions.c',
   'learner-speed.c',
   'learner.c',

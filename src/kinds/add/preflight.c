@@ -12,6 +12,7 @@
 #include "engine/judge.h"
 #include "engine/notes.h"
 #include "engine/outline.h"
+#include "engine/steps/trial.h"
 #include "engine/window.h"
 #include "preflight-network.h"
 #include "shared-settings.h"
@@ -97,6 +98,36 @@ static int note_nodes_without_etcd(Work *w, const View *v, Error **reterr) {
         return NOTE(w, engine_notes, without_etcd, nodes, reterr);
 }
 
+static Error *advise_on_failed_trial(const Work *w, const Host *h, TrialFault fault) {
+        return error_new("The job may have to restart this member",
+                         advise_text("Correct " DH_ETCD_CONFIG
+                                     " on %s, or the file that etcd reports. Do not restart etcd there until then",
+                                     h->address));
+}
+
+static bool is_answering_member(const Work *w, const Host *h) {
+        return host_is_member(h) && !h->member_down && host_facts_known(&h->facts);
+}
+
+/* A member can run for months with a config.yaml from which it cannot start, and a rollback would not bring it back.
+ * Every member is tried, because only the generator shows whether restarts are needed, and that runs after the
+ * installer has stopped Deephaven. */
+int preflight_try_members(Work *w, Error **reterr) {
+        static const Trial trial = {
+                .wanted = is_answering_member,
+                .start_only = true,
+                .unlocked = true,
+                .advice = advise_on_failed_trial,
+        };
+
+        /* The doctor previews schedules regularly, and for callers who may only inspect. */
+        if (!w->transaction && !w->shows_plan)
+                return 0;
+
+        work_progress(w, "testing in a private network that the members can start again");
+        return trial_pass(w, &trial, reterr);
+}
+
 static int judge_addition(Work *w, Examined *x, Error **reterr) {
         int r;
 
@@ -109,6 +140,10 @@ static int judge_addition(Work *w, Examined *x, Error **reterr) {
                 return r;
 
         r = examine_judge(w, x, reterr);
+        if (r < 0)
+                return r;
+
+        r = preflight_try_members(w, reterr);
         if (r < 0)
                 return r;
 

@@ -11,6 +11,10 @@ int preflight_check_members(Work *w, Examined *x, Error **reterr) _must_check_;
 int preflight_check_hosts(Work *w, Examined *x, Error **reterr) _must_check_;
 void preflight_foresee(void *world, StepForecast *f);
 
+/* Fails with -EUCLEAN if a member certainly cannot start again. Call this after the findings have been judged, because
+ * a host with an earlier release lacks the method. */
+int preflight_try_members(Work *w, Error **reterr) _must_check_;
+
 /* Repeats the view's survey if a listener on a new node was not there in time. */
 int preflight_survey_again(Work *w, SurveyFlags flags, View *v) _must_check_;
 

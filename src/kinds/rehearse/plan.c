@@ -93,6 +93,22 @@ static int collect_problems(Work *w, Examined *x, Error **reterr) {
         return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
 }
 
+/* A member that cannot start again does not prevent the rest of the rehearsal, which restarts no member. */
+static int try_members(Work *w, Examined *x, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        if (problems_prevent(w, TRIAL_GENERATE))
+                return 0;
+
+        r = preflight_try_members(w, &why);
+        if (r == -EUCLEAN)
+                return problems_add_refusal(w, CAUSE(why, r), reterr);
+        if (r < 0)
+                return fail_with(reterr, r, why);
+        return 0;
+}
+
 static const Examination examination = {
         .moment = MOMENT_PREFLIGHT,
         .flags = EXAMINE_REPEATABLE | EXAMINE_NO_KEY | EXAMINE_ALL_FINDINGS,
@@ -102,6 +118,7 @@ static const Examination examination = {
         .check_members = preflight_check_members,
         .check_hosts = preflight_check_hosts,
         .judge = collect_problems,
+        .conclude = try_members,
 };
 
 /* With the installer, these are the checks of the first step of "grow". */
@@ -142,7 +159,7 @@ static int preflight_apply(void *world, Error **reterr) {
 /* ---- the vendor's scripts ---- */
 
 static int generate_apply(void *world, Error **reterr) {
-        return end_trial(world, TRIAL_GENERATE, step_generate_and_try.apply(world, reterr), reterr);
+        return end_trial(world, TRIAL_GENERATE, step_generate.apply(world, reterr), reterr);
 }
 
 static int try_packager(Work *w, Error **reterr) {

@@ -78,6 +78,10 @@ int problems_add(Work *w, const Error *why, Error **reterr) {
         return add_problem(w, NULL, why, (RehearsalProblem){ .prevents = _TRIAL_END }, reterr);
 }
 
+int problems_add_refusal(Work *w, const Error *why, Error **reterr) {
+        return add_problem(w, NULL, why, (RehearsalProblem){ .preflight = true, .prevents = _TRIAL_END }, reterr);
+}
+
 /* That the ports of a host are closed is no further problem if the host is off. */
 static bool is_consequence(const View *v, const Finding *f) {
         const ViewHost *h = view_host(v, f->host);
@@ -131,7 +135,7 @@ void problems_log_untried(Work *w, const char *what) {
         work_event(w, EVENT_REHEARSAL_UNTRIED, in_summary ? LOG_INFO : LOG_WARNING, NULL, "Not tested: %s", what);
 }
 
-static bool is_prevented(const Work *w, Trial trial) {
+bool problems_prevent(const Work *w, Trial trial) {
         const RehearseNotes notes = NOTES(w, rehearse_notes);
 
         FOREACH_ITEM (problem, &notes, problems)
@@ -193,7 +197,7 @@ int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
 
                 return summarize(w, trial == TRIAL_PREFLIGHT ? trial : next, reterr);
         }
-        return is_prevented(w, next) ? summarize(w, next, reterr) : 0;
+        return problems_prevent(w, next) ? summarize(w, next, reterr) : 0;
 }
 
 bool problems_refuse_addition(const Work *w) {

@@ -138,7 +138,7 @@ static const Step *const steps[] = {
         STEP_PREFLIGHT,
         STEP_LOCK(.name = "lock"),
         &step_backup,
-        &step_generate_and_try,
+        &step_generate,
         &step_unpack,
         &step_remove_dead_early,
         &step_trust_new_ca,

@@ -23,7 +23,7 @@ HELD_AT = "run.preflight.before-intent"
 ELSEWHERE = ("host.Examine.", "host.TryConnect.", "host.SetTimer.", "host.Compare.", "host.Recall.", "host.ScriptOutput.", "host.FillDataDirectory.", "host.OwnDataDirectory.",
              "host.Restore.", "host.CheckRestore.", "host.Defragment.", "host.Renew.", "host.Standby.",
              "host.ListBackups.", "host.ManageBackups.", "host.StoreCopy.", "host.FetchCopy.", "host.TryLogins.",
-             "host.DeliverBackup.", "host.TryUnpack.", "host.PruneData.",
+             "host.DeliverBackup.", "host.TryUnpack.", "host.TryMember.", "host.PruneData.",
              "host.NoteHistory.", "host.RevokeKey.", "host.StartProcesses.", "host.DescribeDeephaven.",
              "manager.stuck.", "manager.rescued.", "manager.failed.")
 
@@ -48,7 +48,7 @@ WAYS = {
     "host.Deliver": Way(), "host.Configure": Way(), "host.Changes": Way(),
     "host.Settings": Way(roles=("job",)),
     "host.Generate": Way(roles=("job",)),
-    "host.TryMember": Way(roles=("job", "other"), options=("--restart=always",)),
+    "host.TryStart": EARLY._replace(roles=("job", "other")),
     "host.Unpack": Way(roles=("new",)),
     "host.Enable": Way(roles=("new",)),
     "host.PrepareDataDirectory": Way(roles=("new",)),

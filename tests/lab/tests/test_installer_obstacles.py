@@ -7,6 +7,7 @@ import unittest
 from support import REFUSED, address
 from test_install import CNF
 from test_install_refusal import Refusals
+from test_restart_trial import BREAK_CONFIG
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, BARE
 
@@ -46,6 +47,12 @@ class BeforeAnAddition(ObstacleCase):
         self.insert("half_done", f"on_node {NEW[0]} 'shutdown -r +30'")
         job = self.grow("--until=" + self.lab.exec("dh1", ["date", "-d", "+1 hour", "+%R"]).stdout.strip())
         self.assertEqual((self.judge(job).down, self.lab.installer_runs()), (set(), 2))
+
+    def test_member_that_cannot_restart(self):
+        self.typed(BREAK_CONFIG)
+        for verb in (["plan"], ["schedule", "--on=2098-01-01"]):
+            self.assertRegex(self.said(*verb, AT, *NEW, expect=REFUSED), f"{address(1)}: .*auto-compaction-retention")
+        self.refused_grow()
 
     def test_scripts_of_the_admin_user(self):
         self.lab.dh_monit("dh3", "down", "--block")

@@ -25,10 +25,10 @@ class TrialCase(ShapeCase):
         self.lab.write("dh1", "/etc/systemd/system/dh-etcd.service.d/site.conf", f"[Service]\n{settings}\n")
         self.sh("dh1", "systemctl daemon-reload; systemctl restart dh-etcd")
 
-    def assert_stopped_in(self, step: str, *argv: str, expect: int = ROLLED_BACK) -> str:
+    def assert_preflight_refuses(self, *argv: str) -> str:
         before, list_before, started = states(self.lab), members(self.lab), self.etcd_started("dh1")
-        said = self.said(*argv, expect=expect)
-        self.assertEqual(self.shown()["failed_step"], step, said)
+        said = self.said(*argv, expect=REFUSED)
+        self.assertEqual(self.shown()["state"], "refused", said)
         self.assertEqual(self.etcd_started("dh1"), started)
         self.assert_unchanged(before, list_before)
         return said
@@ -38,19 +38,19 @@ class CannotRestart(TrialCase):
     def test_config(self):
         self.sh("dh1", BREAK_CONFIG)
         for verb in ("rehearse", "add"):
-            self.assertIn("auto-compaction-retention", self.assert_stopped_in("generate", verb, NODE))
+            self.assertIn("auto-compaction-retention", self.assert_preflight_refuses(verb, NODE))
         self.check_writes()
 
     def test_unreadable_config_behind_a_shell(self):
         command = f"GOMAXPROCS=$(nproc) /usr/bin/etcd --config-file {CONFIG}"
         self.change_unit(f'ExecStart=\nExecStart=/bin/bash -c "{command}"')
         self.sh("dh1", f"chown root:root {CONFIG}; chmod 600 {CONFIG}")
-        self.assert_stopped_in("generate", "add", NODE)
+        self.assert_preflight_refuses("add", NODE)
 
     def test_data(self):
         for path in ("wal/*.wal", "snap/db"):
             self.sh("dh1", f"chown root:root {DATA}/{path}")
-            self.assert_stopped_in("preflight", "add", NODE, expect=REFUSED)
+            self.assert_preflight_refuses("add", NODE)
         self.assertNotEqual(self.dhetcd("backup", timeout=60).returncode, 0)
 
         self.dhetcd("doctor", "--fix")
@@ -58,13 +58,17 @@ class CannotRestart(TrialCase):
         self.add(NODE)
 
 
-class RestartOnRequest(TrialCase):
+class TrialWithTheSameCa(TrialCase):
     lab_options = shaped(TrialCase.lab_options, ca="same")
 
-    def test_only_a_restart_needs_the_trial(self):
+    def test_refused_even_without_a_restart(self):
         self.sh("dh1", BREAK_OWN_SETTING)
-        self.assert_stopped_in("generate", "add", "--restart=always", NODE)
+        self.assert_preflight_refuses("add", NODE)
+        self.sh("dh1", f"sed -i '$d' {CONFIG}")
         self.add(NODE)
+
+        self.sh("dh1", BREAK_OWN_SETTING)
+        self.add(NODE)  # The node is already a member, so there is no trial.
 
 
 class TrialInReplacement(TrialCase):
@@ -73,7 +77,55 @@ class TrialInReplacement(TrialCase):
     def test_the_dead_member_is_not_removed(self):
         self.sh("dh2", BREAK_CONFIG)
         self.sh("dh3", "systemctl stop dh-etcd")
-        self.assertIn(address(2), self.assert_stopped_in("generate", "replace", "--yes", address(3), address(4)))
+        self.assertIn(address(2), self.assert_preflight_refuses("replace", "--yes", address(3), address(4)))
+
+    def test_the_old_member_is_tried_only_while_it_serves(self):
+        self.sh("dh3", BREAK_OWN_SETTING)
+        self.assert_preflight_refuses("replace", "--yes", address(3), address(4))
+        self.sh("dh3", "systemctl stop dh-etcd")
+        self.said("replace", "--yes", address(3), address(4))
+
+
+class TryStartMethod(TrialCase):
+    CALL = "busctl --json=short call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Host TryStart s"
+
+    def count_trials(self) -> int:
+        self.sh("dh1", "journalctl --sync")
+        units = self.lab.exec("dh1", ["journalctl", "--field=UNIT"]).stdout.split()
+        return sum(unit.startswith("dhetcd-trial-") for unit in units)
+
+    def delay_etcd(self, seconds: int) -> None:
+        self.sh("dh1", "mv /usr/bin/etcd /opt")
+        script = f'#!/bin/sh\n[ "$1" != --config-file ] || sleep {seconds}\nexec /opt/etcd "$@"\n'
+        self.lab.write("dh1", "/usr/bin/etcd", script, 0o755)
+
+    def test_unauthorized_caller(self):
+        self.sh("dh1", "useradd -G dhetcd an-operator")
+        for user in ("nobody", "an-operator"):
+            done = self.lab.exec("dh1", ["runuser", "-u", user, "--", *self.CALL.split(), "{}"], check=False)
+            self.assertIn("denied", done.stderr)
+        self.assertEqual(self.count_trials(), 0)
+
+    def test_two_callers_share_a_trial(self):
+        """The arguments of TryMember have no effect."""
+        self.delay_etcd(8)
+        other = json.dumps({"job": "0123abcd", "staged_by": "missing"})
+        both = f"{self.CALL} '{other}' & sleep 1; {self.CALL} '{{}}'; wait"
+        lines = self.lab.exec("dh1", ["sh", "-c", both]).stdout.splitlines()
+        self.assertEqual([json.loads(json.loads(line)["data"][0])["started"] for line in lines], [True, True])
+        self.assertEqual(self.count_trials(), 1)
+
+    def test_timeout_is_a_warning(self):
+        self.delay_etcd(600)
+        plan = self.dhetcd("plan", "--json=short", NODE)
+        self.assertEqual(plan.returncode, 0, plan.stdout)
+        self.assertIn("systemctl cat dh-etcd.service", json.loads(plan.stdout)["hazard_commands"])
+
+    def test_doctor_runs_no_trial(self):
+        self.said("schedule", "--on=2098-01-01", NODE)
+        self.assertEqual(self.count_trials(), 1)
+        self.dhetcd("doctor")
+        self.assertEqual(self.count_trials(), 1)
 
 
 class WorkingUnits(TrialCase):
@@ -84,8 +136,8 @@ class WorkingUnits(TrialCase):
         self.add(NODE)
         self.assertNotEqual(self.etcd_started("dh1"), started)
         self.assert_voters(2)
-        self.assertIn(("generate", WARNING), {(entry.get("DHETCD_STEP"), int(entry["PRIORITY"]))
-                                              for entry in self.journal(self.newest_job()["job"])})
+        self.assertIn(("preflight", WARNING), {(entry.get("DHETCD_STEP"), int(entry["PRIORITY"]))
+                                               for entry in self.journal(self.newest_job()["job"])})
 
     def test_wrapper(self):
         self.lab.write("dh1", "/usr/local/bin/run-etcd", f"#!/bin/sh\nexec /opt/etcd --config-file {CONFIG}\n", 0o755)
