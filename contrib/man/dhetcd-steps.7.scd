@@ -392,8 +392,10 @@ names the host and quotes etcd. It is only a warning if the unit might start any
 
 - *ExecStart=* does not name the etcd binary and _config.yaml_, or runs a script or further commands. A prefix
   that only tunes etcd, such as "ionice -c2" or *GOMAXPROCS=*, makes no difference.
-- The unit has a setting that prepares the start, such as *ExecStartPre=*, *EnvironmentFile=*,
-  *StateDirectory=*, a credential or a bind mount.
+- The unit has a setting that prepares the start, such as *ExecStartPre=*, *StateDirectory=*, a credential or
+  a bind mount.
+- The unit has an *EnvironmentFile=*, which the trial does not read, and the arguments of etcd depend on
+  variables. The same applies if a variable such as *GODEBUG* or *LD_LIBRARY_PATH* could prevent the error.
 - _config.yaml_ names a file by a relative path, or in _/tmp_, _/var/tmp_ or _/dev_.
 - The trial could not be run, timed out, or may have failed because of its isolation, as in a name lookup.
 

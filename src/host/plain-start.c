@@ -50,13 +50,17 @@ static bool is_live_config(const char *path) {
                given.st_dev == live.st_dev && given.st_ino == live.st_ino;
 }
 
-/* With a configuration file, etcd ignores its other options. */
+/* With a configuration file, etcd ignores its other options. Returns NULL if the path is unknown. An environment file
+ * may add options through a variable, and overrides Environment=. */
 static const char *find_config(const UnitState *unit, char *options) {
         const char *path = NULL;
         char *saved = NULL;
 
+        if (unit->has_environment_file && strchr(options, '$'))
+                return NULL;
+
         STRV_FOREACH (assignment, unit->environment)
-                if (fnmatch("ETCD_CONFIG_FILE=*", *assignment, 0) == 0)
+                if (!unit->has_environment_file && fnmatch("ETCD_CONFIG_FILE=*", *assignment, 0) == 0)
                         path = strchr(*assignment, '=') + 1;
 
         for (char *word = strtok_r(options, " =", &saved); word; word = strtok_r(NULL, " =", &saved))
@@ -98,6 +102,22 @@ static bool trial_sees_path(const char *path) {
         return *path == '/' && !strv_covers((char *const[]){ "/tmp", "/var/tmp", "/dev", NULL }, path);
 }
 
+/* A trial does not read environment files. With a configuration file, variables affect only the loader, Go's
+ * cryptography and etcd's check of the architecture. Some of those failures leave nothing but an exit status. */
+static bool variable_may_prevent(const char *failure) {
+        static const char *const patterns[] = {
+                "it exited with status*",
+                "*shared libraries*",
+                "*unsupported architecture*",
+                "*@(GODEBUG|FIPS|[Oo]pen[Ss][Ss][Ll])*",
+                "*x509: *",
+                "*crypto/*",
+                NULL,
+        };
+
+        return matches_any(patterns, failure);
+}
+
 bool trial_represents_unit(const UnitState *unit, const char *config, size_t size, const char *failure) {
         /* A trial has no name server, may write no file of the host, and always creates a new cluster. */
         static const char *const caused_by_trial[] = {
@@ -119,6 +139,8 @@ bool trial_represents_unit(const UnitState *unit, const char *config, size_t siz
         json_t *path;
 
         if (!unit_starts_etcd_plainly(unit) || !trial_sees_path(unit->program) || matches_any(caused_by_trial, failure))
+                return false;
+        if (unit->has_environment_file && variable_may_prevent(failure))
                 return false;
         if (config_all_files(config, size, &files) < 0)
                 return false;

@@ -212,7 +212,6 @@ static bool prepares_start(const char *property) {
                 "PAMName",
                 "AmbientCapabilities",
                 "NetworkNamespacePath",
-                "EnvironmentFiles",
                 NULL,
         };
 
@@ -252,6 +251,11 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                 r = read_is_set(m);
                 if (r > 0)
                         s->prepares_start = true;
+                return r;
+        }
+        if (streq(name, "EnvironmentFiles")) {
+                r = read_is_set(m);
+                s->has_environment_file = r > 0;
                 return r;
         }
         if (streq(name, "UID"))

@@ -41,6 +41,7 @@ typedef struct UnitState {
         char **drop_ins;       /* those that systemd has read */
         bool stale;            /* its files have changed since systemd read them */
         bool prepares_start;   /* it has a setting such as ExecStartPre= or LoadCredential= */
+        bool has_environment_file;
 } UnitState;
 
 void unit_state_done(UnitState *s);

@@ -79,6 +79,26 @@ static void test_trials(void **state) {
         assert_false(trial_represents_unit(&unit, cases->config, strlen(cases->config), cases->failure));
 }
 
+static void test_environment_file(void **state) {
+        char *arguments[] = { "etcd", CONFIG, NULL };
+        const UnitState unit = { .load_state = "loaded",
+                                 .user = "etcd",
+                                 .program = "/nowhere/etcd",
+                                 .arguments = arguments,
+                                 .environment = (char *[]){ "ETCD_CONFIG_FILE=" DH_ETCD_CONFIG, NULL },
+                                 .has_environment_file = true };
+        const char *config = "name: a";
+
+        assert_true(trial_represents_unit(&unit, config, strlen(config), "error unmarshaling JSON"));
+        assert_false(trial_represents_unit(&unit, config, strlen(config), "x509: negative serial number"));
+        assert_false(trial_represents_unit(&unit, config, strlen(config), "it exited with status 127"));
+
+        arguments[1] = CONFIG " $OPTIONS";
+        assert_false(unit_starts_etcd_plainly(&unit));
+        arguments[1] = NULL;
+        assert_false(unit_starts_etcd_plainly(&unit));
+}
+
 static void test_data(void **state) {
         static const struct {
                 const char *path;
@@ -109,6 +129,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_commands),
                 cmocka_unit_test(test_trials),
+                cmocka_unit_test(test_environment_file),
                 cmocka_unit_test(test_data),
         };
 

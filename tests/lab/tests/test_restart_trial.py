@@ -47,6 +47,12 @@ class CannotRestart(TrialCase):
         self.sh("dh1", f"chown root:root {CONFIG}; chmod 600 {CONFIG}")
         self.assert_preflight_refuses("add", NODE)
 
+    def test_environment_file(self):
+        self.change_unit("EnvironmentFile=-/etc/default/dh-etcd")
+        self.said("plan", NODE)
+        self.sh("dh1", BREAK_CONFIG)
+        self.assert_preflight_refuses("add", NODE)
+
     def test_data(self):
         for path in ("wal/*.wal", "snap/db"):
             self.sh("dh1", f"chown root:root {DATA}/{path}")
@@ -150,6 +156,13 @@ class WorkingUnits(TrialCase):
         self.sh("dh1", f"sed -i '0,/key-file:.*/s||key-file: /run/credentials/dh-etcd.service/key|' {CONFIG}")
         self.change_unit(f"LoadCredential=key:{key}")
         self.assert_added_with_warning()
+
+    def test_config_from_an_environment_file(self):
+        self.sh("dh1", f"cp -p {CONFIG} /etc/etcd/site.yaml; {BREAK_OWN_SETTING}")
+        self.lab.write("dh1", "/etc/default/dh-etcd", "OPTIONS=--config-file /etc/etcd/site.yaml\n")
+        self.change_unit("EnvironmentFile=/etc/default/dh-etcd\nExecStart=\n"
+                         f"ExecStart=/usr/bin/etcd --config-file {CONFIG} $OPTIONS")
+        self.said("plan", NODE)
 
     def test_relative_key(self):
         self.sh("dh1", f"sed -i '0,/key-file:/s|key-file: /etc/|key-file: |' {CONFIG}")
