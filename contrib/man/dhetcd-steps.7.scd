@@ -397,6 +397,8 @@ names the host and quotes etcd. It is only a warning if the unit might start any
 - The unit has an *EnvironmentFile=*, which the trial does not read, and the arguments of etcd depend on
   variables. The same applies if a variable such as *GODEBUG* or *LD_LIBRARY_PATH* could prevent the error.
 - _config.yaml_ names a file by a relative path, or in _/tmp_, _/var/tmp_ or _/dev_.
+- etcd could not listen on an address that the host itself may be able to use, such as a floating address
+  with _ip_nonlocal_bind_ or a local route.
 - The trial could not be run, timed out, or may have failed because of its isolation, as in a name lookup.
 
 A trial does not cover the real network, _listen-client-http-urls_, a wrapper around etcd, or the other

@@ -2,8 +2,10 @@
 
 #include "plain-start.h"
 
+#include <arpa/inet.h>
 #include <fcntl.h>
 #include <fnmatch.h>
+#include <linux/rtnetlink.h>
 
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -102,6 +104,50 @@ static bool trial_sees_path(const char *path) {
         return *path == '/' && !strv_covers((char *const[]){ "/tmp", "/var/tmp", "/dev", NULL }, path);
 }
 
+static bool may_allow_nonlocal_bind(void) {
+        _cleanup_close_ int fd = open("/proc/sys/net/ipv4/ip_nonlocal_bind", O_RDONLY | O_CLOEXEC);
+        char value;
+
+        return fd < 0 || read(fd, &value, 1) != 1 || value != '0';
+}
+
+/* A local route makes an address usable although no interface has it. Cloud load balancers rely on that. */
+static bool may_have_local_route(struct in_addr address) {
+        _cleanup_close_ int fd = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, NETLINK_ROUTE);
+        struct {
+                struct nlmsghdr header;
+                struct rtmsg route;
+                struct rtattr attribute;
+                struct in_addr address;
+        } message = {
+                .header = { .nlmsg_len = sizeof(message), .nlmsg_type = RTM_GETROUTE, .nlmsg_flags = NLM_F_REQUEST },
+                .route = { .rtm_family = AF_INET, .rtm_dst_len = 32 },
+                .attribute = { .rta_len = RTA_LENGTH(sizeof(address)), .rta_type = RTA_DST },
+                .address = address,
+        };
+
+        if (fd < 0 || send(fd, &message, sizeof(message), 0) < 0 ||
+            recv(fd, &message, sizeof(message), MSG_DONTWAIT) < 0)
+                return true;
+        return message.header.nlmsg_type == RTM_NEWROUTE && message.route.rtm_type == RTN_LOCAL;
+}
+
+/* The private network has the addresses of the host's interfaces, but neither its routes nor its kernel settings. A
+ * failed bind() is certain only for a port that is listed twice, or an IPv4 address that the host cannot use either. */
+static bool host_may_bind(const char *failure) {
+        const char *listener = strstr(failure, "listen tcp ");
+        char text[INET_ADDRSTRLEN];
+        struct in_addr address;
+
+        if (!listener)
+                return true;
+        if (!strstr(failure, "cannot assign requested address"))
+                return !strstr(failure, "address already in use");
+        if (sscanf(listener, "listen tcp %15[0-9.]", text) != 1 || inet_pton(AF_INET, text, &address) != 1)
+                return true;
+        return may_allow_nonlocal_bind() || may_have_local_route(address);
+}
+
 /* A trial does not read environment files. With a configuration file, variables affect only the loader, Go's
  * cryptography and etcd's check of the architecture. Some of those failures leave nothing but an exit status. */
 static bool variable_may_prevent(const char *failure) {
@@ -141,6 +187,8 @@ bool trial_represents_unit(const UnitState *unit, const char *config, size_t siz
         if (!unit_starts_etcd_plainly(unit) || !trial_sees_path(unit->program) || matches_any(caused_by_trial, failure))
                 return false;
         if (unit->has_environment_file && variable_may_prevent(failure))
+                return false;
+        if (strstr(failure, ": bind: ") && host_may_bind(failure))
                 return false;
         if (config_all_files(config, size, &files) < 0)
                 return false;

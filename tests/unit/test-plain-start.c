@@ -62,6 +62,10 @@ static void test_trials(void **state) {
                 { "auth-token: jwt,priv-key=jwt.key", "no such file" },
                 { "name: a", "listen tcp: lookup dh1: no such host" },
                 { "name: a", "listen unix /run/etcd/socket: bind: read-only file system" },
+                { "name: a", "listen tcp 127.0.0.9:2379: bind: cannot assign requested address" },
+                { "name: a", "listen tcp [2001:db8::1]:2379: bind: cannot assign requested address" },
+                { "name: a", "listen tcp 0.0.0.0:443: bind: permission denied" },
+                { "name: a", "listen tcp 0.0.0.0:2379: bind: address already in use", true },
                 { "[", "no such file" },
         };
         UnitState unit = { .load_state = "loaded",

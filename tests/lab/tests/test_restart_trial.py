@@ -164,6 +164,16 @@ class WorkingUnits(TrialCase):
                          f"ExecStart=/usr/bin/etcd --config-file {CONFIG} $OPTIONS")
         self.said("plan", NODE)
 
+    def test_floating_address(self):
+        self.sh("dh1", f"echo 'listen-metrics-urls: http://10.128.1.99:2381' >>{CONFIG}")
+        self.assert_preflight_refuses("add", NODE)
+
+        self.sh("dh1", "ip route add local 10.128.1.99 dev lo")
+        self.said("plan", NODE)
+
+        self.sh("dh1", "ip route del local 10.128.1.99 dev lo; echo 1 >/proc/sys/net/ipv4/ip_nonlocal_bind")
+        self.assert_added_with_warning()
+
     def test_relative_key(self):
         self.sh("dh1", f"sed -i '0,/key-file:/s|key-file: /etc/|key-file: |' {CONFIG}")
         self.change_unit("WorkingDirectory=/etc")
