@@ -182,7 +182,7 @@ for the installer.
 
 A scheduled shutdown
 	*grow* and *install* are refused if this host or a node of _cluster.cnf_ is scheduled to shut down or
-	reboot before the end of the job's window, or within two hours if the job has no window. Automatic
+	reboot within two hours, and before the end of the job's window if it has one. Automatic
 	updates often schedule such a reboot. A later shutdown causes a warning, as does any shutdown
 	in *plan*, *rehearse* and *schedule*. dhetcd sees what *shutdown*(8) has scheduled, but not a cron job
 	or a timer that will reboot the host.

@@ -80,7 +80,8 @@ static void test_shutdown_within_job(void **state) {
         assert_true(shutdown_is_within_job(now - minute, now, 0));
         assert_true(shutdown_is_within_job(now + 119 * minute, now, 0));
         assert_false(shutdown_is_within_job(now + 121 * minute, now, 0));
-        assert_true(shutdown_is_within_job(now + 200 * minute, now, now + 240 * minute));
+        assert_true(shutdown_is_within_job(now + 119 * minute, now, now + 240 * minute));
+        assert_false(shutdown_is_within_job(now + 121 * minute, now, now + 240 * minute));
         assert_false(shutdown_is_within_job(now + 60 * minute, now, now + 30 * minute));
 }
 

@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 
-#define ASSUMED_WINDOW_USEC (7200 * USEC_PER_SEC)
+#define LONGEST_JOB_USEC (7200 * USEC_PER_SEC)
 #define OVERDUE_USEC (300 * USEC_PER_SEC) /* A shutdown that is later than this has evidently not taken place. */
 
 const char *installer_run_obstacle(const RunFacts *facts) {
@@ -52,5 +52,7 @@ Fact deephaven_is_running(const DeephavenFacts *hosts, size_t n) {
 }
 
 bool shutdown_is_within_job(uint64_t shutdown, uint64_t now, uint64_t deadline) {
-        return shutdown + OVERDUE_USEC >= now && shutdown <= (deadline ?: now + ASSUMED_WINDOW_USEC);
+        if (deadline > 0 && shutdown > deadline)
+                return false;
+        return shutdown + OVERDUE_USEC >= now && shutdown <= now + LONGEST_JOB_USEC;
 }

@@ -27,6 +27,6 @@ bool deephaven_awaits_last_run(bool first_run_started, bool installation_unfinis
  * no host lists one. */
 Fact deephaven_is_running(const DeephavenFacts *hosts, size_t n);
 
-/* Returns whether a shutdown is due before the end of the job's window, or within two hours if `deadline` is 0. All
+/* Returns whether a shutdown is due within two hours, and before the end of the window unless `deadline` is 0. All
  * times are CLOCK_REALTIME. */
 bool shutdown_is_within_job(uint64_t shutdown, uint64_t now, uint64_t deadline);
