@@ -94,7 +94,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 	Use this with *install* for the first installer run, which is expected to fail because the new nodes
 	are not members yet. The failure counts as a success if the etcd nodes in _cluster.cnf_ differ from
 	the members, Deephaven is now installed on the new nodes, and the failure did not follow an unanswered
-	prompt.
+	prompt. The job does not compare _cluster.cnf_ with the members beforehand, but a known obstacle still
+	refuses it.
 
 *--expect=success*
 	With *install*, run the installer even though the etcd nodes in _cluster.cnf_ do not appear to be the
@@ -177,8 +178,8 @@ already waiting for that run.
 ## Known obstacles
 
 The following conditions would make a job fail after the installer has stopped Deephaven. A job checks them
-once, at its start. They cause only a warning if *--expect=* is given, or if Deephaven is stopped and waiting
-for the installer.
+once, at its start. They cause only a warning with *--expect=success*, or if Deephaven is stopped and
+waiting for the installer.
 
 A scheduled shutdown
 	*grow* and *install* are refused if this host or a node of _cluster.cnf_ is scheduled to shut down or
@@ -193,8 +194,9 @@ An unhealthy cluster
 
 Scripts that root does not own
 	If a member needs *WritableByOthers=yes*, the installer will probably give the scripts on the new nodes
-	the same owners. *grow* is therefore refused if a new node has neither Deephaven nor that setting. If
-	the node already has Deephaven, and the installer runs before the addition, the job warns.
+	the same owners. *grow* and *install --expect=etcd-setup-check* are therefore refused if a new node has
+	neither Deephaven nor that setting. If the node already has Deephaven, and the installer runs before the
+	addition, the job warns. *install* checks only the hosts that it can reach with dhetcd's own ssh key.
 
 Deephaven also requires that the name of every etcd node resolves on the installer's host, even if the node has
 an _INSTALLER_ROUTE_. A name that does not resolve causes a warning.

@@ -6,6 +6,7 @@
 #include "basic/advice.h"
 #include "basic/time-of-day.h"
 #include "engine/cnf-status.h"
+#include "engine/hosts.h"
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
@@ -65,6 +66,21 @@ static void check_shutdowns(Obstacles *o, const DeephavenFacts *nodes, size_t n)
 
 /* ---- scripts that root does not own ---- */
 
+/* On a node that already has Deephaven, the installer may or may not change the owners. */
+static void check_new_node(Obstacles *o, const char *node, const HostFacts *facts, const char *member) {
+        if (!facts->scripts_lack_permission)
+                return;
+
+        report_obstacle(o, !host_has_deephaven(facts),
+                        error_new("%s lacks WritableByOthers=yes, which the Deephaven scripts on %s need. If the "
+                                  "installer gives them the same owners there, the addition fails after "
+                                  "Deephaven has been stopped",
+                                  node, member,
+                                  advise_text("Set WritableByOthers=yes in the section [scripts] of "
+                                              "/etc/dhetcd/dhetcd.conf on every member and every new node. Do "
+                                              "not rely on chown, because the installer may undo it")));
+}
+
 static void check_script_owners(Obstacles *o) {
         const Host *member = NULL;
 
@@ -74,19 +90,39 @@ static void check_script_owners(Obstacles *o) {
         if (!member || NOTES(o->work, engine_notes).first_run_left_out)
                 return;
 
-        /* On a node that already has Deephaven, the installer may or may not change the owners. */
         FOREACH_HOST (h, o->work, HOSTS_NEW)
-                if (h->facts.scripts_lack_permission)
-                        report_obstacle(
-                                o, !host_has_deephaven(&h->facts),
-                                error_new(
-                                        "%s lacks WritableByOthers=yes, which the Deephaven scripts on %s need. If the "
-                                        "installer gives them the same owners there, the addition fails after "
-                                        "Deephaven has been stopped",
-                                        h->address, member->address,
-                                        advise_text("Set WritableByOthers=yes in the section [scripts] of "
-                                                    "/etc/dhetcd/dhetcd.conf on every member and every new node. Do "
-                                                    "not rely on chown, because the installer may undo it")));
+                check_new_node(o, h->address, &h->facts, member->address);
+}
+
+static const char *find_member_needing_permission(Work *w, const ClusterStatus *cluster) {
+        FOREACH_ITEM (member, cluster, members) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+
+                if (!member->answers || !member->address)
+                        continue;
+                if (describe_address(w, member->address, &facts) > 0 && facts.scripts_need_permission)
+                        return member->address;
+        }
+        return NULL;
+}
+
+/* A separate first run has no roster, so its new nodes come from cluster.cnf. */
+static void check_script_owners_of(Obstacles *o, const ClusterStatus *cluster, char *const *nodes) {
+        const char *member;
+
+        if (!nodes)
+                return;
+
+        member = find_member_needing_permission(o->work, cluster);
+        if (!member)
+                return;
+
+        STRV_FOREACH (node, nodes) {
+                _cleanup_(host_facts_done) HostFacts facts = {};
+
+                if (describe_address(o->work, *node, &facts) > 0)
+                        check_new_node(o, *node, &facts, member);
+        }
 }
 
 /* ---- an unhealthy cluster ---- */
@@ -101,42 +137,42 @@ static bool quorum_is_seen_lost(const Work *w, const ClusterStatus *cluster) {
         return cluster->lost && !cluster->login_refused && seen_by_member;
 }
 
-/* A member that the file lacks is being replaced, and the installer does not know it. */
-static int list_stopped_members(Work *w, const ClusterStatus *cluster, char ***ret) {
-        _cleanup_strv_ char **members = NULL, **down = NULL;
-        CnfDifference cnf;
+static int match_cnf(Work *w, const ClusterStatus *cluster, CnfDifference *ret) {
+        _cleanup_strv_ char **members = NULL;
         _cleanup_(installer_done) Installer i = {};
         int r;
 
-        FOREACH_ITEM (member, cluster, members) {
-                if (!member->address)
-                        continue;
-                if (strv_append(&members, member->address) < 0)
+        FOREACH_ITEM (member, cluster, members)
+                if (member->address && strv_append(&members, member->address) < 0)
                         return -ENOMEM;
-                if (member_is_seen_down(w, member) && strv_append(&down, member->address) < 0)
-                        return -ENOMEM;
-        }
-        if (!down)
-                return 0;
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, /* reterr= */ NULL);
         if (r < 0)
                 return r;
 
-        r = work_match_cnf(w, i.cnf, members, &cnf);
-        if (r < 0)
-                return r;
-
-        STRV_FOREACH (member, down)
-                if (!strv_contains(cnf.missing, *member) && strv_append(ret, *member) < 0)
-                        return -ENOMEM;
-        return 0;
+        return work_match_cnf(w, i.cnf, members, ret);
 }
 
-/* The comparison of cluster.cnf with the members has already warned if etcd cannot be queried. */
-static void check_etcd(Obstacles *o, bool deephaven_runs) {
+/* A member that the file lacks is being replaced, and the installer does not know it. */
+static void check_members(Obstacles *o, const ClusterStatus *cluster, const CnfDifference *cnf, bool deephaven_runs) {
+        FOREACH_ITEM (member, cluster, members) {
+                if (!member->address || strv_contains(cnf->missing, member->address))
+                        continue;
+                if (!member_is_seen_down(o->work, member))
+                        continue;
+
+                report_obstacle(o, deephaven_runs,
+                                error_new("etcd on %s does not answer, so " MAY_LEAVE_STOPPED, member->address,
+                                          advise_on(member->address, "To find out why, run", "dhetcd doctor"),
+                                          advise_text("Start that member first. If it is lost, see \"Replacing a dead "
+                                                      "member\" in runbook.md")));
+        }
+}
+
+/* A cluster that cannot be queried is not evidence of an obstacle. */
+static void check_cluster(Obstacles *o, bool deephaven_runs) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
-        _cleanup_strv_ char **stopped = NULL;
+        CnfDifference cnf;
         Work *w = o->work;
 
         if (cluster_query_status(w, &cluster) < 0)
@@ -146,13 +182,14 @@ static void check_etcd(Obstacles *o, bool deephaven_runs) {
                 report_obstacle(o, deephaven_runs,
                                 error_new("etcd has lost its quorum, so " MAY_LEAVE_STOPPED,
                                           advise("To diagnose the cluster, run this on a member", "dhetcd doctor")));
-        if (!streq(cluster.list, "quorum") || list_stopped_members(w, &cluster, &stopped) < 0)
+        if (!streq(cluster.list, "quorum") || match_cnf(w, &cluster, &cnf) < 0)
                 return;
 
-        STRV_FOREACH (member, stopped)
-                report_obstacle(o, deephaven_runs,
-                                error_new("etcd on %s does not answer, so " MAY_LEAVE_STOPPED, *member,
-                                          advise_on(*member, "To find out why, run", "dhetcd doctor")));
+        check_members(o, &cluster, &cnf, deephaven_runs);
+        if (install_expects_setup_check(w)) {
+                check_script_owners_of(o, &cluster, cnf.others);
+                check_script_owners_of(o, &cluster, cnf.removed);
+        }
 }
 
 /* ---- all of them ---- */
@@ -170,18 +207,21 @@ int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **rete
         _cleanup_free_ Error *refusal = NULL;
         Fact running = deephaven_is_running(nodes, n);
         Obstacles o = { .work = w,
-                        .may_refuse = !w->request->options.expect && !run_is_awaited(w, running),
+                        .may_refuse = !streq(w->request->options.expect, "success") && !run_is_awaited(w, running),
                         .refusal = &refusal };
 
         check_shutdowns(&o, nodes, n);
         if (w->request->kind->adds)
                 check_script_owners(&o);
         else /* The preflight of an addition checks etcd. */
-                check_etcd(&o, running == FACT_YES);
+                check_cluster(&o, running == FACT_YES);
 
-        if (o.result < 0)
-                return fail(reterr, o.result, "%s", CAUSE(refusal, o.result),
-                            w->request->kind->adds ? NULL
-                                                   : advise_text("To run the installer anyway, add --expect=success"));
-        return 0;
+        if (o.result >= 0)
+                return 0;
+
+        /* With --expect=success, the expected failure of a first run would fail the job. */
+        if (w->request->kind->adds || install_expects_setup_check(w))
+                return fail_with(reterr, o.result, refusal);
+        return fail(reterr, o.result, "%s", CAUSE(refusal, o.result),
+                    advise_text("To run the installer anyway, add --expect=success"));
 }

@@ -11,6 +11,7 @@ from test_restart_trial import BREAK_CONFIG
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, BARE
 
+FIRST_RUN = ("install", AT, "--expect=etcd-setup-check")
 ALLOW_OTHERS = r"printf '[scripts]\nWritableByOthers=yes\n' >>/etc/dhetcd/dhetcd.conf"
 
 
@@ -23,6 +24,12 @@ class ObstacleCase(Refusals, SiteCase):
         done = self.dhetcd("plan", "--json=short", AT, *NEW)
         self.assertEqual(done.returncode, 0, done.stdout)
         return json.loads(done.stdout)
+
+    def refused_first_run(self) -> dict:
+        job = self.ends(*FIRST_RUN, expect=REFUSED)
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("refused", 0))
+        self.assertNotIn("--expect=success", json.dumps(job))
+        return job
 
     def refused_grow(self) -> dict:
         before = self.lab.read("dh1", CNF)
@@ -63,10 +70,13 @@ class BeforeAnAddition(ObstacleCase):
         self.typed("chown -hR irisadmin: /usr/illumon")
         cause, = self.refused_grow()["causes"]
         self.assertEqual([node in cause for node in NEW], [False, True])
+        self.said("cnf", "add", AT, *NEW)
+        self.assertEqual(self.refused_first_run()["causes"], [cause])
 
         self.typed(ALLOW_OTHERS, "dh3")
         warning, = (text for text in self.plan()["hazards"] if "WritableByOthers" in text)
         self.assertIn(NEW[0], warning)
+        self.assertGreater(self.run_and_count_warnings("--expect=etcd-setup-check"), 0)
 
     def test_name_with_only_a_route(self):
         before = len(self.plan()["hazards"])
@@ -74,6 +84,29 @@ class BeforeAnAddition(ObstacleCase):
         self.said("cnf", "add", AT, f"unknown-name={NEW[1]}")
         hazards = self.plan()["hazards"]
         self.assertEqual((len(hazards), sum("unknown-name" in text for text in hazards)), (before + 1, 1))
+
+
+class SeparateFirstRun(ObstacleCase):
+    seconds = 100
+    lab_options = {**SiteCase.lab_options, "members": 3}
+
+    def setUp(self):
+        super().setUp()
+        self.lab.wait_processes()
+
+    def test_obstacles_refuse_until_they_are_removed(self):
+        """The job that runs is the first step of a replacement, with a reboot that is hours away."""
+        self.said("cnf", "add", AT, address(4))
+        self.typed("shutdown -r +10")
+        self.assertEqual(commands(self.refused_first_run()), {(None, "shutdown -c")})
+
+        self.typed("shutdown -c; shutdown -r +300")
+        self.typed("systemctl stop dh-etcd", "dh3")
+        self.assertEqual(commands(self.refused_first_run()), {(address(3), "dhetcd doctor")})
+
+        self.lab.cut_power("dh3")
+        self.said("cnf", "remove", "--all-roles", AT, address(3))
+        self.ends(*FIRST_RUN)
 
 
 class UnhealthyEtcd(ObstacleCase):
