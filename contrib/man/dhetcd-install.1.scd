@@ -211,6 +211,7 @@ with *Environment=* in *dhetcd.conf*(5). That setting overrides the caller's age
 # INSTALLER RUNS
 
 A new node is _ready_ if it has the same Deephaven version as the members, and has etcd and the etcd user.
+If installing etcd on the new nodes would save the first run, *plan* and *rehearse* explain how.
 
 One run
 	If all new nodes are ready, and _DH_VERSION_ is the installed version, the installer runs only after

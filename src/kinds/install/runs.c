@@ -118,6 +118,44 @@ static char *explain_first_run(const Work *w) {
         return w->may_upgrade ? strdup("it may install another version of Deephaven") : NULL;
 }
 
+static bool has_deephaven_of_members(const Work *w, const Host *node) {
+        if (!host_has_deephaven(&node->facts) || !node->facts.deephaven_version)
+                return false;
+
+        FOREACH_HOST (member, w, HOSTS_MEMBERS)
+                if (!streq(member->facts.deephaven_version, node->facts.deephaven_version))
+                        return false;
+        return true;
+}
+
+/* In a plan or a rehearsal, the operator still has time to save the first run if it would only provide etcd. */
+static int suggest_installing_etcd(Work *w) {
+        _cleanup_strv_ char **nodes = NULL;
+        _cleanup_free_ char *list = NULL;
+
+        if (w->may_upgrade || (!w->shows_plan && !w->request->kind->rehearses))
+                return 0;
+
+        FOREACH_HOST (h, w, HOSTS_NEW) {
+                if (!has_deephaven_of_members(w, h))
+                        return 0;
+                if (h->unready && strv_append(&nodes, h->address) < 0)
+                        return -ENOMEM;
+        }
+        if (!nodes)
+                return 0;
+
+        list = strv_join_and(nodes);
+        if (!list)
+                return -ENOMEM;
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
+                   "To avoid the first installer run and shorten Deephaven's downtime, install etcd on %s beforehand",
+                   list, advise_text("Copy etcd, etcdctl and etcdutl from a member to the same paths"),
+                   advise("On each node that lacks the etcd user, run", "useradd --system --user-group etcd"));
+        return 0;
+}
+
 int runs_decide(Work *w, const Installer *i, Error **reterr) {
         _cleanup_free_ char *runs = NULL, *version = NULL, *reason = NULL;
         bool adds = roster_next(&w->roster, HOSTS_NEW, NULL);
@@ -142,6 +180,10 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
                    "%s. Deephaven may be down on every node from the installer's first start until its last run has "
                    "finished. %s",
                    runs, version);
+        r = suggest_installing_etcd(w);
+        if (r < 0)
+                return r;
+
         r = NOTE(w, engine_notes, installs, installer_version(i), reterr);
         if (r < 0)
                 return r;

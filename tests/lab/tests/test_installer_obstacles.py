@@ -78,6 +78,18 @@ class BeforeAnAddition(ObstacleCase):
         self.assertIn(NEW[0], warning)
         self.assertGreater(self.run_and_count_warnings("--expect=etcd-setup-check"), 0)
 
+    def test_advice_to_install_etcd(self):
+        command = "useradd --system --user-group etcd"
+        self.assertIn(command, self.plan()["hazard_commands"])
+        self.assertIn(command, self.said("rehearse", AT, *NEW))
+
+        self.typed(f"sed -i 's/^DH_VERSION=/#&/' {CNF}")  # A possible upgrade needs the first run anyway.
+        self.assertNotIn(command, json.dumps(self.plan()))
+
+        self.typed(f"sed -i 's/^#DH_VERSION=/DH_VERSION=/' {CNF}")
+        self.lab.make_ready()
+        self.assertNotIn(command, json.dumps(self.plan()))
+
     def test_name_with_only_a_route(self):
         before = len(self.plan()["hazards"])
         self.said("cnf", "remove", AT, "--all-roles", "dh3")
