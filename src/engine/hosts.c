@@ -234,9 +234,10 @@ int on_hosts(Work *w, bool (*wanted)(const Work *w, const Host *h), HostWork wor
 
 int describe_this_host(const Work *w, HostFacts *ret, Error **reterr) {
         _cleanup_(host_client_freep) HostClient *own = NULL;
+        SshOptions ssh = work_ssh_options(w);
         int r;
 
-        r = host_client_new("this host", /* local= */ true, &(SshOptions){}, w->cancel_fd, &own);
+        r = host_client_new("this host", /* local= */ true, &ssh, w->cancel_fd, &own);
         if (r < 0)
                 return r;
 

@@ -201,14 +201,6 @@ void work_waits(Work *w, uint64_t until, const Error *why) {
         work_status(w, status ?: "waiting");
 }
 
-void work_host_unreachable(void *world, const char *address, uint64_t until) {
-        _cleanup_free_ char *unreachable = format("%s does not answer", address),
-                            *text = until > 0 ? waiting_text(now_boot(), until, unreachable ?: address)
-                                              : format("%s answers again", address);
-
-        work_status(world, text ?: address);
-}
-
 void work_relay(Work *w, const Host *h, const char *unit, char *const *lines) {
         EventContext context = work_context(w, h);
 

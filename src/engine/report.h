@@ -45,7 +45,6 @@ void work_progress_of(Work *w, const Host *h, const Progress *progress, const ch
 void work_waits(Work *w, uint64_t until, const Error *why);
 /* Sets the status line without logging. */
 void work_status(const Work *w, const char *text);
-void work_host_unreachable(void *world, const char *address, uint64_t until); /* for host_client_on_unreachable() */
 /* "waiting since 02:05:10, until 02:10:10: …", both CLOCK_BOOTTIME. A deadline that has passed is left out. Caller
  * frees; NULL on OOM. */
 char *waiting_text(uint64_t since, uint64_t until, const char *why);

@@ -95,6 +95,7 @@ SshOptions work_ssh_options(const Work *w) {
                 .connect_timeout = w->config->ssh_connect_timeout_sec,
                 .host_names = w->config->ssh_host_names,
                 .host_ports = w->config->ssh_host_ports,
+                .reconnector = w->reconnector,
         };
 }
 
@@ -131,7 +132,6 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
         r = host_client_new(address, h->this_host, &ssh, w->cancel_fd, &h->client);
         if (r < 0)
                 return r;
-        host_client_on_unreachable(h->client, work_host_unreachable, w);
 
         *ret = h;
         return 0;

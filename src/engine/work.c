@@ -110,6 +110,7 @@ Work *work_free(Work *w) {
                 return NULL;
 
         roster_done(&w->roster);
+        reconnector_free(w->reconnector);
         reporter_done(&w->reporter);
         etcd_client_free(w->etcd);
         etcd_access_done(&w->access);

@@ -9,6 +9,9 @@
 #define ETCD_TIMEOUT (10 * USEC_PER_SEC)
 #define POLL_INTERVAL (100 * USEC_PER_MSEC)
 
+/* An addition waits this long for a fault to pass, which leaves time to notice a fault of 30 s and recover from it. */
+#define FAULT_PATIENCE (60 * USEC_PER_SEC)
+
 /* Questions to etcd while a view is gathered. */
 #define PROBE_TIMEOUT (4 * USEC_PER_SEC) /* somebody waits at a terminal, and endpoints are asked one after another */
 #define LIVENESS_TIMEOUT (3 * USEC_PER_SEC)

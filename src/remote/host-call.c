@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* A connection is opened by the first call, or shortly before, and kept. If it is lost during a call, the client
- * reconnects for a while, and repeats the call once. That is safe, because the host remembers the result of each
+ * reconnects for a while, and repeats the call. That is safe, because the host remembers the result of each
  * call. */
 
 #include "host-call.h"
 
 #include <assert.h>
 #include <inttypes.h>
-#include <poll.h>
 
 #include "basic/advice.h"
 #include "basic/names.h"
@@ -18,16 +17,12 @@
 #include "host-connection.h"
 #include "ssh-command.h"
 #include "ssh-failure.h"
-#include "systemd/host-state.h"
 #include "systemd/polkit.h"
 #include "systemd/unit-failure.h"
 
 #define DAEMON_TRIES 4U        /* limits the repeats of a call that kills the daemon each time */
 #define SSH_GROUP "dhetcd-ssh" /* the bus and polkit let its members do a job's work */
 #define ANSWER_SIZE_MAX (4U * 1024U * 1024U)
-/* The pause between attempts to reach a host that has answered before, as when its link is down or its sshd
- * restarts. */
-#define RETURN_PAUSE_MSEC 1000
 #define UNUSED_USEC (2 * USEC_PER_SEC) /* a bus drops a client that has not said hello, which the first call does */
 
 struct HostClient {
@@ -38,8 +33,7 @@ struct HostClient {
         char entry[ENTRY_ID_SIZE]; /* the history entry that each call names, or "" */
         Error *unusable;           /* why no ssh command could be made; every call fails with this text */
         int cancel_fd;
-        HostUnreachableHandler on_unreachable; /* or NULL */
-        void *on_unreachable_userdata;
+        Reconnector *reconnector; /* borrowed; may be NULL */
         HostConnection *connection;
         bool connect_failed;   /* in the last call, ssh reported that it could not connect */
         uint64_t unused_since; /* when an unused connection was opened, in CLOCK_BOOTTIME; else 0 */
@@ -59,6 +53,7 @@ int host_client_new(const char *address, bool local, const SshOptions *ssh, int 
                 return -ENOMEM;
         h->local = local;
         h->without_hints = ssh && ssh->without_hints;
+        h->reconnector = ssh ? ssh->reconnector : NULL;
         if (!local) {
                 r = ssh_command(address, ssh, &h->command, &h->unusable);
                 if (r < 0 && !h->unusable)
@@ -86,11 +81,6 @@ void host_client_disconnect(HostClient *h) {
 
 void host_client_set_cancel(HostClient *h, int cancel_fd) {
         h->cancel_fd = cancel_fd;
-}
-
-void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata) {
-        h->on_unreachable = callback;
-        h->on_unreachable_userdata = userdata;
 }
 
 int host_client_set_coordinator(HostClient *h, const char *coordinator) {
@@ -173,9 +163,13 @@ static int make_message(HostClient *h, const Call *call, sd_bus_message **ret) {
 
 /* ---- failures ---- */
 
+static bool polkit_is_silent(const sd_bus_error *e) {
+        return e->message && strstr(e->message, POLKIT_NO_ANSWER);
+}
+
 static bool is_denial(const sd_bus_error *e) {
         /* If polkit does not answer, the advice to join a group would be wrong. */
-        if (e->message && strstr(e->message, POLKIT_NO_ANSWER))
+        if (polkit_is_silent(e))
                 return false;
 
         return sd_bus_error_has_name(e, SD_BUS_ERROR_ACCESS_DENIED) ||
@@ -375,55 +369,51 @@ static bool daemon_has_exited(const sd_bus_message *answer) {
         return e && sd_bus_error_has_name(e, SD_BUS_ERROR_NO_REPLY);
 }
 
-typedef struct Tries {
-        unsigned daemon_exited;
-        bool lost;
-        uint64_t until; /* until when the host may be unreachable, as now_boot() */
-} Tries;
-
-static bool may_return(HostClient *h) {
-        return !ssh_output_is_refusal(host_connection_last_words(h->connection)) && !h->connection->greeting &&
-               !host_goes_down();
+/* Returns whether the error comes from a service that is needed for every call, and may be restarting. */
+static bool service_is_unavailable(const sd_bus_error *e) {
+        return polkit_is_silent(e) || sd_bus_error_has_name(e, SD_BUS_ERROR_TIMEOUT) ||
+               sd_bus_error_has_name(e, SD_BUS_ERROR_NAME_HAS_NO_OWNER) ||
+               sd_bus_error_has_name(e, DBUS_ERROR_TIMED_OUT);
 }
 
-static bool try_again(HostClient *h, int r, const sd_bus_message *answer, Tries *t) {
-        if (r >= 0)
-                return daemon_has_exited(answer) && ++t->daemon_exited < DAEMON_TRIES;
-        if (r != -ECONNRESET || !h->connection)
-                return false;
-        if (h->connection->was_ready) {
-                if (t->lost)
-                        return false;
-                t->lost = true;
-                t->until = now_boot() + HOST_UNREACHABLE_USEC;
-                if (h->on_unreachable)
-                        h->on_unreachable(h->on_unreachable_userdata, h->address, t->until);
-        } else if (now_boot() >= t->until || !may_return(h))
-                return false;
-        else
-                (void) poll(&(struct pollfd){ .fd = h->cancel_fd, .events = POLLIN }, 1, RETURN_PAUSE_MSEC);
-        host_client_disconnect(h);
-        return true;
+static LoginFault classify_failure(HostClient *h, int error) {
+        if (!h->connection)
+                return h->local ? LOGIN_FAULT_UNAVAILABLE : LOGIN_FAULT_FINAL;
+        if (h->connection->was_ready)
+                return error == -ECONNRESET ? LOGIN_FAULT_LOST : LOGIN_FAULT_FINAL;
+        if (error == -ETIMEDOUT)
+                return LOGIN_FAULT_UNAVAILABLE;
+        if (error != -ECONNRESET || h->connection->greeting)
+                return LOGIN_FAULT_FINAL;
+        if (h->local)
+                return LOGIN_FAULT_UNAVAILABLE;
+        return ssh_login_fault(host_connection_last_words(h->connection));
 }
 
-static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Error **reterr) {
+typedef struct CallAttempt {
+        HostClient *client;
+        const Call *call;
+        sd_bus_message **ret;
+} CallAttempt;
+
+/* Each attempt gets the call's whole timeout, so that the time of an outage does not count against the call. */
+static int attempt_call(void *userdata, LoginFault *ret_fault, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *answer = NULL;
+        const CallAttempt *attempt = userdata;
+        const Call *call = attempt->call;
+        HostClient *h = attempt->client;
         uint64_t deadline = now_boot() + call->timeout;
         const sd_bus_error *e;
-        Tries tries = {};
+        unsigned tries = 0;
         int r;
 
         h->connect_failed = false;
-        if (h->unusable)
-                return fail(reterr, -EINVAL, "%s: %s", h->address, h->unusable);
-
         do {
                 answer = sd_bus_message_unref(answer);
                 r = send_call(h, call, deadline, &answer);
-        } while (try_again(h, r, answer, &tries));
-        if (r >= 0 && tries.lost && h->on_unreachable)
-                h->on_unreachable(h->on_unreachable_userdata, h->address, 0);
+        } while (r >= 0 && daemon_has_exited(answer) && ++tries < DAEMON_TRIES);
 
+        *ret_fault = r < 0 ? classify_failure(h, r) : LOGIN_FAULT_NONE;
         if (r < 0 && !h->connection)
                 return fail(reterr, -EHOSTUNREACH, "%s: %s: %s", h->address,
                             h->local ? "the system bus of this host is unreachable" : "ssh cannot be started",
@@ -434,11 +424,22 @@ static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Erro
                 return not_answered(h, call, r, reterr);
 
         e = sd_bus_message_get_error(answer);
+        if (e && service_is_unavailable(e))
+                *ret_fault = LOGIN_FAULT_UNAVAILABLE;
         if (e)
                 return receive_problem(h, answer, error_answer(h, call, e, reterr), reterr);
 
-        *ret = TAKE_PTR(answer);
+        *attempt->ret = TAKE_PTR(answer);
         return 0;
+}
+
+static int call_text(HostClient *h, const Call *call, sd_bus_message **ret, Error **reterr) {
+        const LoginTarget target = { .host = h->address, .required = h->local, .cancel_fd = h->cancel_fd };
+
+        if (h->unusable)
+                return fail(reterr, -EINVAL, "%s: %s", h->address, h->unusable);
+
+        return reconnector_run(h->reconnector, &target, attempt_call, &(CallAttempt){ h, call, ret }, reterr);
 }
 
 static int read_host_answer(sd_bus_message *m, json_t **ret) {

@@ -6,7 +6,7 @@
  *
  * Every mutating method takes (job, step) and is idempotent by them: the host remembers durably what it did and what it
  * answered, and a repeated call gives the same answer. So where the connection is lost, a call is repeated on a new
- * one; connecting is retried for HOST_UNREACHABLE_SECONDS, and the last try runs to its end. A job's name has 8
+ * one; connecting is retried as reconnect.h describes, and the last try runs to its end. A job's name has 8
  * hexadecimal digits.
  *
  * Every call has a deadline in microseconds and ends early with -ECANCELED when the cancel descriptor becomes readable.
@@ -24,6 +24,7 @@
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
 #include "protocol/trial.h"
+#include "reconnect.h"
 
 /* How long a host, or its etcd, that was there and does not answer is waited for. */
 #define HOST_UNREACHABLE_SECONDS 15U
@@ -38,6 +39,7 @@ typedef struct SshOptions {
         char *const *host_names;  /* HostName= of dhetcd.conf */
         char *const *host_ports;  /* HostPort= */
         bool without_hints;       /* ssh's failures come without advice, since the caller has its own */
+        Reconnector *reconnector; /* of the job, which outlives its clients; may be NULL */
 } SshOptions;
 
 typedef struct HostClient HostClient;
@@ -56,10 +58,6 @@ bool host_client_connect_failed(const HostClient *h);
 /* Begins to connect, and does not wait. The next call reports a failure. */
 void host_client_connect(HostClient *h);
 void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on nothing cancels (undo) */
-/* Called when the connection to the host was lost and is tried again until then (CLOCK_BOOTTIME), and with 0 once it is
- * there again; in the thread of the call. */
-typedef void (*HostUnreachableHandler)(void *userdata, const char *address, uint64_t until);
-void host_client_on_unreachable(HostClient *h, HostUnreachableHandler callback, void *userdata);
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
 int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
 const char *host_client_coordinator(const HostClient *h);

@@ -8,6 +8,7 @@ remote_sources = files(
   'host-transfer.c',
   'known-hosts.c',
   'manager-call.c',
+  'reconnect.c',
   'ssh-command.c',
   'ssh-failure.c',
 )

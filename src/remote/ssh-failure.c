@@ -94,6 +94,20 @@ bool ssh_output_is_refusal(const char *output) {
         return strstr(output, "systemd-stdio-bridge") && !strstr(output, "connect to host");
 }
 
+LoginFault ssh_login_fault(const char *output) {
+        const SshReport report = ssh_report_from_output(output);
+
+        if (report.failure == SSH_FAILURE_LOGIN_DENIED || strstr(report.line, "Too many authentication failures"))
+                return LOGIN_FAULT_DENIED;
+        if (ssh_output_is_refusal(output))
+                return LOGIN_FAULT_FINAL;
+        if (fnmatch("ssh: *", report.line, 0) == 0)
+                return LOGIN_FAULT_UNAVAILABLE;
+
+        /* In all other cases, sshd may have logged a failed login. */
+        return LOGIN_FAULT_REJECTED;
+}
+
 /* Setup uses the ssh login and the agent of the person who runs it, which a root shell may not have. */
 static Advice *advise_setup(const char *situation, const char *address) {
         return advice_join(

@@ -4,6 +4,7 @@
 /* Recognizes why ssh could not log in to a host, and advises what to do about it. */
 
 #include "basic/advice.h"
+#include "reconnect.h"
 
 #define SSHD_LOG_COMMAND "journalctl -e -t sshd -t sshd-session"
 
@@ -28,6 +29,9 @@ SshReport ssh_report_from_output(const char *output);
 
 /* Returns true if the host has answered, and another attempt would fail in the same way. */
 bool ssh_output_is_refusal(const char *output);
+
+/* Classifies a login that has failed with this output. */
+LoginFault ssh_login_fault(const char *output);
 
 /* `command` is the ssh command line that failed. */
 Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const *command) _must_check_;

@@ -23,6 +23,7 @@
 #include "engine/recover/job-recover.h"
 #include "engine/recover/revert.h"
 #include "engine/recover/takeover.h"
+#include "engine/retry.h"
 #include "engine/window.h"
 #include "engine/work.h"
 #include "inspect/checks/check.h"
@@ -138,6 +139,10 @@ static int work(Work *w, Verb verb, uint64_t budget, const char *without, TxnSta
         int r, taken;
 
         r = txn_new(w->dir, w->steps.steps, w->steps.n, &work_ops, &how.limits, w, &w->transaction, reterr);
+        if (r < 0)
+                return r;
+
+        r = work_retry_logins(w);
         if (r < 0)
                 return r;
 

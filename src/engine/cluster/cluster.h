@@ -73,5 +73,5 @@ static inline bool restart_stops_writes(size_t voters, size_t alive) {
 int cluster_rolling_restart(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h),
                             Error **reterr) _must_check_;
 
-/* MoveLeader to another voter that is in quorum; nothing where there is none. */
+/* Moves the leadership to another voter that has caught up. Returns 1, or 0 if there is no such voter. */
 int cluster_hand_over(Work *w, Host *leader, Error **reterr) _must_check_;

@@ -8,14 +8,11 @@
 #include "cluster.h"
 #include "engine/notes.h"
 
-int data_remember(Work *w, Error **reterr) {
+static int remember_key(Work *w, void *userdata, Error **reterr) {
         _cleanup_free_ char *key = NULL;
         int64_t revision;
         Host *leader;
         int r;
-
-        if (!w->transaction)
-                return 0;
 
         r = cluster_leader(w, &leader, reterr);
         if (r < 0)
@@ -32,6 +29,13 @@ int data_remember(Work *w, Error **reterr) {
 
         const KnownKey known = { key, revision };
         return NOTE(w, engine_notes, known_key, &known, reterr);
+}
+
+int data_remember(Work *w, Error **reterr) {
+        if (!w->transaction)
+                return 0;
+
+        return work_wait_out(w, remember_key, /* userdata= */ NULL, reterr);
 }
 
 int data_check(Work *w, Error **reterr) {

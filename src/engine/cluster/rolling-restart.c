@@ -157,34 +157,43 @@ static Host *successor_of(Work *w, const Host *leader) {
 
 int cluster_hand_over(Work *w, Host *leader, Error **reterr) {
         Host *next = successor_of(w, leader);
+        int r;
 
         if (!next)
-                return 0; /* the only voter: its restart is an outage, as the plan said */
+                return 0;
+
         work_progress(w, "moving the leader from %s to %s", leader->address, next->address);
-        return etcd_move_leader(w->etcd, leader->client_url, next->member_id, ETCD_TIMEOUT, reterr);
+        r = etcd_move_leader(w->etcd, leader->client_url, next->member_id, ETCD_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+
+        return 1;
+}
+
+static int try_handover(Work *w, void *userdata, Error **reterr) {
+        Host *member = userdata, *leader;
+        int r;
+
+        r = cluster_leader(w, &leader, reterr);
+        if (r < 0 || leader != member)
+                return r;
+
+        r = cluster_hand_over(w, member, reterr);
+        if (r != 0)
+                return r;
+
+        /* An addition has found all voters healthy. Other jobs may be repairing the voters that do not answer. */
+        FOREACH_HOST (h, w, HOSTS_VOTERS)
+                if (h != member && w->request->kind->adds)
+                        return fail(reterr, -EHOSTDOWN,
+                                    "the leader %s is not restarted, because no other voter is ready to take over",
+                                    member->address, advise("To list the members, run", "dhetcd cluster"));
+        return 0;
 }
 
 /* The member may have lost the lead by itself meanwhile, which is as good; or nobody leads for a moment. */
 static int take_lead_from(Work *w, Host *member, Error **reterr) {
-        uint64_t deadline = now_boot() + LEADER_TIMEOUT;
-
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                Host *leader = NULL;
-                int r = cluster_leader(w, &leader, &why);
-
-                if (r >= 0 && leader != member)
-                        return 0;
-                if (r >= 0)
-                        r = cluster_hand_over(w, member, &why);
-                if (r >= 0)
-                        return 0;
-                if (r == -ECANCELED || now_boot() >= deadline)
-                        return fail_with(reterr, r, why);
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
+        return work_retry(w, &(Retry){ .timeout = LEADER_TIMEOUT }, try_handover, member, reterr);
 }
 
 /* Another member may have become the leader since the order was chosen. */
@@ -198,12 +207,16 @@ static int restart_follower(Work *w, const char *step, Host *h, HostWork stop_an
         return restart_member(w, step, h, stop_and_start, reterr);
 }
 
+static int find_leader(Work *w, void *ret, Error **reterr) {
+        return cluster_leader(w, ret, reterr);
+}
+
 int cluster_rolling_stop(Work *w, const char *step, bool (*wanted)(Work *w, const Host *h), HostWork stop_and_start,
                          Error **reterr) {
         Host *leader;
         int r;
 
-        r = cluster_leader(w, &leader, reterr);
+        r = work_wait_out(w, find_leader, &leader, reterr);
         if (r < 0)
                 return r;
 

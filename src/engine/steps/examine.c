@@ -21,6 +21,7 @@
 #include "engine/other-job.h"
 #include "engine/processes/ask.h"
 #include "engine/recover/left-out.h"
+#include "engine/retry.h"
 #include "engine/roster-file.h"
 
 static void examined_done(Examined *x) {
@@ -139,6 +140,10 @@ static int connect_hosts(Work *w, Examined *x, Error **reterr) {
         r = choose_this_host(w, &x->own, reterr);
         if (r < 0)
                 return r;
+
+        /* An early login may be discarded unused, and would then escape the limit on rejected logins. */
+        if (work_patience(w) > 0)
+                return 0;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 host_client_connect(h->client); /* ssh logs in while etcd is asked */
@@ -308,7 +313,7 @@ static void log_versions(const Work *w, const Examined *x) {
         }
 }
 
-int examine_run(Work *w, Error **reterr) {
+static int examine_once(Work *w, void *userdata, Error **reterr) {
         const Examination *kind = w->plan->examination;
         const ExamineStage stages[] = {
                 align_this_host,
@@ -333,7 +338,8 @@ int examine_run(Work *w, Error **reterr) {
         };
         _cleanup_(examined_done) Examined x = {};
 
-        assert(w->roster.n_hosts == 0);
+        if (w->roster.n_hosts > 0) /* An earlier attempt has failed. */
+                roster_done(&w->roster);
 
         for (size_t i = 0; i < ELEMENTSOF(stages) && !w->needless; i++) {
                 int r;
@@ -352,6 +358,12 @@ int examine_run(Work *w, Error **reterr) {
         if (x.view.cluster.source == LIST_OF_QUORUM && !has_flag(w, EXAMINE_THIS_HOST))
                 w->roster.examined = TAKE_PTR(x.view.cluster.list);
         return 0;
+}
+
+int examine_run(Work *w, Error **reterr) {
+        assert(w->roster.n_hosts == 0);
+
+        return work_wait_out(w, examine_once, /* userdata= */ NULL, reterr);
 }
 
 int examine_and_announce(Work *w, Error **reterr) {

@@ -52,42 +52,61 @@ static int note_tolerance(Work *w, const View *v, Error **reterr) {
         return NOTE(w, job_notes, tolerance, &note, reterr);
 }
 
+typedef struct Verdict {
+        const Verification *how;
+        View view;
+        int obstacle; /* the error that has kept the last attempt from judging the cluster, or 0 */
+        Error *why;   /* of that obstacle */
+} Verdict;
+
+static void verdict_done(Verdict *verdict) {
+        view_done(&verdict->view);
+        free(verdict->why);
+}
+
+static int gather_without_obstacles(Work *w, void *userdata, Error **reterr) {
+        Verdict *verdict = userdata;
+        int r;
+
+        view_done(&verdict->view);
+        verdict->view = (View){};
+        r = gather_outcome(w, verdict->how->survey, &verdict->view, reterr);
+        if (r < 0)
+                return r;
+
+        return judge_obstacles(w, &verdict->view, verdict->how->moment, reterr);
+}
+
+/* Fails for new findings. An obstacle ends the attempts, and is left to the caller. */
+static int judge_outcome(Work *w, void *userdata, Error **reterr) {
+        Verdict *verdict = userdata;
+
+        verdict->obstacle = work_wait_out(w, gather_without_obstacles, verdict, &verdict->why);
+        if (verdict->obstacle < 0)
+                return 0;
+
+        return judge(w, &verdict->view, verdict->how->moment, reterr);
+}
+
 /* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
 static int find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) {
-        uint64_t deadline = 0;
+        const Retry retry = { .timeout = HOST_UNREACHABLE_USEC, .interval = VERIFY_INTERVAL, .announce = true };
+        _cleanup_(verdict_done) Verdict verdict = { .how = how };
+        _cleanup_free_ Error *found = NULL;
+        int r;
 
-        for (;;) {
-                _cleanup_(view_done) View v = {};
-                _cleanup_free_ Error *why = NULL;
-                int r;
-
-                r = gather_outcome(w, how->survey, &v, reterr);
-                if (r < 0)
-                        return r;
-
-                r = judge_obstacles(w, &v, how->moment, reterr);
-                if (r < 0)
-                        return r;
-
-                r = judge(w, &v, how->moment, &why);
-                if (r >= 0)
-                        return note_tolerance(w, &v, reterr);
-                if (r == -ENOMEM)
-                        return r;
-
-                if (deadline == 0) {
-                        deadline = now_boot() + HOST_UNREACHABLE_USEC;
-                        work_progress(w, "checking again for %u s: %s", HOST_UNREACHABLE_SECONDS,
-                                      error_first_cause(why, r));
-                } else if (now_boot() >= deadline) {
-                        *ret_found = error_copy(CAUSE(why, r));
-                        return *ret_found ? note_tolerance(w, &v, reterr) : -ENOMEM;
-                }
-
-                r = work_sleep(w, VERIFY_INTERVAL);
-                if (r < 0)
-                        return r;
+        r = work_retry(w, &retry, judge_outcome, &verdict, &found);
+        if (verdict.obstacle < 0)
+                return fail_with(reterr, verdict.obstacle, verdict.why);
+        if (r == -ENOMEM || r == -ECANCELED || r == -ESHUTDOWN)
+                return r;
+        if (r < 0) {
+                *ret_found = error_copy(CAUSE(found, r));
+                if (!*ret_found)
+                        return -ENOMEM;
         }
+
+        return note_tolerance(w, &verdict.view, reterr);
 }
 
 int verify_apply(void *world, Error **reterr) {

@@ -10,7 +10,8 @@
 #include "engine/hosts.h"
 
 #define UNHEALTHY_TIMEOUT (60 * USEC_PER_SEC) /* etcd wants every voter connected for 5 s first */
-#define FIRST_PAUSE (10 * USEC_PER_MSEC)      /* after promote_wait() those 5 s are all but over */
+#define ADD_INTERVAL (50 * USEC_PER_MSEC)     /* after promote_wait() those 5 s are all but over */
+#define QUIET_REQUESTS 4U                     /* a shorter wait is not worth a message */
 #define EARLY_VOTERS_MIN 3U
 #define TOO_FEW_VOTERS "the cluster has fewer than three members"
 
@@ -23,7 +24,8 @@ static Host *learner_host(Work *w) {
 }
 
 /* The new node in the member list, by its peer URL: 1 found, 0 not there. */
-static int find_added_member(Work *w, EtcdMember *ret, Error **reterr) {
+static int find_added_member(Work *w, void *userdata, Error **reterr) {
+        EtcdMember *ret = userdata;
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMember *found;
         int r;
@@ -41,7 +43,7 @@ static int find_added_member(Work *w, EtcdMember *ret, Error **reterr) {
 static int add_learner_check(void *world, Error **reterr) {
         Work *w = world;
         EtcdMember m;
-        int r = find_added_member(w, &m, reterr);
+        int r = work_wait_out(w, find_added_member, &m, reterr);
 
         if (r > 0 && m.learner && m.id == learner_host(w)->member_id)
                 return skip_step(reterr, "the learner was added before the members were restarted");
@@ -61,58 +63,58 @@ static int ask_to_add(Work *w, const Host *voter, void *userdata, Error **reterr
                                        reterr);
 }
 
-/* One try. A reply may be lost: the member list shows what happened. */
-static int try_add_learner(Work *w, uint64_t *ret_id, Error **reterr) {
-        EtcdMember m;
-        int r, k;
+typedef struct Addition {
+        EtcdMember learner;
+        unsigned requests;
+} Addition;
 
-        r = cluster_change(w, learner_host(w), ask_to_add, ret_id, reterr);
+/* A request may have taken effect although it failed, so the member list is read before the request is repeated. If
+ * an earlier request takes effect even later, etcd rejects the new one for its duplicate peer URL. */
+static int try_add_learner(Work *w, void *userdata, Error **reterr) {
+        Addition *a = userdata;
+        int r, found;
+
+        if (a->requests > 0) {
+                found = find_added_member(w, &a->learner, reterr);
+                if (found != 0)
+                        return found;
+        }
+
+        a->requests++;
+        r = cluster_change(w, learner_host(w), ask_to_add, &a->learner.id, reterr);
         if (r == -ECANCELED || r == -ETIMEDOUT || r == -ECONNRESET)
                 cluster_note_late(w);
-        if (r >= 0 || r == -ECANCELED || r == -EACCES)
+        if (r == -EHOSTDOWN && a->requests == QUIET_REQUESTS) {
+                work_progress(w,
+                              "waiting: etcd accepts a new member only after all voters have been connected for 5 s");
+                relay_scripts(w);
+        }
+        if (r >= 0 || r == -ECANCELED || r == -EACCES || etcd_error_is_transient(r))
                 return r;
 
-        k = find_added_member(w, &m, NULL);
-        if (k <= 0)
-                return r;
-        *ret_id = m.id;
-        return 0;
+        return find_added_member(w, &a->learner, reterr) ?: r;
 }
 
 static int add_learner_apply(void *world, Error **reterr) {
+        const Retry retry = { UNHEALTHY_TIMEOUT, ADD_INTERVAL, etcd_error_is_transient };
         Work *w = world;
         Host *new = learner_host(w);
-        uint64_t deadline = now_boot() + UNHEALTHY_TIMEOUT, pause = FIRST_PAUSE, id = 0;
+        Addition addition = {};
+        int r;
 
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = try_add_learner(w, &id, &why);
+        r = work_retry(w, &retry, try_add_learner, &addition, reterr);
+        if (r < 0)
+                return r;
 
-                if (r >= 0)
-                        break;
-                if (!etcd_error_is_transient(r) || now_boot() >= deadline)
-                        return fail_with(reterr, r, why);
-                if (pause >= POLL_INTERVAL / 2) {
-                        work_progress(
-                                w,
-                                "waiting: etcd accepts a new member only after all voters have been connected for 5 s");
-                        relay_scripts(w);
-                }
-                r = work_sleep(w, pause);
-                if (r < 0)
-                        return r;
-                pause = pause < POLL_INTERVAL ? pause + FIRST_PAUSE : POLL_INTERVAL;
-        }
-
-        work_progress_of(w, new, &(Progress){}, "%s is learner %" PRIx64, new->address, id);
-        new->member_id = id;
+        work_progress_of(w, new, &(Progress){}, "%s is learner %" PRIx64, new->address, addition.learner.id);
+        new->member_id = addition.learner.id;
         return distribute_plan(w, reterr);
 }
 
 static int add_learner_prove(void *world, Error **reterr) {
         Work *w = world;
         EtcdMember m;
-        int r = find_added_member(w, &m, reterr);
+        int r = work_wait_out(w, find_added_member, &m, reterr);
 
         if (r < 0)
                 return r;

@@ -99,7 +99,7 @@ static int query_awaited(Work *w, void *userdata, Error **reterr) {
 
 /* Waits as long as a member may need that is being restarted. */
 static int wait_for_member(Work *w, View *v, const EtcdMember *m, Error **reterr) {
-        return work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC }, query_awaited,
+        return work_retry(w, &(Retry){ .timeout = HOST_UNREACHABLE_USEC, .expects_outage = true }, query_awaited,
                           &(Awaited){ v, view_member_by_id(v, m->id) }, reterr);
 }
 

@@ -59,60 +59,88 @@ static int promote_check(void *world, Error **reterr) {
         return 1;
 }
 
-static int promote_once(Work *w, Error **reterr) {
+/* A request may have taken effect although it failed, so the member list is read before the request is repeated. If
+ * an earlier request takes effect even later, etcd rejects the new one because the node is no longer a learner. */
+static int promote_once(Work *w, void *userdata, Error **reterr) {
+        bool *requested = userdata;
         Host *leader;
         int r;
 
+        if (*requested) {
+                r = has_vote(w, reterr);
+                if (r != 0)
+                        return r;
+        }
+
         r = learner_is_steady(w, reterr);
-        if (r <= 0)
-                return r < 0 ? r : -EAGAIN;
+        if (r < 0)
+                return r;
+        if (r == 0)
+                return -EHOSTDOWN;
+
         r = cluster_leader(w, &leader, reterr);
         if (r < 0)
                 return r;
+
+        *requested = true;
         r = etcd_member_promote(w->etcd, leader->client_url, work_node(w)->member_id, ETCD_TIMEOUT, reterr);
         if (r == -ECANCELED || r == -ETIMEDOUT || r == -ECONNRESET)
                 cluster_note_late(w);
-        return r;
+        if (r == -EAGAIN) /* The leader does not consider the learner to be in sync. */
+                return -EHOSTDOWN;
+        if (r >= 0 || r == -ECANCELED || etcd_error_is_transient(r))
+                return r;
+
+        return has_vote(w, reterr) ?: r;
 }
 
 static int promote_apply(void *world, Error **reterr) {
-        Work *w = world;
-        uint64_t deadline = now_boot() + PROMOTE_TIMEOUT;
+        const Retry retry = { .timeout = PROMOTE_TIMEOUT, .is_transient = etcd_error_is_transient };
+        bool requested = false;
+        int r;
 
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = promote_once(w, &why);
+        r = work_retry(world, &retry, promote_once, &requested, reterr);
+        if (r < 0)
+                return r;
 
-                if (r >= 0)
-                        return 0;
-                if (r == -ECANCELED)
-                        return r;
-                if (r != -EAGAIN && has_vote(w, NULL) > 0)
-                        return 0; /* only the reply was lost */
-                if (r != -EAGAIN || now_boot() >= deadline)
-                        return fail_with(reterr, r, why);
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
+        return 0;
+}
+
+static int prove_vote(Work *w, void *userdata, Error **reterr) {
+        int r;
+
+        r = has_vote(w, reterr);
+        if (r == 0)
+                return fail(reterr, -EUCLEAN, "%s is still not a voter after its promotion", work_node(w)->address);
+        return r;
+}
+
+static int prove_write(Work *w, void *userdata, Error **reterr) {
+        const Host *new = work_node(w);
+        int r;
+
+        r = etcd_is_learner(w->etcd, new->client_url, ETCD_TIMEOUT, reterr);
+        if (r < 0)
+                return r;
+        if (r > 0)
+                return fail(reterr, -EUCLEAN, "%s still reports that it is a learner", new->client_url);
+
+        return cluster_prove_write(w, new, reterr);
 }
 
 static int promote_prove(void *world, Error **reterr) {
         Work *w = world;
-        Host *new = work_node(w);
         int r;
 
-        r = has_vote(w, reterr);
-        if (r <= 0)
-                return r < 0 ? r : fail(reterr, -EUCLEAN, "%s is still not a voter after its promotion", new->address);
-        r = cluster_wait_caught_up(w, new, w->config->step_timeout_usec, reterr);
+        r = work_wait_out(w, prove_vote, /* userdata= */ NULL, reterr);
         if (r < 0)
                 return r;
-        r = etcd_is_learner(w->etcd, new->client_url, ETCD_TIMEOUT, reterr);
-        if (r != 0)
-                return r < 0 ? r : fail(reterr, -EUCLEAN, "%s still reports that it is a learner", new->client_url);
 
-        return cluster_prove_write(w, new, reterr);
+        r = cluster_wait_caught_up(w, work_node(w), w->config->step_timeout_usec, reterr);
+        if (r < 0)
+                return r;
+
+        return work_wait_out(w, prove_write, /* userdata= */ NULL, reterr);
 }
 
 static void promote_foresee(void *world, StepForecast *f) {

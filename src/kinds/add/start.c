@@ -51,9 +51,11 @@ static int start_apply(void *world, Error **reterr) {
         int r;
 
         r = start_node(world, node, reterr);
-        if (r == -EREMOTEIO || r == -ETIME)
-                return explain_by_members(world, node, r, reterr);
-        return r;
+        if (r != -EREMOTEIO && r != -ETIME)
+                return r;
+
+        work_stop_waiting(world); /* The job has failed, and an explanation is not worth more downtime. */
+        return explain_by_members(world, node, r, reterr);
 }
 
 int start_check_unit(Work *w, Host *new, Error **reterr) {
@@ -73,7 +75,8 @@ int start_check_unit(Work *w, Host *new, Error **reterr) {
 }
 
 /* Checks once that the unit runs, and that etcd answers as the learner that was added. */
-static int check_started(Work *w, Host *new, Error **reterr) {
+static int check_started(Work *w, void *userdata, Error **reterr) {
+        Host *new = userdata;
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         int r;
 
@@ -92,22 +95,15 @@ static int check_started(Work *w, Host *new, Error **reterr) {
         return 0;
 }
 
+static bool may_still_start(int error) {
+        return error != -EUCLEAN;
+}
+
 static int start_prove(void *world, Error **reterr) {
         Work *w = world;
-        uint64_t deadline = now_boot() + w->config->step_timeout_usec / 4;
+        const Retry retry = { .timeout = w->config->step_timeout_usec / 4, .is_transient = may_still_start };
 
-        for (;;) {
-                _cleanup_free_ Error *why = NULL;
-                int r = check_started(w, work_node(w), &why);
-
-                if (r >= 0)
-                        return 0;
-                if (r == -ECANCELED || r == -EUCLEAN || now_boot() >= deadline)
-                        return fail_with(reterr, r, why);
-                r = work_sleep(w, POLL_INTERVAL);
-                if (r < 0)
-                        return r;
-        }
+        return work_retry(w, &retry, check_started, work_node(w), reterr);
 }
 
 static void start_foresee(void *world, StepForecast *f) {

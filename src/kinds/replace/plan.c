@@ -46,14 +46,26 @@ static void remove_dead_foresee(void *world, StepForecast *f) {
         f->why = f->skipped ? "the old member is alive, and is removed once the new node votes" : NULL;
 }
 
+static int try_removing_dead(Work *w, void *old, Error **reterr) {
+        int r;
+
+        r = remove_check_quorum(w, reterr);
+        if (r < 0)
+                return r;
+
+        return cluster_remove_member(w, old, /* insist= */ true, reterr);
+}
+
 static int remove_dead_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *old = work_old_member(w);
-        int r = remove_check_quorum(w, reterr);
+        int r;
 
-        if (r >= 0)
-                r = cluster_remove_member(w, old, /* insist= */ true, reterr);
-        return r < 0 || work_replaces_in_place(w) ? r : lost_host_leave_out(w, old, NULL, reterr);
+        r = work_wait_out(w, try_removing_dead, old, reterr);
+        if (r < 0 || work_replaces_in_place(w))
+                return r;
+
+        return lost_host_leave_out(w, old, NULL, reterr);
 }
 
 static const Step step_remove_dead = {
