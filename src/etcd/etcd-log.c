@@ -175,6 +175,31 @@ bool etcd_log_has_applied_snapshot(char *const *lines) {
         return applied;
 }
 
+static bool is_unanswered_request(const char *line) {
+        static const char *const signs[] = {
+                "connection refused", "no route to host", "network is unreachable", "i/o timeout",
+                "handshake timeout",  "Timeout exceeded", "deadline exceeded",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(signs); i++)
+                if (strstr(line, "cluster response") && strstr(line, signs[i]))
+                        return true;
+        return false;
+}
+
+bool etcd_log_has_missed_peers(char *const *lines) {
+        bool unanswered = false, missed = false;
+
+        STRV_FOREACH (line, lines) {
+                if (is_complaint(*line)) {
+                        missed = unanswered && strstr(*line, "cannot fetch cluster info from peer urls");
+                        unanswered = false;
+                } else if (is_unanswered_request(*line))
+                        unanswered = true;
+        }
+        return missed;
+}
+
 uint64_t etcd_log_local_cluster_id(const char *line) {
         _cleanup_free_ char *id = string_after(line, "\"local-member-cluster-id\":\"");
 

@@ -26,6 +26,10 @@ char *etcd_log_error_in(const char *line);
 /* Returns whether etcd has finished applying the last snapshot that it received. */
 bool etcd_log_has_applied_snapshot(char *const *lines);
 
+/* Returns whether the last failure of etcd was that a peer did not answer its request for the member list. A peer that
+ * closes the connection may have rejected the certificate, and does not count. */
+bool etcd_log_has_missed_peers(char *const *lines);
+
 /* Returns the member's own cluster ID from a line about a cluster ID mismatch, or 0 if the line has none. */
 uint64_t etcd_log_local_cluster_id(const char *line);
 

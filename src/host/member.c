@@ -290,8 +290,18 @@ int member_restart(const Call *c, Error **reterr) {
         return release(c, START_AGAIN, reterr);
 }
 
-int member_start_unlocked(const Call *c, Error **reterr) {
+int member_queue_start(const Call *c, Error **reterr) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
+        int r;
+
+        r = sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", &error, NULL, "ss",
+                               DH_ETCD_UNIT, "fail");
+        if (r < 0)
+                return fail(reterr, r, DH_ETCD_UNIT " cannot be started: %s", error.message ?: strerror(-r));
+        return 0;
+}
+
+int member_start_unlocked(const Call *c, Error **reterr) {
         _cleanup_(host_lock_done) HostLock lock = {};
         int r;
 
@@ -301,11 +311,7 @@ int member_start_unlocked(const Call *c, Error **reterr) {
         if (r > 0)
                 return fail(reterr, -EBUSY, "job %s has locked this host", lock.job);
 
-        r = sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", &error, NULL, "ss",
-                               DH_ETCD_UNIT, "fail");
-        if (r < 0)
-                return fail(reterr, r, DH_ETCD_UNIT " cannot be started: %s", error.message ?: strerror(-r));
-        return 0;
+        return member_queue_start(c, reterr);
 }
 
 int member_unblock(const Call *c, Error **reterr) {

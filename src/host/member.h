@@ -18,6 +18,9 @@ int member_stop(const Call *c, BlockScope scope, Error **reterr) _must_check_;
 int member_start(const Call *c, Error **reterr) _must_check_;
 int member_restart(const Call *c, Error **reterr) _must_check_;
 
+/* Asks systemd to start the unit. Neither lifts a block nor waits. */
+int member_queue_start(const Call *c, Error **reterr) _must_check_;
+
 /* Starts a member that no job has stopped, unless a job has locked this host. Does not wait, since etcd is ready only
  * with a quorum. */
 int member_start_unlocked(const Call *c, Error **reterr) _must_check_;

@@ -76,6 +76,7 @@ host_sources = files(
   'scripts/isolation.c',
   'scripts/join-failure.c',
   'scripts/learner-restart.c',
+  'scripts/peer-wait.c',
   'scripts/script-failure.c',
   'scripts/script.c',
   'scripts/sudo-logs.c',

@@ -149,7 +149,8 @@ DEFINE_RECORD(ConfigureRequest, configure_request,
         FIELD(etcd_cluster_id.to));
 
 DEFINE_RECORD(EnableRequest, enable_request,
-        FIELD(stall_timeout));
+        FIELD(stall_timeout),
+        FIELD(peer_timeout, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(PrepareDataDirectoryRequest, prepare_data_directory_request,
         FIELD(move_aside, .empty = EMPTY_OMIT),

@@ -220,6 +220,7 @@ typedef struct ConfigureRequest {
 typedef struct EnableRequest {
         Pool *pool;
         int64_t stall_timeout; /* microseconds for which etcd may store no data; 0: the call's timeout */
+        int64_t peer_timeout;  /* microseconds for which etcd is started again if it cannot reach its peers */
 } EnableRequest;
 
 /* Makes an empty data directory that belongs to etcd and the group of DH_ADMIN_USER. */

@@ -144,6 +144,33 @@ static void test_applied_snapshot(void **state) {
                 assert_int_equal(etcd_log_has_applied_snapshot((char *const *) table[i].lines), table[i].applied);
 }
 
+#define REQUEST_FAILED(error)                                                                                          \
+        ("{\"level\":\"warn\",\"msg\":\"failed to get cluster response\",\"error\":\"" error "\"}")
+#define START_FAILED(error) ("{\"level\":\"fatal\",\"msg\":\"discovery failed\",\"error\":\"" error "\"}")
+#define NO_MEMBER_LIST START_FAILED("cannot fetch cluster info from peer urls: could not retrieve cluster information")
+
+static void test_missed_peers(void **state) {
+        static const struct {
+                bool missed;
+                const char *lines[5];
+        } table[] = {
+                { false, {} },
+                { true, { REQUEST_FAILED("dial tcp 10.0.0.1:2380: connect: connection refused"), NO_MEMBER_LIST } },
+                { true, { REQUEST_FAILED("net/http: TLS handshake timeout"), NO_MEMBER_LIST, "Starting etcd" } },
+                { true,
+                  { "2027-01-03 04:00:00.000000 W | etcdserver: could not get cluster response from x: i/o timeout",
+                    "2027-01-03 04:00:00.000000 C | etcdmain: cannot fetch cluster info from peer urls: x" } },
+                { false, { REQUEST_FAILED("remote error: tls: bad certificate"), NO_MEMBER_LIST } },
+                { false, { REQUEST_FAILED("read: connection reset by peer"), NO_MEMBER_LIST } },
+                { false, { REQUEST_FAILED("i/o timeout") } },
+                { false, { REQUEST_FAILED("i/o timeout"), START_FAILED("member count is unequal") } },
+                { false, { REQUEST_FAILED("i/o timeout"), NO_MEMBER_LIST, REQUEST_FAILED("EOF"), NO_MEMBER_LIST } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++)
+                assert_int_equal(etcd_log_has_missed_peers((char *const *) table[i].lines), table[i].missed);
+}
+
 static void test_local_cluster_id(void **state) {
         assert_int_equal(etcd_log_local_cluster_id("{\"remote-peer-cluster-id\":\"b2\",\"local-member-cluster-id\":"
                                                    "\"cdf818194e3a8c32\"}"),
@@ -159,6 +186,7 @@ int main(void) {
                 cmocka_unit_test(test_tool_failure),
                 cmocka_unit_test(test_error_in),
                 cmocka_unit_test(test_applied_snapshot),
+                cmocka_unit_test(test_missed_peers),
                 cmocka_unit_test(test_local_cluster_id),
         };
 

@@ -18,6 +18,7 @@
 #include "host/member.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
+#include "host/scripts/peer-wait.h"
 #include "host/scripts/script.h"
 #include "host/scripts/transfer-watch.h"
 #include "own-data-directory.h"
@@ -222,6 +223,7 @@ static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
         const Script script = { .name = SCRIPT, .argv = argv, .installs_unit = true, .timed_out = &watch->stalled };
         _cleanup_free_ Error *why = NULL;
         uint64_t begun = now_real();
+        int64_t peer_timeout = c->request.enable.peer_timeout;
         int corrected, r;
 
         r = run_with_restart(c, &script, watch, &why);
@@ -230,6 +232,8 @@ static int run_script(const Call *c, TransferWatch *watch, Error **reterr) {
                 return corrected;
         if (r < 0 && corrected > 0)
                 r = run_with_restart(c, &script, watch, &why);
+        if (r < 0 && peer_timeout > 0 && !watch->stalled && learner_has_missed_peers(begun))
+                r = learner_wait_for_peers(watch, begun, (uint64_t) peer_timeout, &why);
         if (r < 0)
                 return explain_failure(c, begun, r, why, reterr);
 

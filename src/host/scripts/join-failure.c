@@ -31,14 +31,19 @@ static Advice *way_out(const char *complaints) {
         return NULL;
 }
 
-Error *join_failure_text(uint64_t since) {
-        _cleanup_strv_ char **lines = NULL, **complaints = NULL;
-        _cleanup_free_ char *all = NULL;
-        Error *result;
+char **join_failure_lines(uint64_t since) {
+        _cleanup_strv_ char **lines = NULL;
 
         (void) nanosleep(&(struct timespec){ .tv_nsec = LATE_LINES_NSEC }, NULL);
         if (journal_read_unit(DH_ETCD_UNIT, since, JOURNAL_LINES, &lines) < 0)
                 return NULL;
+        return TAKE_PTR(lines);
+}
+
+Error *join_failure_text(uint64_t since) {
+        _cleanup_strv_ char **lines = join_failure_lines(since), **complaints = NULL;
+        _cleanup_free_ char *all = NULL;
+        Error *result;
 
         for (size_t i = strv_length(lines); i > 0 && strv_length(complaints) < COMPLAINTS_MAX; i--) {
                 _cleanup_free_ char *whole = etcd_log_error_in(lines[i - 1]), *text = NULL;

@@ -18,11 +18,12 @@ static uint64_t start_timeout(const Config *config) {
 }
 
 int start_node(Work *w, Host *node, Error **reterr) {
-        const Config *config = w->config;
+        const EnableRequest request = {
+                .stall_timeout = (int64_t) w->config->step_timeout_usec,
+                .peer_timeout = (int64_t) work_patience(w),
+        };
 
-        return host_enable(node->client, w->job, w->step->name,
-                           &(EnableRequest){ .stall_timeout = (int64_t) config->step_timeout_usec },
-                           start_timeout(config), reterr);
+        return host_enable(node->client, w->job, w->step->name, &request, start_timeout(w->config), reterr);
 }
 
 /* Puts a member's reason for rejecting the node in front of the node's own failure, which only follows from it. */
