@@ -37,7 +37,7 @@ static int list_binds(const Command *c, char ***ret) {
         return 0;
 }
 
-int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
+static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
         _cleanup_(unit_io_done) UnitIo input = UNIT_IO_NONE, output = UNIT_IO_NONE;
         _cleanup_free_ char *unit = NULL;
         _cleanup_strv_ char **binds = NULL;
@@ -91,5 +91,18 @@ int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, Error **r
                 return -errno;
 
         ret[n] = '\0';
+        return 0;
+}
+
+/* A restart of the bus may lose the result. A command that cannot write anywhere is safe to repeat. */
+int command_run(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = run_command_once(bus, c, ret, size, &why);
+        if (r == -ECONNRESET && !c->binds)
+                return run_command_once(bus, c, ret, size, reterr);
+        if (r < 0)
+                return fail_with(reterr, r, why);
         return 0;
 }

@@ -36,7 +36,7 @@ static const Method *find_process_method(const char *name) {
 }
 
 static void call_done(Call *c) {
-        sd_bus_flush_close_unref(c->bus);
+        bus_close_with_event(c->bus);
         host_request_done(&c->request);
         json_decref(c->json);
         admin_user_done(&c->admin);

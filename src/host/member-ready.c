@@ -97,7 +97,7 @@ static int wait_for_unit_job(const Call *c, uint64_t deadline, Error **reterr) {
                 return r;
 
         r = unit_run_attach(c->bus, unit.job, DH_ETCD_UNIT, time_until(deadline), &why);
-        if (r < 0 && r != -ENXIO)
+        if (r < 0 && r != -ENXIO && r != -ECONNRESET) /* The caller reads the unit's state. */
                 return fail_with(reterr, r, why);
         return 0;
 }

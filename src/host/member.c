@@ -36,6 +36,9 @@ static int fail_with_lines(const char *verb, uint64_t begun, int error, const Er
         _cleanup_free_ Error *complaints = NULL;
         _cleanup_strv_ char **lines = NULL;
 
+        if (error == -ECONNRESET) /* The result is unknown, and the call is repeated. */
+                return fail_with(reterr, error, why);
+
         complaints = join_failure_text(begun);
         if (complaints)
                 return fail(reterr, -EIO, "%s failed: %s. %s", verb, CAUSE(why, error), complaints,
@@ -294,8 +297,8 @@ int member_queue_start(const Call *c, Error **reterr) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         int r;
 
-        r = sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", &error, NULL, "ss",
-                               DH_ETCD_UNIT, "fail");
+        r = sd_bus_call_method(bus_current(c->bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", &error,
+                               NULL, "ss", DH_ETCD_UNIT, "fail");
         if (r < 0)
                 return fail(reterr, r, DH_ETCD_UNIT " cannot be started: %s", error.message ?: strerror(-r));
         return 0;

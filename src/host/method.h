@@ -29,7 +29,7 @@ typedef struct Call {
         const void *userdata;   /* of a method, for its StageWork */
         char address[256];      /* of this host */
         AdminUser admin;        /* METHOD_ADMIN */
-        sd_bus *bus;            /* systemd's; attached to an event loop */
+        sd_bus *bus;            /* from bus_open_with_event() */
 } Call;
 
 /* Each sets *ret to its answer, or leaves it NULL where it has nothing to say. */

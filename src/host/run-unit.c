@@ -38,7 +38,8 @@ static int read_result(const MethodFiles *files, const char *unit, const Error *
         return method_answer(result, ret, reterr);
 }
 
-/* Returns 1, or 0 if the unit of the earlier call has ended without executing the request. */
+/* Returns 1, or 0 if the unit of the earlier call has ended without executing the request, or has lost track of
+ * one of its own units in a restart of the bus. */
 static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const char *unit, uint32_t job, json_t **ret,
                                  Error **reterr) {
         _cleanup_free_ Error *why = NULL;
@@ -49,6 +50,8 @@ static int wait_for_earlier_call(const Call *c, const MethodFiles *files, const 
                 return 0;
 
         r = read_result(files, unit, why ?: PLAIN("waiting for its unit failed"), ret, reterr);
+        if (r == -ECONNRESET)
+                return 0;
         if (r < 0)
                 return r;
 
@@ -101,7 +104,7 @@ static int run_method_unit(const Call *c, const MethodFiles *files, const char *
                         pause_shortly();
                         continue;
                 }
-                if (r < 0 && r != -ENXIO && !result)
+                if (r < 0 && r != -ENXIO && r != -ECONNRESET && !result)
                         return fail(reterr, r, "%s cannot be started: %s", unit, CAUSE(why, r));
 
                 unit_release(c->bus, unit);

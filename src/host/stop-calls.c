@@ -20,8 +20,8 @@ static int list_units(const Call *c, char ***ret, Error **reterr) {
 
         if (!scripts || !calls || !own)
                 return -ENOMEM;
-        r = sd_bus_call_method(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitsByPatterns", &error,
-                               &answer, "asas", 0, 2, scripts, calls);
+        r = sd_bus_call_method(bus_current(c->bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                               "ListUnitsByPatterns", &error, &answer, "asas", 0, 2, scripts, calls);
         if (r >= 0)
                 r = sd_bus_message_enter_container(answer, 'a', "(ssssssouso)");
         while (r >= 0 && (r = sd_bus_message_read(answer, "(ssssssouso)", &unit, NULL, NULL, NULL, NULL, NULL, NULL,

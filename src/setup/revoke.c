@@ -228,7 +228,7 @@ static int forget_login(Action *a, Error **reterr) {
 
 /* The timers' jobs need the key. A host without a key of setup has another login, and keeps its timers. */
 static int disable_timer(Action *a, const char *timer, Error **reterr) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         int r;
 
         if (path_exists(LOGIN_IDENTITY_FILE) == 0 || !unit_is("is-enabled", timer))

@@ -10,6 +10,7 @@ systemd_sources = files(
   'polkit.c',
   'scheduled-shutdown.c',
   'stopped-member.c',
+  'system-bus.c',
   'system-versions.c',
   'textfile.c',
   'timer-state.c',

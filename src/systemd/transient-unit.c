@@ -242,7 +242,7 @@ int transient_unit_message(sd_bus *bus, const TransientUnit *u, sd_bus_message *
         assert(!u->type || streq(u->type, "oneshot") || streq(u->type, "notify"));
         assert(u->success_status == 0 || u->stop_timeout > 0);
 
-        r = sd_bus_message_new_method_call(bus, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+        r = sd_bus_message_new_method_call(bus_current(bus), &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                            "StartTransientUnit");
         if (r < 0)
                 return r;
@@ -294,7 +294,7 @@ int transient_scope_run(sd_bus *bus, const char *name, const char *description, 
         assert(name);
         assert(pids && n > 0);
 
-        r = sd_bus_message_new_method_call(bus, &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+        r = sd_bus_message_new_method_call(bus_current(bus), &m, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                            "StartTransientUnit");
         if (r < 0)
                 return r;

@@ -23,8 +23,8 @@ static int list_processes(sd_bus *bus, const char *unit, Pids *ret, Error **rete
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
         int r;
 
-        r = sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitProcesses", &error, &reply,
-                               "s", unit);
+        r = sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitProcesses",
+                               &error, &reply, "s", unit);
         if (r < 0)
                 return fail(reterr, r, "the processes of %s are unknown: %s", unit, error.message ?: strerror(-r));
 

@@ -2,6 +2,7 @@
 
 #include "unit-run.h"
 
+#include <signal.h>
 #include <systemd/sd-event.h>
 
 #include "basic/names.h"
@@ -51,12 +52,9 @@ static int error_of_call(const sd_bus_error *e, int r) {
                 const char *name;
                 int error;
         } table[] = {
-                { "org.freedesktop.systemd1.UnitExists", -EEXIST },
-                { "org.freedesktop.systemd1.NoSuchUnit", -ENOENT },
-                { "org.freedesktop.systemd1.NoSuchJob", -ENXIO },
-                { "org.freedesktop.systemd1.LoadFailed", -EIO },
+                { "org.freedesktop.systemd1.UnitExists", -EEXIST },  { "org.freedesktop.systemd1.NoSuchUnit", -ENOENT },
+                { "org.freedesktop.systemd1.NoSuchJob", -ENXIO },    { "org.freedesktop.systemd1.LoadFailed", -EIO },
                 { "org.freedesktop.systemd1.UnitMasked", -ERFKILL },
-                { SD_BUS_ERROR_NO_REPLY, -ECONNRESET }, /* a timeout has another name */
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++)
@@ -67,19 +65,48 @@ static int error_of_call(const sd_bus_error *e, int r) {
 
 /* ---- asking ---- */
 
+/* Prepares a call to one of systemd's methods. */
+static int new_call(sd_bus *bus, const char *method, sd_bus_message **ret, const char *types, ...) {
+        va_list ap;
+        int r;
+
+        r = sd_bus_message_new_method_call(bus_current(bus), ret, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                           method);
+        if (r < 0 || !*types)
+                return r;
+
+        va_start(ap, types);
+        r = sd_bus_message_appendv(*ret, types, ap);
+        va_end(ap);
+        return r;
+}
+
 int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, sd_bus_message **ret,
               Error **reterr) {
         _cleanup_(sd_bus_error_free) sd_bus_error e = SD_BUS_ERROR_NULL;
-        int r = sd_bus_call(bus, call, timeout > 0 ? timeout : 1, &e, ret); /* 0 would be sd-bus' own */
+        sd_bus *connection = bus_current(bus);
+        int r;
 
-        return r < 0 ? fail(reterr, error_of_call(&e, r), "%s: %s", unit, e.message ?: strerror(-r)) : 0;
+        r = sd_bus_call(connection, call, timeout > 0 ? timeout : 1, &e, ret); /* 0 would be sd-bus' own */
+        if (r >= 0)
+                return 0;
+
+        r = bus_was_lost(connection, &e) ? -ECONNRESET : error_of_call(&e, r);
+        return fail(reterr, r, "%s: %s", unit, e.message ?: strerror(-r));
 }
 
 /* The job that is waited for. */
 typedef struct Wait {
-        const char *path;
-        char *result; /* NULL: it has not ended */
+        const char *unit;
+        uint64_t end;
+        const char *path; /* valid only in send_and_wait() */
+        bool accepted;    /* systemd has answered the request */
+        char *result;     /* NULL: it has not ended */
 } Wait;
+
+static void wait_done(Wait *w) {
+        free(w->result);
+}
 
 static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         const char *path, *unit, *result;
@@ -131,69 +158,120 @@ static int explain_job_result(sd_bus *bus, const char *unit, const char *result,
 
 /* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the
  * bus. systemd sends signals only where somebody has subscribed; to subscribe again is an error that says just that. */
-int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, Error **reterr) {
-        uint64_t begun = now_boot(), begun_real = now_real();
-        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
-        _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
-        _cleanup_free_ char *result = NULL;
-        Wait w = {};
+static int subscribe(sd_bus *connection, Wait *w, sd_bus_slot **ret) {
         int r;
 
-        timeout = timeout < TIMEOUT_MAX ? timeout : TIMEOUT_MAX;
-        r = sd_bus_match_signal(bus, &slot, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "JobRemoved",
-                                on_job_removed, &w);
-        if (r >= 0)
-                r = sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "Subscribe",
-                                             NULL, NULL, NULL);
-        if (r < 0)
-                return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, strerror(-r));
-        r = unit_call(bus, call, unit, timeout, &reply, reterr);
-        if (r >= 0) {
-                r = sd_bus_message_read(reply, "o", &w.path);
-                if (r >= 0)
-                        r = wait_for(bus, &w, begun + timeout);
-                if (r < 0)
-                        (void) fail(reterr, r, "%s: waiting for the result failed: %s", unit, strerror(-r));
-        }
-        result = w.result ?: r == -ETIMEDOUT ? strdup("timeout") : NULL;
-        if (ret_result)
-                *ret_result = TAKE_PTR(result);
+        r = sd_bus_match_signal(connection, ret, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "JobRemoved",
+                                on_job_removed, w);
         if (r < 0)
                 return r;
 
-        return explain_job_result(bus, unit, w.result, begun_real, reterr);
+        return sd_bus_call_method_async(connection, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "Subscribe",
+                                        NULL, NULL, NULL);
+}
+
+static int send_and_wait(sd_bus *bus, sd_bus_message *call, Wait *w, Error **reterr) {
+        _cleanup_(sd_bus_unrefp) sd_bus *connection = sd_bus_ref(bus_current(bus));
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+        _cleanup_(sd_bus_slot_unrefp) sd_bus_slot *slot = NULL;
+        uint64_t now = now_boot();
+        int r;
+
+        r = subscribe(connection, w, &slot);
+        if (r < 0)
+                return fail(reterr, bus_was_lost(connection, NULL) ? -ECONNRESET : r,
+                            "systemd cannot be queried about %s: %s", w->unit, strerror(-r));
+
+        r = unit_call(bus, call, w->unit, w->end > now ? w->end - now : 0, &reply, reterr);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_read(reply, "o", &w->path);
+        if (r < 0)
+                return fail(reterr, r, "%s: systemd's answer is invalid: %s", w->unit, strerror(-r));
+
+        w->accepted = true;
+        r = wait_for(connection, w, w->end);
+        if (r < 0)
+                return fail(reterr, r, "%s: waiting for the result failed: %s", w->unit, strerror(-r));
+        return 0;
+}
+
+/* ---- after a restart of the bus ---- */
+
+const char *unit_infer_job_result(const char *method, bool accepted, const UnitState *state) {
+        if (streq(method, "StopUnit"))
+                return unit_has_processes(state) ? NULL : "done";
+        if (streq(state->load_state, "not-found"))
+                return NULL;
+
+        /* The state of a permanent unit may be older than a request that never arrived. */
+        if (!accepted && !streq(method, "StartTransientUnit"))
+                return NULL;
+        if (streq(state->active_state, "active"))
+                return "done";
+        if (!streq(state->result, "success"))
+                return "failed";
+        return streq(state->type, "oneshot") && state->exec_main_code == CLD_EXITED ? "done" : "canceled";
+}
+
+/* Waits for the unit's current job, or infers the result of a job that has ended while the bus was away. */
+static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr) {
+        do {
+                _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
+                _cleanup_(unit_state_done) UnitState state = {};
+                int r;
+
+                /* The reference that keeps an ended unit loaded belonged to the lost connection. */
+                if (streq(method, "StartTransientUnit"))
+                        (void) sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                                  "RefUnit", NULL, NULL, "s", w->unit);
+
+                r = unit_read_state(bus, w->unit, &state, NULL);
+                if (r < 0)
+                        break;
+                if (state.job == 0) {
+                        w->result = copy_or_null(unit_infer_job_result(method, w->accepted, &state));
+                        break;
+                }
+
+                r = new_call(bus, "GetJob", &call, "u", state.job);
+                if (r < 0)
+                        break;
+
+                r = send_and_wait(bus, call, w, reterr);
+                if (r != -ECONNRESET && r != -ENXIO)
+                        return r;
+        } while (now_boot() < w->end);
+
+        if (!w->result)
+                return fail(reterr, -ECONNRESET, "the result of %s is unknown, because the system bus was lost",
+                            w->unit);
+        return 0;
+}
+
+/* ---- requests ---- */
+
+int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result, Error **reterr) {
+        _cleanup_(wait_done) Wait w = { unit, now_boot() + (timeout < TIMEOUT_MAX ? timeout : TIMEOUT_MAX) };
+        _cleanup_free_ Error *why = NULL;
+        uint64_t begun = now_real();
+        int r;
+
+        r = send_and_wait(bus, call, &w, &why);
+        if (r == -ECONNRESET)
+                r = resume_wait(bus, sd_bus_message_get_member(call), &w, &why);
+        if (ret_result)
+                *ret_result = copy_or_null(r == -ETIMEDOUT ? "timeout" : w.result);
+        if (r < 0)
+                return fail_with(reterr, r, why);
+
+        return explain_job_result(bus, unit, w.result, begun, reterr);
 }
 
 void unit_release(sd_bus *bus, const char *unit) {
-        (void) sd_bus_call_method_async(bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL,
-                                        NULL, "s", unit);
-}
-
-/* One of systemd's methods. */
-static int new_call(sd_bus *bus, const char *method, sd_bus_message **ret, const char *types, ...) {
-        va_list ap;
-        int r = sd_bus_message_new_method_call(bus, ret, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, method);
-
-        va_start(ap, types);
-        if (r >= 0 && *types)
-                r = sd_bus_message_appendv(*ret, types, ap);
-        va_end(ap);
-        return r;
-}
-
-int bus_open_with_event(sd_bus **ret, Error **reterr) {
-        _cleanup_(sd_event_unrefp) sd_event *event = NULL;
-        int r;
-
-        r = sd_event_new(&event);
-        if (r < 0)
-                return r;
-
-        r = sd_bus_open_system(ret);
-        if (r < 0)
-                return fail(reterr, r, "the system bus is unreachable: %s", strerror(-r));
-
-        return sd_bus_attach_event(*ret, event, SD_EVENT_PRIORITY_NORMAL);
+        (void) sd_bus_call_method_async(bus_current(bus), NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                        "UnrefUnit", NULL, NULL, "s", unit);
 }
 
 int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t timeout, Error **reterr) {
@@ -204,8 +282,8 @@ int unit_run_verb(sd_bus *bus, const char *method, const char *unit, uint64_t ti
 }
 
 void unit_reset_failed(sd_bus *bus, const char *unit) {
-        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ResetFailedUnit", NULL, NULL,
-                                  "s", unit);
+        (void) sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ResetFailedUnit",
+                                  NULL, NULL, "s", unit);
 }
 
 int unit_run_attach(sd_bus *bus, uint32_t id, const char *unit, uint64_t timeout, Error **reterr) {

@@ -9,9 +9,8 @@
 #include <systemd/sd-bus.h>
 
 #include "basic/error.h"
-
-/* Connects to the system bus, with such an event loop, which ends with the bus. The caller frees *ret in any case. */
-int bus_open_with_event(sd_bus **ret, Error **reterr) _must_check_;
+#include "system-bus.h"
+#include "unit-state.h"
 
 /* Calls systemd without waiting for the resulting job. Returns -EEXIST where a transient unit's name is taken. *ret may
  * be NULL. */
@@ -20,7 +19,10 @@ int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t time
 
 /* Sends `call`, which must answer with a job's path, and waits for that job. 0 for "done"; *ret_result (may be NULL) is
  * systemd's word ("done", "failed", "timeout", …; "timeout" too where the time given here ran out), NULL where no job
- * came about or none is known any more. Where the unit has failed, *reterr is its unit_failure_text(). */
+ * came about or none is known any more. Where the unit has failed, *reterr is its unit_failure_text().
+ *
+ * After a restart of the bus, the wait continues on a new connection. Returns -ECONNRESET if the result is unknown,
+ * which means that the unit may have run, or may still be running. */
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result,
              Error **reterr) _must_check_;
 
@@ -45,3 +47,7 @@ int unit_run_reload(sd_bus *bus, uint64_t timeout, Error **reterr) _must_check_;
 /* systemd's word for a job's end as errno: 0 for "done" alone; -EPROTO for one that is not known here. *ret_meaning
  * (may be NULL) is a static half sentence. */
 int unit_job_result_check(const char *result, const char **ret_meaning) _must_check_;
+
+/* Returns systemd's word for the end of a job whose signal was missed, according to the unit's state; NULL if that is
+ * unknown. `method` has requested the job, and `accepted` says whether systemd has answered that request. */
+const char *unit_infer_job_result(const char *method, bool accepted, const UnitState *state);

@@ -5,6 +5,7 @@
 #include "basic/digest.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "system-bus.h"
 
 #define QUERY_TIMEOUT (10 * USEC_PER_SEC) /* of each of the two questions */
 
@@ -354,14 +355,28 @@ int unit_read_changes(sd_bus_message *signal, UnitState *ret) {
         return read_properties(signal, ret);
 }
 
-static int query_systemd(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
-                         sd_bus_message **ret, sd_bus_error *reterr) {
+static int send_query(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
+                      sd_bus_message **ret, sd_bus_error *reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r = sd_bus_message_new_method_call(bus, &call, SYSTEMD_SERVICE, path, interface, method);
 
         if (r >= 0)
                 r = sd_bus_message_append(call, "s", argument);
         return r < 0 ? r : sd_bus_call(bus, call, QUERY_TIMEOUT, reterr, ret);
+}
+
+/* Repeats the query once if the bus is restarted in the meantime. */
+static int query_systemd(sd_bus *bus, const char *path, const char *interface, const char *method, const char *argument,
+                         sd_bus_message **ret, sd_bus_error *reterr) {
+        sd_bus *connection = bus_current(bus);
+        int r;
+
+        r = send_query(connection, path, interface, method, argument, ret, reterr);
+        if (r >= 0 || !bus_was_lost(connection, reterr))
+                return r;
+
+        sd_bus_error_free(reterr);
+        return send_query(bus_current(bus), path, interface, method, argument, ret, reterr);
 }
 
 /* Reads all properties (systemd loads the unit from disk if needed), and queries the unit file's state separately,

@@ -287,7 +287,8 @@ static void test_manners(void **state) {
                 f = fixture;
                 f->manner = cases[i].manner;
                 f->result = "failed";
-                expect(f, "StartUnit", cases[i].timeout, cases[i].error, cases[i].word, UNIT);
+                expect(f, "StartUnit", cases[i].timeout, cases[i].error, cases[i].word,
+                       cases[i].word ? UNIT : "the result of " UNIT " is unknown");
                 teardown(&fixture);
         }
 }
@@ -315,6 +316,38 @@ static void test_errors(void **state) {
                 f->error_name = cases[i].name;
                 expect(f, "GetJob", LONG, cases[i].error, NULL, "as the test wants it");
                 teardown(&fixture);
+        }
+}
+
+static void test_inferred_results(void **state) {
+        static const struct {
+                const char *method;
+                bool accepted;
+                const char *load, *active, *result, *type, *expected;
+        } cases[] = {
+                { "StartTransientUnit", true, "not-found", "inactive", "success", "", NULL },
+                { "StartTransientUnit", false, "loaded", "active", "success", "oneshot", "done" },
+                { "StartTransientUnit", true, "loaded", "inactive", "success", "oneshot", "done" },
+                { "StartTransientUnit", true, "loaded", "failed", "timeout", "oneshot", "failed" },
+                { "RestartUnit", true, "loaded", "active", "success", "notify", "done" },
+                { "RestartUnit", false, "loaded", "active", "success", "notify", NULL },
+                { "StartUnit", true, "loaded", "activating", "exit-code", "notify", "failed" },
+                { "StartUnit", true, "loaded", "inactive", "success", "notify", "canceled" },
+                { "StopUnit", false, "not-found", "inactive", "success", "", "done" },
+                { "StopUnit", true, "loaded", "active", "success", "notify", NULL },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                const UnitState unit = {
+                        .load_state = (char *) cases[i].load,
+                        .active_state = (char *) cases[i].active,
+                        .result = (char *) cases[i].result,
+                        .type = (char *) cases[i].type,
+                        .exec_main_code = CLD_EXITED,
+                };
+
+                assert_string_equal(unit_infer_job_result(cases[i].method, cases[i].accepted, &unit) ?: "unknown",
+                                    cases[i].expected ?: "unknown");
         }
 }
 
@@ -363,6 +396,7 @@ int main(void) {
                 cmocka_unit_test(test_result_strings),
                 cmocka_unit_test(test_manners),
                 cmocka_unit_test(test_errors),
+                cmocka_unit_test(test_inferred_results),
                 cmocka_unit_test_setup_teardown(test_attach, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_transient, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_enable_reloads, setup, teardown),

@@ -186,7 +186,7 @@ static int fix(sd_bus *bus, const DoctorAnswer *before) {
 
 /* The message takes the way of every other one. */
 static int send_test_message(Error **reterr) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         int r;
 
         if (geteuid() != 0)

@@ -261,7 +261,7 @@ static int run_proof_on(Work *w, sd_bus *bus, const char *unit, const char *scra
 
 static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
         _cleanup_free_ char *unit = format("dhetcd-proof-%s-%d.service", w->job ?: "plan", (int) getpid());
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         int r;
 
         if (!unit)

@@ -19,6 +19,7 @@
 #include "protocol/displaced.h"
 #include "protocol/method-files.h"
 #include "sudo-logs.h"
+#include "systemd/system-bus.h"
 #include "txn/snapshot.h"
 
 typedef struct ElsewhereNote {
@@ -235,8 +236,8 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reter
 static uint64_t boot_since(const Call *c, uint64_t begun) {
         uint64_t boot;
 
-        if (begun == 0 || sd_bus_get_property_trivial(c->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                                      "UserspaceTimestamp", NULL, 't', &boot) < 0)
+        if (begun == 0 || sd_bus_get_property_trivial(bus_current(c->bus), SYSTEMD_SERVICE, SYSTEMD_PATH,
+                                                      SYSTEMD_MANAGER, "UserspaceTimestamp", NULL, 't', &boot) < 0)
                 return 0;
         return boot > begun ? boot : 0;
 }

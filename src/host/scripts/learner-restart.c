@@ -11,6 +11,7 @@
 #include "disk/data-owner.h"
 #include "etcd/etcd-log.h"
 #include "systemd/journal.h"
+#include "systemd/system-bus.h"
 #include "systemd/unit-dependents.h"
 #include "systemd/unit-state.h"
 
@@ -59,8 +60,8 @@ static int request_restart(LearnerRestart *l) {
         if (dependents)
                 return 0;
 
-        r = sd_bus_call_method(l->call->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "RestartUnit", NULL, NULL,
-                               "ss", DH_ETCD_UNIT, "fail");
+        r = sd_bus_call_method(bus_current(l->call->bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "RestartUnit",
+                               NULL, NULL, "ss", DH_ETCD_UNIT, "fail");
         if (r < 0)
                 return r;
 
@@ -128,8 +129,8 @@ int learner_restart_begin(const Call *c, const char *data_path, LearnerRestart *
         if (data_owner_each(data_path, classify_file, &files, NULL) < 0 || files.database)
                 return 0;
 
-        return sd_event_add_time(sd_bus_get_event(c->bus), &l->timer, CLOCK_BOOTTIME, now_boot() + INTERVAL,
-                                 USEC_PER_MSEC, on_restart_timer, l);
+        return sd_event_add_time(bus_event(c->bus), &l->timer, CLOCK_BOOTTIME, now_boot() + INTERVAL, USEC_PER_MSEC,
+                                 on_restart_timer, l);
 }
 
 void learner_restart_done(LearnerRestart *l) {

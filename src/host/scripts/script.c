@@ -511,6 +511,8 @@ static int run_unit(const Call *c, const Script *s, const Config *config, const 
         int r;
 
         r = run_in_sandbox(c, s, unit, around, &result, &why);
+        if (r == -ECONNRESET)
+                return fail(reterr, r, "script %s: %s", program_of(s), CAUSE(why, r));
         if (!result)
                 return fail(reterr, r, "script %s was not run: %s", program_of(s), CAUSE(why, r));
 

@@ -115,8 +115,8 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
 
         if (now_boot() >= w->grown + w->stall_timeout) {
                 w->stalled = true;
-                (void) sd_bus_call_method(w->call->bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StopUnit",
-                                          NULL, NULL, "ss", w->unit, "replace");
+                (void) sd_bus_call_method(bus_current(w->call->bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                          "StopUnit", NULL, NULL, "ss", w->unit, "replace");
                 return 0;
         }
 
@@ -136,8 +136,7 @@ int transfer_watch_begin(const Call *c, const char *unit, uint64_t stall_timeout
         if (r < 0)
                 return r;
 
-        return sd_event_add_time(sd_bus_get_event(c->bus), &w->timer, CLOCK_BOOTTIME, w->begun + INTERVAL, 0, on_timer,
-                                 w);
+        return sd_event_add_time(bus_event(c->bus), &w->timer, CLOCK_BOOTTIME, w->begun + INTERVAL, 0, on_timer, w);
 }
 
 void transfer_watch_done(TransferWatch *w) {

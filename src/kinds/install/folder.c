@@ -65,7 +65,7 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         static unsigned count;
         _cleanup_free_ char *unit = format("dhetcd-installer-folder-%d-%u.service", (int) getpid(), ++count);
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         size_t size;
         int r;
@@ -122,6 +122,8 @@ static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *r
                 return -ENOMEM;
 
         r = run_as_owner(dir, need_jar, ret->user, &text, reterr);
+        if (r == -ECONNRESET) /* A restart of the bus has lost the result. */
+                r = run_as_owner(dir, need_jar, ret->user, &text, reterr);
         if (r < 0)
                 return fail_prefix(reterr, r, "%s cannot be inspected as %s", dir, ret->user);
 

@@ -174,8 +174,8 @@ static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *use
                 return 0;
         r->canceled = true;
         (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
-        (void) sd_bus_call_method_async(r->bus, NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StopUnit", NULL,
-                                        NULL, "ss", r->unit, "replace");
+        (void) sd_bus_call_method_async(bus_current(r->bus), NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                        "StopUnit", NULL, NULL, "ss", r->unit, "replace");
         return 0;
 }
 
@@ -301,6 +301,11 @@ static int read_end(const Run *r, UnitState *ret, Error **reterr) {
         if (k < 0)
                 return k;
 
+        /* systemd reports success for a unit that it has forgotten. */
+        if (streq(ret->load_state, "not-found"))
+                return fail(reterr, -ECONNRESET, "the result of \"%s\" is unknown, because its unit no longer exists",
+                            r->program->argv[0]);
+
         return unit_state_heed_failure(ret);
 }
 
@@ -343,7 +348,7 @@ static int judge_program(const Run *r, const Program *p, int job, Error **reterr
 }
 
 int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         _cleanup_free_ char *unit = unit_name(w, p->name), *result = NULL;
         _cleanup_free_ Error *why = NULL;
         uint64_t now = now_boot();
@@ -366,15 +371,17 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                 work_progress_of(w, NULL, &(Progress){ .phase = "progress" }, "running %s in %s as %s%s", p->argv[0],
                                  p->installer->dir, p->installer->user,
                                  program_ssh_agent(w, p->installer) ? ", with the caller's ssh agent" : "");
-        r = start_installer_unit(&run, p, sd_bus_get_event(bus), &result, &why);
+        r = start_installer_unit(&run, p, bus_event(bus), &result, &why);
         run.canceled = run.canceled || r == -ECANCELED; /* an operator has run "systemctl stop" */
         if (r >= 0)
                 release_leftovers(&run);
 
         (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
+        read_rest(&run.pipe);
+        if (r == -ECONNRESET)
+                return fail(reterr, r, "\"%s\" may have run: %s", p->argv[0], CAUSE(why, r));
         if (!result)
                 return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], CAUSE(why, r));
-        read_rest(&run.pipe);
 
         k = judge_program(&run, p, r, reterr);
 
@@ -382,14 +389,14 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         if (k == -ETIME && run.is_check)
                 error_attach(reterr, &(Quotation){ .source = p->argv[0], .lines = ret->lines, .restricted = true });
 
-        (void) sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL, NULL, "s",
-                                  unit);
+        (void) sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "UnrefUnit", NULL,
+                                  NULL, "s", unit);
         return k;
 }
 
 int program_stop_all(Work *w, Error **reterr) {
         static const char *const programs[] = { PROGRAM_CNF, PROGRAM_JAR, PROGRAM_SCRIPT };
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         int r = bus_open_with_event(&bus, reterr);
 
         for (size_t i = 0; i < ELEMENTSOF(programs) && r >= 0; i++) {
