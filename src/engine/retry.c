@@ -45,10 +45,10 @@ void work_stop_waiting(Work *w) {
         w->waited_in_vain = true;
 }
 
-static void announce_wait(void *world, uint64_t until, const Error *why) {
+static void announce_wait(Work *w, const Host *h, uint64_t until, const Error *why) {
         uint64_t now = now_boot(), left = until > now ? until - now : 0;
 
-        work_progress_of(world, NULL, &(Progress){ .phase = "progress" }, "retrying for %" PRIu64 " s: %s",
+        work_progress_of(w, h, &(Progress){ .phase = "progress" }, "retrying for %" PRIu64 " s: %s",
                          (left + USEC_PER_SEC / 2) / USEC_PER_SEC, error_first_cause(why, 0));
 }
 
@@ -71,6 +71,14 @@ static uint64_t patience_for_login(void *world, const LoginTarget *target, bool 
         return needed ? work_patience(w) : 0;
 }
 
+static void announce_outage(void *world, const LoginTarget *target, uint64_t until, const Error *why) {
+        _cleanup_free_ Error *of_installer = NULL;
+
+        if (target->user)
+                of_installer = error_new("the installer's login to %s@%s fails: %s", target->user, target->host, why);
+        announce_wait(world, work_find_host(world, target->host), until, of_installer ?: why);
+}
+
 static void announce_return(void *world, const char *host, uint64_t waited) {
         work_progress_of(world, work_find_host(world, host), &(Progress){ .phase = "progress" },
                          "%s has answered again after %" PRIu64 " s", host, waited / USEC_PER_SEC);
@@ -85,7 +93,7 @@ int work_retry_logins(Work *w) {
 
         w->reconnector = reconnector_new(&(ReconnectPolicy){
                 .patience = patience_for_login,
-                .on_wait = announce_wait,
+                .on_wait = announce_outage,
                 .on_return = announce_return,
                 .on_give_up = give_up_login,
                 .userdata = w,
@@ -146,7 +154,7 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
 
                 is_long = patience > 0 && waited >= ORDINARY_WAIT;
                 if (!announced && (retry->announce || is_long)) {
-                        announce_wait(w, since + timeout, CAUSE(why, r));
+                        announce_wait(w, NULL, since + timeout, CAUSE(why, r));
                         announced = true;
                 }
 

@@ -185,7 +185,7 @@ static int wait_until_due(const Reconnection *x, Error **reterr) {
                         break;
 
                 if (!o->announced && x->policy->on_wait) {
-                        x->policy->on_wait(x->policy->userdata, deadline, CAUSE(o->why, o->error));
+                        x->policy->on_wait(x->policy->userdata, x->target, deadline, CAUSE(o->why, o->error));
                         o->announced = true;
                 }
 

@@ -35,7 +35,7 @@ typedef struct LoginTarget {
 typedef struct ReconnectPolicy {
         /* Returns how long the job waits for the login at this moment, which may be 0. */
         uint64_t (*patience)(void *userdata, const LoginTarget *target, bool has_worked);
-        void (*on_wait)(void *userdata, uint64_t until, const Error *why);
+        void (*on_wait)(void *userdata, const LoginTarget *target, uint64_t until, const Error *why);
         void (*on_return)(void *userdata, const char *host, uint64_t waited);
         void (*on_give_up)(void *userdata);
         void *userdata;

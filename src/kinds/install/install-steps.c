@@ -13,19 +13,20 @@
 #include "disk/installer-run.h"
 #include "engine/aftermath.h"
 #include "engine/cnf-status.h"
+#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/retry.h"
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
+#include "installer-ssh.h"
 #include "may-run.h"
 #include "members.h"
 #include "outcome.h"
 #include "state.h"
 
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
-#define CLUSTER_RETURN_TIMEOUT (60 * USEC_PER_SEC)
 
 /* ---- cluster.cnf ---- */
 
@@ -388,6 +389,40 @@ static bool is_canceled_cleanly(Work *w, int error) {
         return error == -ECANCELED && work_is_canceled(w) && !work_is_stopped(w);
 }
 
+static int ask_members(Work *w, void *userdata, Error **reterr) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
+        int r;
+
+        r = view_open(w, &own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_gather_cluster(w, &own, &v, reterr);
+        if (r < 0)
+                return r;
+        if (v.cluster.source != LIST_OF_QUORUM)
+                return fail_with(reterr, v.cluster.error_code, v.cluster.error);
+
+        FOREACH_VIEW_MEMBER (m, &v)
+                if (!member_works(m))
+                        return fail(reterr, -EHOSTDOWN, "etcd on %s is not serving", m->address);
+        return 0;
+}
+
+/* A failed installer run is never repeated, so it must not start during a fault that is about to pass. The installer
+ * needs its logins, and checks the members. */
+static int await_site(Work *w, const Installer *i, Error **reterr) {
+        int r;
+
+        r = installer_ssh_await(w, i, reterr);
+        if (r < 0 || work_patience(w) == 0)
+                return r;
+
+        r = work_wait_out(w, ask_members, /* userdata= */ NULL, reterr);
+        return etcd_error_is_transient(r) ? r : 0;
+}
+
 /* Returns as run_script() does. */
 static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
@@ -402,6 +437,14 @@ static int run_all(Work *w, bool expects, Error **reterr) {
         }
         if (r < 0)
                 return fail_with(reterr, r, why);
+
+        /* A lasting fault is no reason to stop Deephaven, or to withhold the run that would start it again. After a
+         * cancellation, run_script() gives the reason. */
+        r = await_site(w, &i, &why);
+        if (r < 0 && !last_run_is_awaited(w) && !find_run_obstacle(w)) {
+                r = fail_with(reterr, r, why);
+                return w->step == &step_install_again ? STEP_RESULT_SKIPPED : r;
+        }
 
         return run_script(w, &i, deadline, expects, reterr);
 }
@@ -496,34 +539,6 @@ static int install_check(void *world, Error **reterr) {
         return 1;
 }
 
-static int ask_cluster(Work *w, void *userdata, Error **reterr) {
-        _cleanup_strv_ char **members = NULL;
-        int r;
-
-        r = member_addresses(w, &members);
-        if (r < 0)
-                return fail(reterr, r, "the cluster does not answer after the installer's run");
-        return 0;
-}
-
-/* The installer may have restarted etcd. If etcd does not come back, the preflight says why. */
-static int await_cluster(Work *w) {
-        const Retry retry = {
-                .timeout = CLUSTER_RETURN_TIMEOUT,
-                .interval = USEC_PER_SEC,
-                .is_transient = etcd_error_is_transient,
-                .announce = true,
-        };
-        _cleanup_free_ Error *why = NULL;
-        int r;
-
-        r = work_retry(w, &retry, ask_cluster, NULL, &why);
-        w->etcd = etcd_client_free(w->etcd); /* the installer may also have changed the root client */
-        if (is_left_to_next_step(w, r))
-                return 0;
-        return r == -ECANCELED || r == -ESHUTDOWN ? r : 0;
-}
-
 static int install_apply(void *world, Error **reterr) {
         Work *w = world;
         int r;
@@ -537,8 +552,10 @@ static int install_apply(void *world, Error **reterr) {
                 return fail_prefix(reterr, -ECANCELED, "the installer was not started");
         if (r < 0 || r == STEP_RESULT_SKIPPED)
                 return r;
-        if (w->request->kind->adds)
-                return await_cluster(w);
+        if (w->request->kind->adds) {
+                w->etcd = etcd_client_free(w->etcd); /* The installer may have changed the root client. */
+                return 0;
+        }
         if (NOTES(w, install_notes).complete)
                 return note_summary(w, reterr, "the installer has completed the installation");
         return note_summary(w, reterr, "the first installer run has ended, and the new nodes have Deephaven");

@@ -5,9 +5,11 @@
 #include <pthread.h>
 
 #include "basic/advice.h"
+#include "engine/retry.h"
 #include "folder.h"
 #include "inspect/checks/check.h"
 #include "install.h"
+#include "remote/ssh-failure.h"
 #include "state.h"
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
@@ -20,6 +22,7 @@ typedef struct Login {
         const CnfNode *node;
         const char *user, *host;
         bool is_query; /* as in Program */
+        bool required; /* as in LoginTarget */
 } Login;
 
 /* Returns false if cluster.cnf has a value that only bash can expand, or that ssh would take for an option. */
@@ -36,23 +39,58 @@ static bool find_login(Work *w, const Installer *i, const CnfNode *node, Login *
         return shell_word(ret->user, NULL) && ret->host && cnf_host_is_valid(ret->host);
 }
 
-/* With a terminal, because sudo may require one. */
-static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, Error **reterr) {
-        const Program ssh = {
-                .installer = l->installer,
-                .argv = (const char *const[]){ "ssh", "-n", "-tt", "-oBatchMode=yes", "-oConnectTimeout=10",
-                                               "-oLogLevel=ERROR", "-l", l->user, l->host, command, NULL },
-                .deadline = now_boot() + LOGIN_TIMEOUT,
-                .is_query = l->is_query,
-        };
-
-        return program_run(l->work, &ssh, ret, reterr);
-}
-
 static Phrase *last_words(const Login *l, const char *program, const ProgramEnd *end) {
         if (!end->lines)
                 return plain_phrase("it gives no reason");
         return quote(streq(program, "ssh") ? NULL : l->host, program, end->lines[strv_length(end->lines) - 1]);
+}
+
+typedef struct SshAttempt {
+        const Login *login;
+        const char *command;
+        ProgramEnd *end;
+} SshAttempt;
+
+/* With a terminal, because sudo may require one. */
+static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
+        const SshAttempt *attempt = userdata;
+        const Login *l = attempt->login;
+        ProgramEnd *end = attempt->end;
+        const Program ssh = {
+                .installer = l->installer,
+                .argv = (const char *const[]){ "ssh", "-n", "-tt", "-oBatchMode=yes", "-oConnectTimeout=10",
+                                               "-oLogLevel=ERROR", "-l", l->user, l->host, attempt->command, NULL },
+                .deadline = now_boot() + LOGIN_TIMEOUT,
+                .is_query = l->is_query,
+        };
+        _cleanup_free_ char *output = NULL;
+        int r;
+
+        program_end_done(end);
+        r = program_run(l->work, &ssh, end, reterr);
+        *ret_fault = LOGIN_FAULT_NONE;
+        if (end->status < 0)
+                *ret_fault = r == -ECONNRESET ? LOGIN_FAULT_LOST : LOGIN_FAULT_FINAL;
+        if (end->status != SSH_FAILED)
+                return r;
+
+        output = strv_join(end->lines, "\n");
+        *ret_fault = ssh_login_fault(output ?: "");
+        if (end->lines)
+                return fail(reterr, r, "%s", last_words(l, "ssh", end));
+
+        /* At this log level, ssh does not report a closed connection. */
+        return fail(reterr, r, "the connection was closed",
+                    advise_on(l->host, "MaxStartups or PAM may have rejected the login. To read the log of sshd, run",
+                              SSHD_LOG_COMMAND));
+}
+
+/* If the status is SSH_FAILED, the error is the reason that ssh has given. */
+static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, Error **reterr) {
+        const LoginTarget target = { l->host, l->user, l->required, l->is_query ? -1 : l->work->cancel_fd };
+
+        *ret = (ProgramEnd){ .status = SSH_FAILED }; /* A rejected login may fail without a new attempt. */
+        return reconnector_run(l->work->reconnector, &target, attempt_ssh, &(SshAttempt){ l, command, ret }, reterr);
 }
 
 static bool ssh_says(const ProgramEnd *end, const char *words) {
@@ -94,10 +132,10 @@ static Advice *advise_unreachable(const Login *l) {
                 SHELL_QUOTED(l->installer->dir), l->host, roles && *roles ? roles : "ETCD");
 }
 
-static int explain_login(const Login *l, const ProgramEnd *end, Error **reterr) {
+static int explain_login(const Login *l, const ProgramEnd *end, const Error *why, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
-        _cleanup_free_ Error *what = error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner,
-                                               l->user, l->host, last_words(l, "ssh", end));
+        _cleanup_free_ Error *what =
+                error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner, l->user, l->host, why);
 
         if (!what)
                 return -ENOMEM;
@@ -165,7 +203,7 @@ static int try_login(const Login *l, Error **reterr) {
         if (r >= 0 || r == -ECANCELED)
                 return r;
         if (end.status == SSH_FAILED)
-                return explain_login(l, &end, reterr);
+                return explain_login(l, &end, CAUSE(why, r), reterr);
         if (end.status > 0)
                 return explain_command(l, command, &end, reterr);
         if (r == -ETIME)
@@ -197,6 +235,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
                         continue;
                 }
 
+                login.required = !cnf_node_is_this_host(node);
                 r = try_login(&login, &why);
                 if (r == -ECANCELED || r == -ENOMEM)
                         return r;
@@ -233,6 +272,32 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
         return 0;
 }
 
+int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        int r;
+
+        if (w->request->options.no_ssh_check)
+                return 0;
+
+        r = cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes);
+        if (r < 0)
+                return r;
+
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n && work_patience(w) > 0; node++) {
+                _cleanup_(program_end_done) ProgramEnd end = {};
+                _cleanup_free_ Error *why = NULL;
+                Login login;
+
+                if (!find_login(w, i, node, &login))
+                        continue;
+
+                r = run_ssh(&login, "true", &end, &why);
+                if (r != -ECANCELED && end.status == SSH_FAILED && !cnf_node_is_this_host(node))
+                        return explain_login(&login, &end, CAUSE(why, r), reterr);
+        }
+        return 0;
+}
+
 int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path, Error **reterr) {
         _cleanup_free_ char *command = format("test -e %s", path);
         _cleanup_(program_end_done) ProgramEnd end = {};
@@ -250,7 +315,7 @@ int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const 
         if (end.status == 1)
                 return 0;
         if (end.status == SSH_FAILED)
-                return fail(reterr, r, "ssh fails: %s", last_words(&login, "ssh", &end));
+                return fail_prefix(reterr, r, "ssh fails");
         return r;
 }
 
@@ -292,7 +357,7 @@ int install_run_on_node(Work *w, const char *name, const char *command, char **r
         login.is_query = true;
         r = run_ssh(&login, command, &end, reterr);
         if (end.status == SSH_FAILED)
-                return fail(reterr, r, "the installer's ssh fails: %s", last_words(&login, "ssh", &end));
+                return fail_prefix(reterr, r, "the installer's ssh fails");
         if (end.status < 0)
                 return r;
 

@@ -71,7 +71,7 @@ class LostReplies(LabCase):
         self.lab.fix_link("dh1")
         self.wait("the job has ended", lambda: self.job(job)["state"] != "running", 120)
         self.assertEqual(self.job(job)["state"], "succeeded", self.job(job))
-        self.assertTrue([e for e in self.journal(job) if "retrying for 15 s: " in e["MESSAGE"]])
+        self.assertTrue([e for e in self.journal(job) if "retrying for 60 s: " in e["MESSAGE"]])
         done = self.dhetcd("rollback", "--yes", job)
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
         self.assert_unchanged(before, list_before)
