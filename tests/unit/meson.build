@@ -71,6 +71,8 @@ else
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
       '../../src/cli/report/report-svg.c', '../../src/cli/report/report-tolerance.c', '../../src/cli/table.c',
       '../../src/cli/output.c', '../../src/cli/pager.c', '../../src/cli/report/report-data.c'], [protocol, txn]],
+    'reconnect' : [[], [remote,
+      declare_dependency(link_args : '-Wl,--wrap=clock_gettime,--wrap=sleep_or_cancel,--wrap=host_goes_down')]],
     'record' : [[], basic],
     'record-format' : [[], [txn, disk]],
     'restart-need' : [['../../src/dhetcdd/account-deephaven.c', 'view-fixture.c'], engine],
