@@ -8,7 +8,7 @@ dhetcd-steps - what each step of a dhetcd job does
 
 A job is a sequence of named steps. The names appear in *dhetcd plan*, in *dhetcd show* and in the journal.
 Until a job reaches its _point of no return_, a failure rolls it back. After that point, a failed step is
-retried instead.
+retried instead. An addition first waits for a fault to pass; see SHORT FAULTS.
 
 This page describes the steps of an addition, then those of the other jobs, and finally the rules for outages,
 settings, certificates and clients. For restores, rescues and backups,
@@ -117,7 +117,7 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 *backup*
 	Backs up the etcd data, as the Deephaven procedure recommends. The backup is kept even after a
 	rollback. The step leaves enough free disk space for the local etcd, and retries a failed connection
-	for 15 seconds.
+	for at least 15 seconds.
 
 *generate*
 	Runs "config_generator.sh --self-signed --servers ..." on the job's host, once for all nodes, with the
@@ -186,7 +186,8 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	The promotion is preceded by a set of checks called the _gate_. Every host tests its client
 	directories as they will be after *finish*, and every pair of future voters tests its peer connection.
 	The new node must have the same settings and minor version as the members. The job is rolled back if a
-	new finding persists for 10 seconds, or if a check cannot be run. Slow WAL syncs in the learner's
+	new finding persists for 10 seconds, or if a check cannot be run. A host or member that does not
+	answer gets 60 seconds. Slow WAL syncs in the learner's
 	metrics cause only a warning, with the thresholds of _disk-slow_.
 
 	etcd requires a wait of 5 seconds before the next node can be added. If this promotion makes the
@@ -205,11 +206,55 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 *verify*
 	Checks the member list, health and alarms, and reads a key that existed before the job. It then runs
 	all checks against the real files. The job fails if a client or peer that used to work is broken for
-	15 seconds, or if the data on the voters differs for that long.
+	15 seconds, or if the data on the voters differs for that long. A host or member that does not answer
+	gets 60 seconds.
 
 *unlock*
 	Records the changed files and unlocks every host. If a host was skipped and is reachable again, it
 	first receives the changes of *finish*.
+
+# SHORT FAULTS
+
+An addition or replacement succeeds despite one fault of up to 30 seconds: a lost leader, a stalled or
+restarted member, an unreachable host, rejected logins, or a restart of sshd, polkit or dbus. The job retries
+for 60 seconds from the moment at which it notices the fault. It logs what it is waiting for, and when the
+wait has ended. The guarantee assumes that *StepTimeoutSec=* and *BudgetSec=* are at least 60 seconds.
+
+If the fault lasts, the step fails with its cause and the time waited. The job then waits out no further
+fault, so that the waits do not add up while Deephaven is down.
+
+Rejected logins
+	If sshd rejects or closes a login, the job tries again after 5, 20 and 45 seconds. This stays below
+	the five failures at which fail2ban blocks an address by default. A rollback that needs the host
+	then tries once a minute, so a rejection that lasts for minutes can still lead to a ban. dhetcd's
+	own login and the installer's login are counted separately.
+
+Membership changes
+	The job reads the member list before it repeats a request to add or promote a node.
+
+The first start of a learner
+	etcd exits if it cannot reach a peer at its first start. The job keeps the data directory, and starts
+	*dh-etcd* again unless systemd has already done so. It does not run the Deephaven script again. The
+	wait is logged on the new node.
+
+The installer
+	Before each run, *grow* waits until the nodes accept the installer's login and the members are
+	serving. If the fault lasts, the installer runs only if Deephaven is already waiting for that run.
+
+The system bus
+	After a restart of dbus, jobs of all types continue to wait for the installer, a script or any other
+	unit. If systemd has forgotten the unit in the meantime, its result is reported as unknown.
+
+The job does not wait in the following cases:
+
+- The opening checks of a job that no schedule or timer has started report a fault at once, and so do *plan*,
+  *rehearse*, *schedule* and *doctor*.
+- A failed installer run is never repeated, even if a short fault has caused the failure.
+- A wrong password, certificate or host key, and a denial by sudo, are not expected to pass. Neither is
+  "Permission denied" for a login that has not worked in this job.
+- A dead member that is being replaced is not waited for.
+- A cancellation, a shutdown and the end of the maintenance window end the wait.
+- Rollbacks and recoveries retry for *BudgetSec=* instead.
 
 # REHEARSING
 
@@ -411,7 +456,8 @@ an unreachable host in the same way.
 Writes pause while a voter that is needed for the quorum restarts. This is always the case in a cluster with
 one or two voters. *dhetcd plan* predicts such pauses. The job counts the responding voters again before each
 restart, and records any pause. If a restart would lose the quorum only because another voter has stopped
-responding, the job waits 15 seconds for that voter, and then fails the step without restarting.
+responding, the job waits for that voter, and then fails the step without restarting. An addition waits 60
+seconds, and other jobs wait 15. An addition also waits until another voter can take over from the leader.
 
 The predicted pause is an upper bound, provided that the host is not overloaded. For each restart, it is the
 sum of:
