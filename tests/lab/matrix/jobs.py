@@ -5,7 +5,7 @@ from dhlab.run import wait_until
 
 from . import faults, oracle, points
 
-END_SECONDS = 6 * 60  # the recovery's own limit is five minutes
+END_SECONDS = 8 * 60  # An addition waits a minute for a fault to pass, and its rollback another five.
 REACH_SECONDS = 120
 POLL = 0.4  # seconds; who has reached a point waits there, and many labs poll
 

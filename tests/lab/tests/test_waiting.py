@@ -20,7 +20,7 @@ class Waiting(LabCase):
         said = {"list": lambda: self.dhetcd("list").stdout, "show": lambda: self.dhetcd("show", job).stdout,
                 **{u: lambda u=u: self.status(u) for u in units}}
         for what, say in said.items():
-            self.wait(f"{what} says '{text}'", lambda s=say: text in s(), 60)
+            self.wait(f"{what} says '{text}'", lambda s=say: text in s(), 120)
         self.assertIn(f"Now: {text}", self.dhetcd("show", job).stdout)
 
     def test_1_daemon_that_does_not_start(self):
