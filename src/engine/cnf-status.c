@@ -19,52 +19,22 @@ typedef struct Node {
         const char *address;
 } Node;
 
-typedef enum Change { CHANGE_NONE, CHANGE_ADDS, CHANGE_REMOVES } Change;
-
-/* Returns what an earlier job was asked to do with the node. */
-static Change change_of(const JobRecord *job, const Node *node) {
-        bool named = strv_contains(job->order.nodes, node->address);
+static bool shows_member(const JobRecord *job, const void *userdata) {
+        const Node *node = userdata;
         const JobKind *kind;
 
-        if (!job->order.kind || !node->w->lookup(job->order.kind, &kind))
-                return CHANGE_NONE;
-        if (named && job_adds_members(kind))
-                return CHANGE_ADDS;
-        if (kind->removes && (named || streq(job->order.options.old, node->address)))
-                return CHANGE_REMOVES;
-        return CHANGE_NONE;
-}
-
-/* A job that wanted to add the node after its removal makes it a new one, whatever became of that job. */
-static bool decides_about(const JobRecord *job, const void *node) {
-        Change change = change_of(job, node);
-
-        return change == CHANGE_ADDS || (change == CHANGE_REMOVES && streq(job->state, "succeeded"));
-}
-
-static bool shows_member(const JobRecord *job, const void *node) {
         if (!streq(job->state, "succeeded") && !streq(job->state, "failed") && !job->why_revert)
                 return false;
+        if (!job->order.kind || !node->w->lookup(job->order.kind, &kind) || (!job_adds_members(kind) && !kind->removes))
+                return false;
 
-        return change_of(job, node) != CHANGE_NONE;
+        return strv_contains(job->order.nodes, node->address) || streq(job->order.options.old, node->address);
 }
 
 bool address_was_member(const Work *w, const char *address) {
         _cleanup_(job_record_done) JobRecord job = {};
 
         return newest_job(shows_member, &(Node){ w, address }, &job);
-}
-
-/* The record of the running job does not show its result yet. */
-static bool was_removed(const char *address, const void *work) {
-        _cleanup_(job_record_done) JobRecord job = {};
-        const Node node = { work, address };
-        const Work *w = work;
-
-        if (streq(w->request->old, address) ||
-            (w->transaction && work_is_reverted(w) && strv_contains(w->request->nodes, address)))
-                return true;
-        return newest_job(decides_about, &node, &job) && change_of(&job, &node) == CHANGE_REMOVES;
 }
 
 /* ---- cluster.cnf ---- */
@@ -111,12 +81,12 @@ int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDiff
         json_decref(w->host_addresses);
         w->host_addresses = answers;
 
-        r = site_add_former_members(&site, &w->cnf_pool);
+        r = site_read_history(&site, /* run= */ NULL, &w->cnf_pool);
         if (r < 0)
                 return r;
 
         do {
-                r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers, was_removed, w }, &w->cnf_pool, ret);
+                r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers }, &w->cnf_pool, ret);
                 if (r < 0 || now_boot() >= deadline)
                         return r;
 
@@ -243,18 +213,6 @@ int cluster_list_members(Work *w, EtcdMembers **ret) {
 
         *ret = TAKE_PTR(v.cluster.list);
         return 0;
-}
-
-bool cnf_replaces_dead_member(Work *w, const CnfDifference *cnf) {
-        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
-
-        if (!cnf_replacement(cnf) || cluster_query_status(w, &cluster) < 0 || !streq(cluster.list, "quorum"))
-                return false;
-
-        FOREACH_ITEM (member, &cluster, members)
-                if (streq(member->address, cnf->missing[0]))
-                        return member_is_seen_down(w, member);
-        return false;
 }
 
 int member_addresses(Work *w, char ***ret) {

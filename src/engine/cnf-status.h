@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* cluster.cnf as a job sees it, with what the earlier jobs of this host have added and removed. */
+/* cluster.cnf and the members as a job sees them. */
 
 #include "inspect/cnf-match.h"
 #include "protocol/cluster-status.h"
@@ -17,9 +17,6 @@ bool cnf_node_is_in_job(const Work *w, const CnfNode *node);
 
 /* Lists the labels of the other nodes of the installed cluster.cnf. Fails if the file is unreadable or has no nodes. */
 int list_nodes_outside_job(const Work *w, char ***ret) _must_check_;
-
-/* Returns whether the file has one new node, and lacks one member, which does not answer. */
-bool cnf_replaces_dead_member(Work *w, const CnfDifference *cnf);
 
 /* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
 bool cluster_is_queried_elsewhere(const Work *w);

@@ -3,18 +3,101 @@
 #include "job-site.h"
 
 #include "aftermath.h"
+#include "basic/advice.h"
 #include "cnf-status.h"
 #include "deephaven/downgrade.h"
+#include "hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
+#include "judge.h"
 #include "notes.h"
+#include "protocol/next-steps-text.h"
+#include "steps/nodes.h"
 
 void job_site_done(JobSite *site) {
         installer_run_done(&site->run);
         pool_free(site->pool);
 }
 
-/* ---- cluster.cnf ---- */
+static int match_cnf(const SiteFacts *site, const ClusterCnf *cnf, void *work, CnfDifference *ret) {
+        return work_match_cnf(work, cnf, site->members, ret);
+}
+
+static bool member_is_down(const char *address, void *work) {
+        _cleanup_(cluster_status_done) ClusterStatus cluster = {};
+
+        if (cluster_query_status(work, &cluster) < 0 || !streq(cluster.list, "quorum"))
+                return false;
+
+        FOREACH_ITEM (member, &cluster, members)
+                if (streq(member->address, address))
+                        return member_is_seen_down(work, member);
+        return false;
+}
+
+static int gather(Work *w, bool unfinished, JobSite *site) {
+        _cleanup_(membership_record_done) MembershipRecord removed = {};
+        const SiteQueries queries = { match_cnf, member_is_down, w, &removed };
+        int r;
+
+        r = nodes_removed_by_jobs(&removed);
+        if (r < 0)
+                return r;
+
+        r = site_gather(&site->facts, unfinished ? &site->run : NULL, &queries, &site->pool);
+        if (r < 0)
+                return r;
+
+        if (!unfinished || w->request->kind->runs_installer)
+                site->facts.options = w->request->options;
+        if (unfinished)
+                site->facts.options.expect = site->run.options.expect;
+        return 0;
+}
+
+/* ---- refusals ---- */
+
+int job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret) {
+        *ret = (JobSite){ .facts = { .members = members, .dir = dir } };
+        return gather(w, installation_is_unfinished(&ret->run), ret);
+}
+
+static bool needs_installer(const Work *w, const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (h->role == ROLE_JOINING && host_facts_known(&h->facts))
+                        return !host_has_deephaven(&h->facts) ||
+                               judge_refuses_only_for(w, v, MOMENT_PREFLIGHT, "etcd-missing");
+        return false;
+}
+
+void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
+        const char *then = "Then repeat this replacement, instead of the addition that the installer's job suggests";
+        char *const old[] = { (char *) w->request->old, NULL };
+        _cleanup_(next_steps_done) NextSteps steps = {};
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_(job_site_done) JobSite site = {};
+        _cleanup_strv_ char **members = NULL;
+
+        if (!refusal || !*refusal || !*old || !work_old_member(w) || !needs_installer(w, v))
+                return;
+        if (member_addresses(w, &members) < 0 || job_site_gather_with(w, members, /* dir= */ NULL, &site) < 0)
+                return;
+
+        site.facts.replaced = *old;
+        site.facts.requested = w->request->nodes;
+        site.facts.after_job = true;
+        if (!host_is_member(work_old_member(w))) {
+                then = "Then follow the next steps in the summary of that job";
+                site.facts.silent = old;
+                site.facts.gone = describe_address(w, *old, &facts) == 0 ? old : NULL;
+        }
+
+        if (next_steps_find(&(Situation){ .site = &site.facts }, &steps) >= 0)
+                (void) fail(refusal, -ENOENT, "%s", *refusal, advise_steps("To use the installer: ", &steps.next),
+                            advise_text("%s", then));
+}
+
+/* ---- summaries ---- */
 
 /* The job has updated the client files of its own hosts, but not those of the other nodes. */
 static int find_outdated_hosts(const Work *w, JobSite *site) {
@@ -32,30 +115,6 @@ static int find_outdated_hosts(const Work *w, JobSite *site) {
         site->facts.outdated = pool_texts(&site->pool, hosts);
         return site->facts.outdated ? 0 : -ENOMEM;
 }
-
-/* A file that cannot be read stays unknown. */
-static int compare_files(Work *w, JobSite *site) {
-        _cleanup_free_ char *path = NULL;
-        SiteFacts *facts = &site->facts;
-
-        if (work_match_cnf_at(w, CNF_INSTALLED, facts->members, &facts->installed) == -ENOMEM)
-                return -ENOMEM;
-        if (facts->members_changed && find_outdated_hosts(w, site) < 0)
-                return -ENOMEM;
-        if (!facts->dir || facts->dir_host)
-                return 0;
-
-        path = format("%s/" CNF_FILE, facts->dir);
-        if (!path || work_match_cnf_at(w, path, facts->members, &facts->edited) == -ENOMEM)
-                return -ENOMEM;
-
-        site_add_scripts(facts, &site->pool);
-        if (cnf_replaces_dead_member(w, &facts->edited))
-                facts->silent = facts->edited.missing;
-        return 0;
-}
-
-/* ---- the installation ---- */
 
 /* After a takeover, the installer and the record of its run are on the job's former host. */
 static bool find_unfinished_run(Work *w, const Aftermath *job, JobSite *site) {
@@ -86,27 +145,17 @@ static int add_members(Work *w, JobSite *site) {
         return site->facts.members ? 0 : -ENOMEM;
 }
 
-static int add_installation(Work *w, const Aftermath *job, bool unfinished, JobSite *site) {
-        SiteFacts *facts = &site->facts;
-        int r;
+static bool follows_failed_replacement(JobSite *site) {
+        SiteFacts facts = {};
 
-        facts->dir = pool_take(&site->pool, installer_dir_unless_older(copy_or_null(job->installer_dir)));
-        if (unfinished) {
-                r = site_add_run(facts, &site->run, &site->pool);
-                if (r < 0)
-                        return r;
-        }
-        if (!facts->dir)
-                facts->dir = pool_take(&site->pool, find_installer_dir());
-        if (!unfinished || w->request->kind->runs_installer)
-                facts->options = w->request->options;
-
-        return site_add_former_members(facts, &site->pool);
+        return site_read_history(&facts, /* run= */ NULL, &site->pool) >= 0 && facts.successor;
 }
 
 int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         const Aftermath job = job_aftermath(w);
         bool back = txn_is_back(w->transaction), unfinished, affected;
+        bool not_added = job_adds_members(w->request->kind) && back && !work_is_reverted(w);
+        SiteFacts *facts = &ret->facts;
         int r;
 
         *ret = (JobSite){};
@@ -115,7 +164,7 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         /* A job that another job or host has ended no longer knows what became of its change. */
         affected = (complete || w->request->kind->runs_installer) && state != TXN_STUCK &&
                    (job.changed_members || job.edited_cnf || job.installer_awaits_nodes || job.restored_backup);
-        if (!affected && !unfinished)
+        if (!affected && !unfinished && !(not_added && complete && follows_failed_replacement(ret)))
                 return 0;
 
         if (state != TXN_STUCK) {
@@ -126,19 +175,24 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         if (job.installer_ran && !unfinished)
                 return 0;
 
-        ret->relevant = ret->facts.after_job = true;
-        ret->facts.members_changed = affected && job.changed_members;
-        ret->facts.awaits_nodes = job.installer_awaits_nodes && state == TXN_SUCCEEDED;
-        ret->facts.edited_by_job = job.edited_cnf && !job.installer_began && back && !work_is_reverted(w);
+        facts->after_job = true;
+        facts->members_changed = affected && job.changed_members;
+        facts->edited_by_job = job.edited_cnf && !job.installer_began && not_added;
+        facts->dir = pool_take(&ret->pool, installer_dir_unless_older(copy_or_null(job.installer_dir)));
+        if (not_added && (unfinished || facts->edited_by_job))
+                facts->requested = w->request->nodes;
 
-        r = add_installation(w, &job, unfinished, ret);
+        r = gather(w, unfinished, ret);
         if (r < 0)
                 return r;
 
-        if (ret->facts.members) {
-                r = compare_files(w, ret);
-                if (r < 0)
-                        return r;
-        }
-        return site_complete(&ret->facts, &ret->pool);
+        /* The operator has chosen other nodes since that replacement. */
+        if (not_added && facts->successor &&
+            (strv_length(w->request->nodes) != 1 || !streq(w->request->nodes[0], facts->successor)))
+                facts->successor = NULL;
+
+        ret->relevant = affected || unfinished || facts->successor;
+        if (!facts->members || !facts->members_changed)
+                return 0;
+        return find_outdated_hosts(w, ret);
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Gathers the facts about the cluster and the installation at the end of a job, for next_steps_find(). */
+/* Gathers the facts about the cluster and the installation for the summary of a job, or for a refusal. */
 
 #include "disk/installer-run.h"
-#include "protocol/next-steps.h"
+#include "inspect/view.h"
 #include "work.h"
 
 typedef struct JobSite {
@@ -16,5 +16,11 @@ typedef struct JobSite {
 
 void job_site_done(JobSite *site);
 
-/* The arguments are those of TxnOps.ending. */
+/* For a refusal. `dir` may be NULL. The result borrows `members` and `dir`. */
+int job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret) _must_check_;
+
+/* If a replacement is refused because its new node lacks Deephaven or etcd, adds the steps that install them. */
+void job_site_advise_replacement(Work *w, const View *v, Error **refusal);
+
+/* For the summary. The arguments are those of TxnOps.ending. */
 int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) _must_check_;

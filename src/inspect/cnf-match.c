@@ -111,7 +111,7 @@ static CnfHost match_node(Match *m, const CnfNode *node) {
         const json_t *answer = answer_of_node(node, e->answers);
         const char *member = cnf_node_among(node, e->site->members, e->answers), *address, *label;
         CnfDifference *result = m->result;
-        bool removed, undecided;
+        bool undecided;
 
         address = member ?: cnf_node_among(node, e->site->new_nodes, e->answers);
         address = address ?: cnf_node_among(node, e->site->former, e->answers);
@@ -122,15 +122,12 @@ static CnfHost match_node(Match *m, const CnfNode *node) {
         if (address && strv_contains(node->addresses, address))
                 label = address;
 
-        removed = node->etcd && !member && e->was_removed && e->was_removed(address ?: label, e->userdata);
-        undecided = m->unplaced && (node->etcd || m->any_node_may_match) && !address && !answer && !removed;
+        undecided = m->unplaced && (node->etcd || m->any_node_may_match) && !address && !answer;
         result->uncertain = result->uncertain || undecided;
-        if (node->addresses && (undecided || (node->etcd && result->indirect && !address && !removed)))
+        if (node->addresses && (undecided || (node->etcd && result->indirect && !address)))
                 add_to_list(m, &result->to_ask, label);
 
-        if (removed)
-                add_to_list(m, &result->removed, label);
-        else if (node->etcd && !member)
+        if (node->etcd && !member)
                 add_to_list(m, undecided ? &result->undecided : &result->others, label);
 
         return (CnfHost){ pool_text(m->pool, label), pool_text(m->pool, address ?: label),

@@ -11,8 +11,6 @@
 typedef struct CnfEvidence {
         const SiteFacts *site; /* its members, former members and new nodes */
         const json_t *answers; /* { ADDRESS: [ADDRESS] }: the addresses that the host at an address has reported */
-        bool (*was_removed)(const char *address, const void *userdata); /* may be NULL */
-        const void *userdata;
 } CnfEvidence;
 
 /* Returns CnfEvidence.answers for the hosts of a view. Caller frees. */

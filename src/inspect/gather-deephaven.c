@@ -69,54 +69,16 @@ static void add_further_node(const CnfNode *node, const HostFacts *own, const Ss
         v->n_further_nodes++;
 }
 
-static int inspect_unfinished_run(View *v) {
-        SiteFacts site = { .members = v->site.members, .former = v->site.former, .gone = v->site.gone };
-        const ViewMember *replaced;
-        int r;
-
-        v->installation = (SiteFacts){};
-        installer_run_done(&v->installer_run);
-        if (!installation_is_unfinished(&v->installer_run))
-                return 0;
-
-        r = site_add_run(&site, &v->installer_run, &v->pool);
-        if (r < 0)
-                return r;
-
-        r = site.dir ? site_match_cnf(v, &site, site.dir, &v->pool, &site.edited) : 0;
-        if (r < 0)
-                return r;
-
-        replaced = cnf_replacement(&site.edited) ? view_member_at(v, site.edited.missing[0]) : NULL;
-        if (replaced && !member_works(replaced) && !member_runs_without_status(replaced))
-                site.silent = site.edited.missing;
-
-        v->installation = site;
-        return site_complete(&v->installation, &v->pool);
-}
-
 static int inspect_installation(View *v) {
-        _cleanup_strv_ char **members = NULL;
+        InstallerRun *run = &v->installer_run;
         int r;
 
-        FOREACH_VIEW_MEMBER (m, v)
-                if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
-                        return -ENOMEM;
-
-        v->site = (SiteFacts){ .members = members ? pool_texts(&v->pool, members) : NULL, .dir = v->installer_dir };
-        r = site_add_former_members(&v->site, &v->pool);
+        installer_run_done(run);
+        r = site_gather_from_view(v, /* dir= */ NULL, installation_is_unfinished(run) ? run : NULL, &v->site);
         if (r < 0)
                 return r;
 
-        r = v->site.dir ? site_match_cnf(v, &v->site, v->site.dir, &v->pool, &v->site.edited) : 0;
-        if (r < 0)
-                return r;
-
-        r = inspect_installer_folder(v);
-        if (r < 0)
-                return r;
-
-        return inspect_unfinished_run(v);
+        return inspect_installer_folder(v);
 }
 
 /* Queries these hosts of the view, and the further nodes. Without the facts of this host, there are none of those. */

@@ -39,7 +39,7 @@ static int inspect_setting(View *v) {
 static int inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *list = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *file = NULL;
-        CnfDifference cnf;
+        const CnfDifference *cnf = &v->installer.site.edited;
         const char *fault;
         int r;
 
@@ -51,35 +51,27 @@ static int inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
             !cluster_cnf_has_generated(file)) /* A person is preparing a change, as the vendor says. */
                 return 0;
 
-        r = site_match_cnf(v, &v->site, dir, &v->pool, &cnf);
-        if (r < 0 || cnf.has_errors || (cnf.uncertain && !cnf.others))
+        r = site_gather_from_view(v, dir, /* run= */ NULL, &v->installer.site);
+        if (r < 0 || cnf->has_errors || (cnf->uncertain && !cnf->others))
                 return r;
 
-        if (cnf.others)
+        if (cnf->others)
                 fault = "has etcd nodes that are not members: ";
-        else if (cnf.missing)
+        else if (cnf->missing)
                 fault = "does not list these members as etcd nodes: ";
         else if (edited_by_job && cluster_cnf_generated_check(file) <= 0)
                 fault = "was edited, and the installer's jar has not run since";
         else
                 return 0;
 
-        list = strv_join(cnf.others ?: cnf.missing, ", ");
+        list = strv_join(cnf->others ?: cnf->missing, ", ");
         v->installer.cnf_fault = pool_format(&v->pool, "%s %s%s", path, fault, list ?: "?");
-        v->installer.site = (SiteFacts){
-                .members = v->site.members,
-                .gone = v->site.gone,
-                .dir = pool_strdup(&v->pool, dir),
-                .jar_command = pool_take(&v->pool, installer_jar_command(dir)),
-                .scripts_outdated = true,
-                .edited = cnf,
-        };
+        v->installer.site.scripts_outdated = true;
         return v->installer.cnf_fault ? 0 : -ENOMEM;
 }
 
 int inspect_installer_folder(View *v) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        CnfDifference installed;
         int r;
 
         r = inspect_setting(v);
@@ -94,9 +86,8 @@ int inspect_installer_folder(View *v) {
         }
 
         /* The finding cnf-stale has the commands for an installation that is behind the members. */
-        r = site_match_cnf(v, &v->site, /* dir= */ NULL, &v->pool, &installed);
-        if (r < 0 || !v->installer_dir || !installed.known || cnf_may_differ(&installed))
-                return r;
+        if (!v->installer_dir || !v->site.installed.known || cnf_may_differ(&v->site.installed))
+                return 0;
 
         return inspect_folder_cnf(v->installer_dir, /* edited_by_job= */ false, v);
 }

@@ -2,8 +2,10 @@
 
 #include "site-facts.h"
 
+#include "deephaven/clients/endpoints.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
+#include "deephaven/yaml/config-yaml.h"
 #include "disk/add-timer.h"
 #include "disk/history/history.h"
 #include "disk/schedule-dates.h"
@@ -16,18 +18,41 @@ static int keep_list(char *const *list, Pool **pool, char *const **ret) {
         return list && !*ret ? -ENOMEM : 0;
 }
 
-int site_match_cnf(const View *v, const SiteFacts *site, const char *dir, Pool **pool, CnfDifference *ret) {
-        _cleanup_free_ char *path = dir ? format("%s/" CNF_FILE, dir) : strdup(CNF_INSTALLED);
-        _cleanup_json_ json_t *answers = view_host_addresses(v);
-        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+/* ---- the history ---- */
 
-        *ret = (CnfDifference){};
-        if (!path || !site->members || cluster_cnf_read(path, &cnf, NULL) < 0)
-                return 0;
-        return cnf_match_file(cnf, &(CnfEvidence){ site, answers }, pool, ret);
+/* An adoption is ignored, because it may record a manual change long after it was made. */
+static int list_removed_by(const HistoryEntry *entry, char ***list) {
+        FOREACH_ITEM (host, entry, hosts)
+                if (host->left_by && streq(host->left_by, entry->job) && !streq(entry->kind, ENTRY_ADOPTION) &&
+                    strv_append_once(list, host->address) < 0)
+                        return -ENOMEM;
+        STRV_FOREACH (node, entry->nodes)
+                if (streq(entry->kind, ENTRY_ROLLBACK) && strv_append_once(list, *node) < 0)
+                        return -ENOMEM;
+        return 0;
 }
 
-int site_add_former_members(SiteFacts *site, Pool **pool) {
+/* Reads the changes of the members since the unfinished run, or without one only the last change. If the run has no
+ * recorded place in the history, all changes count as later ones. */
+static int read_changes(SiteFacts *site, const History *history, const InstallerRun *run, Pool **pool) {
+        unsigned last = history->last.changed ? history->last.changed->number : 0;
+        _cleanup_strv_ char **left = NULL;
+
+        for (unsigned number = run ? entry_number(run->entry) + 1 : last; number > 0 && number <= last; number++) {
+                _cleanup_(history_entry_done) HistoryEntry entry = {};
+
+                if (history_get(history, number, &entry) < 0)
+                        continue;
+                if (list_removed_by(&entry, &left) < 0)
+                        return -ENOMEM;
+                if (number == last && streq(entry.kind, "replace") && entry.back && strv_length(entry.nodes) == 1 &&
+                    address_check(entry.nodes[0]) >= 0 && !strv_contains(site->members, entry.nodes[0]))
+                        site->successor = pool_text(pool, entry.nodes[0]);
+        }
+        return keep_list(left, pool, &site->left_since);
+}
+
+int site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         _cleanup_(history_state_done) HistoryState state = {};
         _cleanup_(history_done) History history = {};
         _cleanup_strv_ char **former = NULL, **gone = NULL;
@@ -42,20 +67,56 @@ int site_add_former_members(SiteFacts *site, Pool **pool) {
                 if (!host->member && host_is_awaited(&state, host) && strv_append(&gone, host->address) < 0)
                         return -ENOMEM;
         }
-        if (keep_list(former, pool, &site->former) < 0)
+        if (keep_list(former, pool, &site->former) < 0 || keep_list(gone, pool, &site->gone) < 0)
                 return -ENOMEM;
-        return keep_list(gone, pool, &site->gone);
+        return read_changes(site, &history, run, pool);
 }
 
-void site_add_scripts(SiteFacts *site, Pool **pool) {
-        _cleanup_(installer_done) Installer installer = {};
+/* ---- files that list a removed member ---- */
 
-        if (!site->dir)
-                return;
+const char *find_removed_node(const MembershipRecord *removed, const char *url) {
+        char host[HOST_MAX];
+        uint16_t port;
 
-        site->jar_command = pool_take(pool, installer_jar_command(site->dir));
-        site->scripts_outdated = installer_find(site->dir, &installer, NULL) >= 0 && installer.jar;
+        if (host_from_url(url, host, &port) < 0)
+                return NULL;
+
+        FOREACH_ITEM (node, removed, left)
+                if (streq(node->address, host) || strv_contains(node->names, host))
+                        return node->address;
+        return NULL;
 }
+
+static bool is_left_over(const SiteFacts *site, const MembershipRecord *removed, const char *url) {
+        const char *address = find_removed_node(removed, url);
+
+        return address && !strv_contains(site->members, address);
+}
+
+/* A job changes the files of all its hosts together, so those of this host stand for the others. */
+static bool files_need_repair(const SiteFacts *site, const MembershipRecord *removed) {
+        _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
+        _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
+        _cleanup_strv_ char **endpoints = NULL;
+
+        if (removed->n_left == 0 || root_client_endpoints(&endpoints, NULL) < 0)
+                return false;
+        STRV_FOREACH (url, endpoints)
+                if (is_left_over(site, removed, *url))
+                        return true;
+
+        /* The config.yaml of a host that has left is no longer in use. */
+        if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0 ||
+            is_left_over(site, removed, config->initial_advertise_peer_urls ?: "") ||
+            cluster_entries_parse(config->initial_cluster ?: "", &entries, NULL) < 0)
+                return false;
+        for (size_t i = 0; i < entries->n; i++)
+                if (is_left_over(site, removed, entries->items[i].peer_url))
+                        return true;
+        return false;
+}
+
+/* ---- the installation ---- */
 
 static char *describe_run(const InstallerRun *run) {
         if (run->job && run->upgrade)
@@ -67,12 +128,13 @@ static char *describe_run(const InstallerRun *run) {
         return format("the " CNF_FILE " in %s was generated, but has not been installed", SHORT(run->dir));
 }
 
-int site_add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
+static int add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         if (!site->dir)
-                site->dir = pool_take(pool, installer_dir_unless_older(strdup(run->dir)) ?: find_installer_dir());
+                site->dir = pool_take(pool, installer_dir_unless_older(strdup(run->dir)));
 
         site->new_nodes = strv_length(run->nodes) > 0 ? run->nodes : NULL;
         site->options = run->options;
+        site->awaits_nodes = run->awaits_nodes;
         site->unfinished = pool_take(pool, describe_run(run));
         return site->unfinished ? 0 : -ENOMEM;
 }
@@ -126,7 +188,7 @@ static const char *find_member_host(const SiteFacts *site) {
 static int assume_edited_cnf(SiteFacts *site, Pool **pool) {
         _cleanup_strv_ char **others = NULL;
 
-        if (site->edited.known || !site->unfinished || !site->members)
+        if (site->edited.known || !site->unfinished)
                 return 0;
 
         STRV_FOREACH (node, site->new_nodes)
@@ -137,14 +199,95 @@ static int assume_edited_cnf(SiteFacts *site, Pool **pool) {
         return keep_list(others, pool, &site->edited.others);
 }
 
-int site_complete(SiteFacts *site, Pool **pool) {
+/* A file that cannot be read stays unknown. */
+static int match_file(const SiteFacts *site, const SiteQueries *queries, const char *path, CnfDifference *ret) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+
+        if (!path)
+                return -ENOMEM;
+        if (cluster_cnf_read(path, &cnf, NULL) < 0)
+                return 0;
+        return queries->match_cnf(site, cnf, queries->userdata, ret) == -ENOMEM ? -ENOMEM : 0;
+}
+
+static int inspect_directory(SiteFacts *site, const SiteQueries *queries, Pool **pool) {
+        _cleanup_(installer_done) Installer installer = {};
+        _cleanup_strv_ char **silent = NULL;
         int r;
 
-        site->member_host = find_member_host(site);
+        if (!site->dir || site->dir_host)
+                return 0;
 
-        r = assume_edited_cnf(site, pool);
-        if (r < 0 || site->dir_host)
+        r = match_file(site, queries, pool_format(pool, "%s/" CNF_FILE, site->dir), &site->edited);
+        if (r < 0)
                 return r;
 
+        site->jar_command = pool_take(pool, installer_jar_command(site->dir));
+        site->scripts_outdated = installer_find(site->dir, &installer, NULL) >= 0 && installer.jar;
+
+        /* The query takes time, and matters only if the file has a node that could replace the member. */
+        STRV_FOREACH (member, site->edited.missing)
+                if ((site->edited.others || cnf_replacement(&site->edited)) &&
+                    queries->member_is_down(*member, queries->userdata) && strv_append(&silent, *member) < 0)
+                        return -ENOMEM;
+        if (keep_list(silent, pool, &site->silent) < 0)
+                return -ENOMEM;
         return add_schedules(site, pool);
+}
+
+int site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool) {
+        int r;
+
+        if (run && add_run(site, run, pool) < 0)
+                return -ENOMEM;
+        if (!site->dir)
+                site->dir = pool_take(pool, find_installer_dir());
+
+        r = site_read_history(site, run, pool);
+        if (r < 0 || !site->members)
+                return r;
+
+        r = match_file(site, queries, CNF_INSTALLED, &site->installed);
+        if (r < 0)
+                return r;
+
+        r = inspect_directory(site, queries, pool);
+        if (r < 0)
+                return r;
+
+        site->member_host = find_member_host(site);
+        site->needs_repair = files_need_repair(site, queries->removed);
+
+        /* The operator has given up the replacement once nothing lists the dead member any more. */
+        if (!site->needs_repair && !site->members_changed && !site->installed.others)
+                site->successor = NULL;
+        return assume_edited_cnf(site, pool);
+}
+
+/* ---- the doctor ---- */
+
+static int match_with_view(const SiteFacts *site, const ClusterCnf *cnf, void *userdata, CnfDifference *ret) {
+        View *v = userdata;
+        _cleanup_json_ json_t *answers = view_host_addresses(v);
+
+        return cnf_match_file(cnf, &(CnfEvidence){ site, answers }, &v->pool, ret);
+}
+
+static bool is_down_in_view(const char *address, void *view) {
+        const ViewMember *m = view_member_at(view, address);
+
+        return m && !member_works(m) && !member_runs_without_status(m);
+}
+
+int site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret) {
+        _cleanup_strv_ char **members = NULL;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
+                        return -ENOMEM;
+
+        *ret = (SiteFacts){ .dir = pool_text(&v->pool, dir) };
+        if (keep_list(members, &v->pool, &ret->members) < 0)
+                return -ENOMEM;
+        return site_gather(ret, run, &(SiteQueries){ match_with_view, is_down_in_view, v, &v->removed }, &v->pool);
 }

@@ -1,22 +1,28 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Gathers the input of next_steps_find() that a job and the doctor have in common. The results lie in the pool. */
+/* Gathers the input of next_steps_find(), for summaries, refusals and the doctor. The results lie in the pool. */
 
 #include "cnf-match.h"
 #include "disk/installer-run.h"
 
-/* For the doctor: matches the cluster.cnf in `dir`, or the installed one for NULL. An unreadable file stays unknown. */
-int site_match_cnf(const View *v, const SiteFacts *site, const char *dir, Pool **pool, CnfDifference *ret) _must_check_;
+/* The doctor answers these questions from its view, whereas a job asks the hosts. */
+typedef struct SiteQueries {
+        int (*match_cnf)(const SiteFacts *site, const ClusterCnf *cnf, void *userdata, CnfDifference *ret);
+        bool (*member_is_down)(const char *address, void *userdata);
+        void *userdata;
+        const MembershipRecord *removed; /* as in View */
+} SiteQueries;
 
-/* Fills in `former` and `gone` from the history. */
-int site_add_former_members(SiteFacts *site, Pool **pool) _must_check_;
+/* The caller sets `members`, and `dir` and `dir_host` if it knows them. `run` is the unfinished installer run or NULL,
+ * and the result borrows from it. */
+int site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool) _must_check_;
 
-/* Fills in `jar_command` and `scripts_outdated` for the directory `dir`. */
-void site_add_scripts(SiteFacts *site, Pool **pool);
+/* Fills in only the facts from the history. */
+int site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool) _must_check_;
 
-/* Describes an unfinished installation, and borrows from `run`. It also sets `dir`, unless that is known. */
-int site_add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) _must_check_;
+/* Calls site_gather() for the doctor. `dir` and `run` may be NULL. */
+int site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret) _must_check_;
 
-/* Fills in what follows from the members and from the installer's cluster.cnf: `member_host` and `schedules`. */
-int site_complete(SiteFacts *site, Pool **pool) _must_check_;
+/* Returns the address of the node in removed->left that the URL names, or NULL. */
+const char *find_removed_node(const MembershipRecord *removed, const char *url);

@@ -65,7 +65,7 @@ void view_done(View *v) {
         membership_record_done(&v->removed);
         free(TAKE_PTR(v->installer_dir));
         installer_run_done(&v->installer_run);
-        v->installation = v->site = (SiteFacts){};
+        v->site = (SiteFacts){};
         v->pool = pool_free(v->pool);
 }
 

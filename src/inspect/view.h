@@ -183,8 +183,7 @@ typedef struct View {
         const ViewScratch *scratch; /* NULL: the new nodes run in no scratch cluster */
         char *installer_dir;        /* the folder of the vendor's installer; NULL: not known */
         InstallerRun installer_run;
-        SiteFacts installation; /* describes that run if it is unfinished; otherwise it is empty */
-        SiteFacts site;         /* the current and former members, and the installer's cluster.cnf */
+        SiteFacts site; /* borrows from that run if it is unfinished */
         struct {
                 const Error *unusable; /* why the folder in this host's settings cannot be used, or NULL */
                 bool denied;           /* root may not look at it, though its owner may */

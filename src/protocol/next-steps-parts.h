@@ -12,6 +12,10 @@ void steps_start_deephaven(const Situation *s, Tasks *tasks);
 /* next-steps-site.c: completes the change of the members or of cluster.cnf, or gives it up. `job` may be NULL. */
 void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up);
 
+/* Someone who only pastes the commands would skip a question or a decision. The commands that depend on its result are
+ * therefore moved into the text of their steps. */
+void steps_withhold_commands(Tasks *tasks);
+
 /* Returns the command that runs the installer to completion. Caller frees. */
 char *steps_installer_command(const SiteFacts *site);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* The steps that make the members, cluster.cnf and the installed Deephaven agree. The installer stops Deephaven and
- * then fails unless the etcd nodes of its cluster.cnf are the members, so it is always the last of these steps. */
+ * then fails unless they do. The order is therefore always the same: repair the files, edit cluster.cnf, prepare the
+ * new nodes, join them, and run the installer. */
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
@@ -10,7 +11,6 @@
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 #define UNLESS_ADDED ", unless you add them to the cluster first"
-#define AFTER_MANUAL_STEP "that is done, and every node of cluster.cnf is reachable"
 #define MAY_STOP ". This may stop Deephaven"
 
 char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
@@ -30,22 +30,8 @@ CnfHost cnf_host(const CnfDifference *cnf, const char *name) {
         return (CnfHost){ name, name };
 }
 
-static char **cnf_addresses(const CnfDifference *cnf, char *const *nodes) {
-        _cleanup_strv_ char **addresses = NULL;
-
-        STRV_FOREACH (node, nodes)
-                if (strv_append(&addresses, cnf_host(cnf, *node).address) < 0)
-                        return NULL;
-        return TAKE_PTR(addresses);
-}
-
-char **cnf_new_addresses(const CnfDifference *cnf) {
-        return cnf_addresses(cnf, cnf->others);
-}
-
 const char *cnf_replacement(const CnfDifference *cnf) {
-        if (cnf->removed || strv_length(cnf->missing) != 1 ||
-            strv_length(cnf->others) + strv_length(cnf->undecided) != 1)
+        if (strv_length(cnf->missing) != 1 || strv_length(cnf->others) + strv_length(cnf->undecided) != 1)
                 return NULL;
         if (cnf->others)
                 return cnf_host(cnf, cnf->others[0]).address;
@@ -61,6 +47,11 @@ static const CnfDifference *find_cnf(const SiteFacts *site) {
 
 static const char *installer_dir(const SiteFacts *site) {
         return site->dir ?: UNKNOWN_DIR;
+}
+
+static void append(char ***list, const char *item, Tasks *tasks) {
+        if (strv_append_once(list, item) < 0)
+                tasks->out_of_memory = true;
 }
 
 /* Adds a task for the host that has the installer. Takes ownership of the command. */
@@ -90,34 +81,12 @@ char *steps_installer_command(const SiteFacts *site) {
 }
 
 static bool installer_is_needed(const SiteFacts *site) {
-        return site->unfinished || site->awaits_nodes || site->outdated || cnf_may_differ(&site->installed) ||
+        return site->unfinished || site->outdated || cnf_may_differ(&site->installed) ||
                (site->members_changed && !site->installed.known);
-}
-
-/* Only mentions a command that runs the installer, because it is not known to succeed. Takes ownership of it. */
-static void mention_installer(const char *id, const char *condition, char *command, Tasks *tasks) {
-        char *text = NULL;
-
-        if (command)
-                text = format("Only when %s, run \"%s\" on the host that has the installer" MAY_STOP, condition,
-                              command);
-        tasks_add(tasks, id, text, NULL);
-        free(command);
-}
-
-/* Someone who only pastes the commands would skip such a step, so no later command may run the installer. */
-static bool has_manual_step(const Tasks *tasks) {
-        FOREACH_TASK (task, tasks)
-                if (!task->command)
-                        return true;
-        return false;
 }
 
 static void run_installer(const SiteFacts *site, Tasks *tasks) {
         _cleanup_free_ char *hosts = strv_join_and(site->outdated), *text = NULL;
-
-        if (has_manual_step(tasks))
-                return mention_installer("installer", AFTER_MANUAL_STEP, steps_installer_command(site), tasks);
 
         if (site->outdated)
                 text = format("Run the installer; until then, the clients on %s use the old list of members" MAY_STOP,
@@ -128,16 +97,14 @@ static void run_installer(const SiteFacts *site, Tasks *tasks) {
 
 /* ---- editing cluster.cnf ---- */
 
-/* A member that already has another role is named as in the file, because it would otherwise get a second entry. */
-static void add_members_to_cnf(const SiteFacts *site, Tasks *tasks) {
-        const CnfDifference *cnf = find_cnf(site);
-        _cleanup_free_ char *hosts = strv_join_and(cnf->missing);
+/* A host that already has another role is named as in the file, because it would otherwise get a second entry. */
+static void add_to_cnf(const SiteFacts *site, char *const *addresses, Tasks *tasks) {
+        _cleanup_free_ char *hosts = strv_join_and(addresses);
         _cleanup_free_ char *text = format("Add %s to the etcd nodes of cluster.cnf", hosts ?: "?");
         _cleanup_strv_ char **labels = NULL;
 
-        STRV_FOREACH (member, cnf->missing)
-                if (strv_append(&labels, cnf_host(cnf, *member).label) < 0)
-                        tasks->out_of_memory = true;
+        STRV_FOREACH (address, addresses)
+                append(&labels, cnf_host(find_cnf(site), *address).label, tasks);
         if (labels)
                 add_for_installer(site, "cnf-add", text, cnf_command("add", installer_dir(site), labels), tasks);
 }
@@ -175,8 +142,8 @@ static void remove_from_cnf(const SiteFacts *site, char *const *nodes, const cha
 
                 if (strv_contains(site->gone, host.address) && strv_length(host.other_roles) > 0)
                         remove_lost_node(site, &host, tasks);
-                else if (strv_append(&plain, *node) < 0)
-                        tasks->out_of_memory = true;
+                else
+                        append(&plain, host.label, tasks);
         }
         if (!plain)
                 return;
@@ -200,26 +167,12 @@ static void regenerate_scripts(const SiteFacts *site, bool is_edited, Tasks *tas
                           format("%s%s%s", reset ?: "", reset ? " && " : "", site->jar_command), tasks);
 }
 
-/* Makes the file list exactly the members. `condition` applies to the nodes that no job has removed. */
-static void follow_members(const SiteFacts *site, const char *condition, Tasks *tasks) {
-        const CnfDifference *cnf = find_cnf(site);
-
-        add_members_to_cnf(site, tasks);
-        remove_from_cnf(site, cnf->removed, "", tasks);
-        remove_from_cnf(site, cnf->others, condition, tasks);
-        if (installer_is_needed(site))
-                run_installer(site, tasks);
-        else
-                regenerate_scripts(site, cnf_may_differ(cnf), tasks);
-}
-
 /* ---- facts that are unknown ---- */
 
 static void add_question(const SiteFacts *site, const char *question, char *command, Tasks *tasks) {
         tasks_add(tasks, "cnf-check", strdup(question ?: "Check cluster.cnf"), command);
         if (installer_is_needed(site))
-                mention_installer("installer", "the etcd nodes of cluster.cnf are the members",
-                                  steps_installer_command(site), tasks);
+                run_installer(site, tasks);
 }
 
 static void ask_for_members(const SiteFacts *site, Tasks *tasks) {
@@ -250,34 +203,86 @@ static void ask_about_names(const SiteFacts *site, const CnfDifference *cnf, Tas
         add_question(site, question, cnf_command("show", site->dir, NULL), tasks);
 }
 
+static bool has_unclear_names(const CnfDifference *cnf) {
+        return cnf->undecided || (cnf->missing && cnf->uncertain);
+}
+
+/* Makes the file list exactly the members, or asks for the facts that are missing. */
+static void follow_members(const SiteFacts *site, const char *condition, Tasks *tasks) {
+        const CnfDifference *cnf = find_cnf(site);
+
+        if (!cnf->known && installer_is_needed(site))
+                return ask_for_cnf(site, tasks);
+        if (cnf->has_errors)
+                return add_question(site, "Correct the errors in cluster.cnf. To list them",
+                                    cnf_command("check", site->dir, NULL), tasks);
+        if (has_unclear_names(cnf))
+                return ask_about_names(site, cnf, tasks);
+
+        add_to_cnf(site, cnf->missing, tasks);
+        remove_from_cnf(site, cnf->others, condition, tasks);
+        if (installer_is_needed(site))
+                run_installer(site, tasks);
+        else
+                regenerate_scripts(site, cnf_may_differ(cnf), tasks);
+}
+
 /* ---- new nodes ---- */
 
+/* Decides whether an etcd node of cluster.cnf that is not a member joins the cluster, or else leaves the file. A former
+ * member joins only if that was requested after it had left. */
+static bool is_to_join(const SiteFacts *site, const char *address) {
+        if (strv_contains(site->requested, address))
+                return true;
+        if (!site->unfinished)
+                return false;
+        if (streq(site->successor, address))
+                return true;
+        if (strv_contains(site->left_since, address))
+                return false;
+
+        return !strv_contains(site->former, address) || strv_contains(site->new_nodes, address) || site->awaits_nodes ||
+               streq(site->options.expect, "etcd-setup-check");
+}
+
 /* An installation host cannot add nodes, and "grow" cannot replace one. So the first run is a step here. */
-static void complete_first_run(const SiteFacts *site, Tasks *tasks) {
-        const char *expect = site->options.expect;
-        char *command;
+static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
+        if (site->replaced || (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check")))
+                add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
+                                  command_with_installer(site, "install", "etcd-setup-check", /* nodes= */ NULL),
+                                  tasks);
+}
 
-        if (site->awaits_nodes || !streq(expect, "etcd-setup-check"))
-                return;
+/* Lists the steps up to the first installer run, whose summary has the others. That run cannot log in to a dead host,
+ * and is refused while a member in cluster.cnf is down. */
+static void prepare_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
+        const char *old = site->replaced, *node = site->requested[0];
 
-        command = command_with_installer(site, "install", expect, /* nodes= */ NULL);
-        if (has_manual_step(tasks))
-                return mention_installer("repeat", AFTER_MANUAL_STEP, command, tasks);
-        add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP, command, tasks);
+        if (streq(old, node))
+                tasks_add_on(tasks, site->member_host, "remove-member",
+                             strdup("Remove the dead member from the cluster, which cannot be rolled back"),
+                             format("dhetcd remove %s", old));
+        if (!strv_contains(cnf->others, cnf_host(cnf, node).label))
+                add_to_cnf(site, site->requested, tasks);
+        if (!streq(old, node) && strv_contains(site->silent, old) && !strv_contains(cnf->missing, old))
+                remove_from_cnf(site, (char *[]){ (char *) old, NULL }, "", tasks);
+        prepare_nodes(site, tasks);
 }
 
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
-static void complete_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
-        const char *old = cnf->missing[0];
-        JobCommand command = { "replace", { .old = old }, (char *[]){ (char *) cnf_replacement(cnf), NULL } };
+static void complete_replacement(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
+        const char *old = site->silent[0];
+        JobCommand command = { "replace", { .old = old }, (char *[]){ nodes[0], NULL } };
 
-        complete_first_run(site, tasks);
+        prepare_nodes(site, tasks);
         tasks_add_on(tasks, site->member_host, "replace",
                      format("%s does not answer, and is no longer in cluster.cnf. To keep that member, bring it back "
-                            "and run "
-                            "\"dhetcd doctor\". Otherwise replace it, which cannot be rolled back",
+                            "and run \"dhetcd doctor\". Otherwise replace it, which cannot be rolled back",
                             old),
                      job_command(&command));
+        if (nodes[1])
+                tasks_add_on(tasks, site->member_host, "add", strdup("Add the other new nodes to the etcd cluster"),
+                             job_command(&(JobCommand){ "add", site->options, nodes + 1 }));
         run_installer(site, tasks);
 }
 
@@ -285,54 +290,53 @@ static bool is_addition_without_installer(const JobOutcome *job) {
         return job && job->kind && job_adds_members(job->kind) && !job->kind->runs_installer;
 }
 
+static char *add_command(const SiteFacts *site, const JobOutcome *job, char *const *nodes) {
+        return job_command(&(JobCommand){
+                "add", is_addition_without_installer(job) ? job->order->options : site->options, nodes });
+}
+
 static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
         _cleanup_strv_ char **all = NULL;
-        char *command;
 
         /* The command skips the nodes that are members already. */
         STRV_FOREACH (node, site->new_nodes)
-                if ((!site->members || strv_contains(site->members, *node)) && strv_append(&all, *node) < 0)
-                        tasks->out_of_memory = true;
+                if (site->members ? strv_contains(site->members, *node) : !strv_contains(site->left_since, *node))
+                        append(&all, *node, tasks);
         STRV_FOREACH (node, nodes)
-                if (strv_append_once(&all, *node) < 0)
-                        tasks->out_of_memory = true;
+                append(&all, *node, tasks);
+        if (!all)
+                return ask_for_members(site, tasks);
 
-        command = command_with_installer(site, "grow", /* expect= */ NULL, all);
-        if (has_manual_step(tasks))
-                return mention_installer("repeat", AFTER_MANUAL_STEP, command, tasks);
         tasks_add_on(tasks, site->dir_host, "repeat", strdup("Add the nodes and complete the installation" MAY_STOP),
-                     command);
+                     command_with_installer(site, "grow", /* expect= */ NULL, all));
 }
 
-/* Adds the `added` nodes of cluster.cnf to the cluster. The `dropped` ones leave the file first. */
-static void complete_addition(const SiteFacts *site, const JobOutcome *job, char *const *added, char *const *dropped,
-                              Tasks *tasks) {
-        const CnfDifference *cnf = find_cnf(site);
-        bool follows_add = is_addition_without_installer(job);
-        _cleanup_strv_ char **nodes = cnf_addresses(cnf, added);
-        JobCommand add = { "add", follows_add ? job->order->options : site->options, nodes };
+static void join_nodes(const SiteFacts *site, const JobOutcome *job, char *const *nodes, Tasks *tasks) {
+        bool are_prepared = site->awaits_nodes || is_addition_without_installer(job);
 
-        add_members_to_cnf(site, tasks);
-        remove_from_cnf(site, cnf->removed, "", tasks);
-        remove_from_cnf(site, dropped, UNLESS_ADDED, tasks);
-
-        if (site->edited_by_job && !site->unfinished && job) {
-                if (has_manual_step(tasks))
-                        return grow(site, job->order->nodes, tasks);
+        if (site->edited_by_job && !site->unfinished && job)
                 return steps_repeat_job(job, "grow", tasks);
-        }
-        if (!site->member_host && !site->awaits_nodes && !follows_add)
+        if (!site->member_host && (site->edited_by_job || !are_prepared))
                 return grow(site, nodes, tasks);
 
-        complete_first_run(site, tasks);
+        prepare_nodes(site, tasks);
         tasks_add_on(tasks, site->member_host, "add",
                      format("Add the new nodes of cluster.cnf to the etcd cluster%s",
-                            cnf->indirect ? ". Check first that these are the addresses that etcd should use" : ""),
-                     job_command(&add));
+                            find_cnf(site)->indirect ? ". Check first that these are the addresses that etcd should use"
+                                                     : ""),
+                     add_command(site, job, nodes));
         run_installer(site, tasks);
 }
 
+static void repair_files(const SiteFacts *site, Tasks *tasks) {
+        if (site->needs_repair)
+                tasks_add_on(tasks, site->member_host, "repair",
+                             strdup("Remove the dead member from the files of the remaining members"),
+                             strdup(REPAIR_COMMAND));
+}
+
 static void give_up_addition(const SiteFacts *site, Tasks *tasks) {
+        repair_files(site, tasks);
         STRV_FOREACH (node, site->schedules)
                 tasks_add_on(tasks, site->dir_host, "unschedule",
                              strdup("Remove the schedule, which would add the nodes again"),
@@ -341,32 +345,36 @@ static void give_up_addition(const SiteFacts *site, Tasks *tasks) {
         follow_members(site, "", tasks);
 }
 
-/* A host that a rescue or restore has left out is not a new node, unless the installation is to add it again. */
-static bool is_left_out(const SiteFacts *site, const char *address) {
-        if (!strv_contains(site->gone, address))
-                return false;
-        if (site->after_job || site->members_changed)
-                return site->members_changed;
-        return !strv_contains(site->new_nodes, address) && !streq(site->options.expect, "etcd-setup-check");
-}
-
-/* The hosts that were left out leave the file. The nodes that an unfinished "grow" was to add are still added. */
-static void continue_without_lost_hosts(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
-        _cleanup_strv_ char **added = NULL, **dropped = NULL;
+static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
+        _cleanup_strv_ char **joining = NULL, **leaving = NULL, **missing = NULL;
+        bool replaces;
         const CnfDifference *cnf = find_cnf(site);
 
         STRV_FOREACH (node, cnf->others) {
                 const char *address = cnf_host(cnf, *node).address;
-                bool is_new = strv_contains(site->new_nodes, address) && !strv_contains(site->former, address) &&
-                              !is_left_out(site, address);
 
-                if (strv_append(is_new ? &added : &dropped, *node) < 0)
-                        next->out_of_memory = true;
+                append(is_to_join(site, address) ? &joining : &leaving, address, next);
         }
-        if (!added || !site->unfinished)
+
+        replaces = joining && strv_length(site->silent) == 1;
+        STRV_FOREACH (member, cnf->missing)
+                if (!replaces || !strv_contains(site->silent, *member))
+                        append(&missing, *member, next);
+
+        /* A rollback may already have taken the job's nodes out of the file again. */
+        if (!cnf->has_errors && !has_unclear_names(cnf) && (joining || (site->edited_by_job && !site->unfinished))) {
+                add_to_cnf(site, missing, next);
+                remove_from_cnf(site, leaving, "", next);
+                if (replaces)
+                        return complete_replacement(site, joining, next);
+                join_nodes(site, job, joining, next);
+        } else if (site->successor)
+                tasks_add_on(next, site->member_host, "repeat",
+                             strdup("Add the new node, and then follow the steps in the summary of that job"),
+                             add_command(site, job, (char *[]){ (char *) site->successor, NULL }));
+        else
                 return follow_members(site, UNLESS_ADDED, next);
 
-        complete_addition(site, job, added, dropped, next);
         give_up_addition(site, give_up);
 }
 
@@ -374,34 +382,51 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
         const CnfDifference *cnf = find_cnf(site);
 
         /* "grow" checks the cluster before it runs the installer, so repeating it is no guess. */
-        if (!site->members && site->unfinished && site->new_nodes && !(job && job->reverted))
+        if (!site->members && site->unfinished && site->new_nodes)
                 return grow(site, /* nodes= */ NULL, next);
         if (!site->members && site->edited_by_job && !site->unfinished && job)
                 return steps_repeat_job(job, "grow", next);
-
         if (!site->members && installer_is_needed(site))
                 return ask_for_members(site, next);
         if (!site->members)
                 return;
-        if (!cnf->known && installer_is_needed(site))
-                return ask_for_cnf(site, next);
-        if (cnf->has_errors)
-                return add_question(site, "Correct the errors in cluster.cnf. To list them",
-                                    cnf_command("check", site->dir, NULL), next);
-        if (cnf_replacement(cnf) && strv_contains(site->silent, cnf->missing[0]))
-                return complete_replacement(site, cnf, next);
-        if (cnf->undecided || (cnf->missing && cnf->uncertain))
-                return ask_about_names(site, cnf, next);
 
-        STRV_FOREACH (node, cnf->others)
-                if (is_left_out(site, cnf_host(cnf, *node).address))
-                        return continue_without_lost_hosts(site, job, next, give_up);
+        repair_files(site, next);
+        if (site->replaced && !cnf->has_errors)
+                return prepare_replacement(site, cnf, next);
+        if (cnf_replacement(cnf) && strv_contains(site->silent, cnf->missing[0]) &&
+            (!strv_contains(site->former, cnf_replacement(cnf)) || is_to_join(site, cnf_replacement(cnf))))
+                return complete_replacement(site, (char *[]){ (char *) cnf_replacement(cnf), NULL }, next);
 
-        /* A rollback may already have taken the job's nodes out of the file again. */
-        if ((site->edited_by_job && !site->unfinished) || (cnf->others && (site->unfinished || site->awaits_nodes))) {
-                complete_addition(site, job, cnf->others, /* dropped= */ NULL, next);
-                return give_up_addition(site, give_up);
+        settle_nodes(site, job, next, give_up);
+}
+
+/* ---- decisions ---- */
+
+/* Returns the condition under which the steps after this one may be taken, or NULL if there is none. */
+static const char *find_condition(const LeftTask *task) {
+        if (streq(task->id, "cnf-check"))
+                return "the etcd nodes of cluster.cnf are the members";
+        if (streq(task->id, "cnf-remove") && !task->command)
+                return "that is done, and every node of cluster.cnf is reachable";
+        return NULL;
+}
+
+void steps_withhold_commands(Tasks *tasks) {
+        char *const dependent[] = { "repeat", "grow", "add", "replace", "installer", NULL };
+        const char *condition = NULL;
+
+        for (size_t i = 0; i < tasks->n; i++) {
+                LeftTask *task = tasks->items + i;
+                const char *text;
+
+                condition = condition ?: find_condition(task);
+                if (!condition || !task->command || !strv_contains(dependent, task->id))
+                        continue;
+
+                text = pool_format(&tasks->pool, "%s. Only when %s, run \"%s\"%s%s", task->text, condition,
+                                   task->command, task->host ? " on " : "", task->host ?: "");
+                tasks->out_of_memory = tasks->out_of_memory || !text;
+                *task = (LeftTask){ task->id, text ?: task->text };
         }
-
-        follow_members(site, UNLESS_ADDED, next);
 }

@@ -2,6 +2,7 @@
 
 #include "next-steps-text.h"
 
+#include "basic/advice.h"
 #include "basic/string-util.h"
 #include "next-steps.h"
 
@@ -13,6 +14,30 @@ char *task_to_string(const LeftTask *task) {
         if (task->command)
                 return format("%s: %s", text, task->command);
         return strdup(text);
+}
+
+Advice *advise_steps(const char *lead, const Tasks *tasks) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        const char *text = lead, *command;
+        Tasks first = *tasks;
+        Advice *rest = NULL;
+
+        if (first.n > 0 && streq(first.items[first.n - 1].id, "installer"))
+                first.n--;
+
+        command = pool_take(&pool, tasks_join_commands(&first));
+        FOREACH_TASK (task, &first) {
+                _cleanup_free_ char *line = task_to_string(task);
+                bool is_first = task == first.items;
+
+                if (command && task->command && strstr(command, task->command))
+                        text = pool_format(&pool, "%s%s%s", text ?: "", is_first ? "" : ". ", task->text);
+                else
+                        rest = advice_join(rest, advise_text("%s%s", is_first ? lead : "Then: ", line ?: task->text));
+        }
+        if (!command)
+                return rest;
+        return advice_join(advise_on(first.items->host, text, "%s", command), rest);
 }
 
 static void print_hints(const FieldLayout *layout, size_t indent, const LeftTask *task) {

@@ -7,6 +7,7 @@
 
 #include "field.h"
 #include "job-view.h"
+#include "tasks.h"
 
 #define NEXT_STEPS_HEADING "Next steps"
 #define GIVE_UP_HEADING "To give up the addition instead"
@@ -21,3 +22,7 @@ bool job_has_next_steps(const JobView *job);
 
 /* Returns a step as one line, with its host and its command. Caller frees; NULL on OOM. */
 char *task_to_string(const LeftTask *task);
+
+/* Returns the steps that come before the last installer run as advice for a refusal, or NULL. Their commands are joined
+ * into one hint, because hints are read as alternatives. `lead` precedes the text of the first step. */
+Advice *advise_steps(const char *lead, const Tasks *tasks) _must_check_;

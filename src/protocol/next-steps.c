@@ -124,8 +124,7 @@ static void list_left(const SiteFacts *site, NextSteps *steps) {
 
         /* After a failed replacement, the field has always had all steps that keep the smaller cluster. */
         FOREACH_TASK (task, &steps->give_up)
-                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check") ||
-                     tasks_have_id(&steps->next, "repair")) &&
+                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check") || site->successor) &&
                     !tasks_have_command(&steps->next, task->command))
                         tasks_add_on(&steps->left, task->host, task->id,
                                      format("Only if you give up the addition: %s", task->text),
@@ -169,38 +168,23 @@ static bool repeats_job(const Tasks *tasks) {
                tasks_have_id(tasks, "replace");
 }
 
-/* Returns whether a replacement has removed the dead member, and then failed to add the new node. */
-static bool is_half_replacement(const Situation *s) {
-        const JobOutcome *job = s->job;
-
-        if (!job || !job->order->options.old || job->state != JOB_FAILED || job->reverted || !s->site)
+/* Between the two runs of a manual addition or replacement, the last run would stop the services again. */
+static bool services_wait_for_installer(const Situation *s, const Tasks *change) {
+        if (!s->job || s->job->state != JOB_SUCCEEDED || !s->site || !s->site->awaits_nodes)
                 return false;
-        return s->site->members_changed && s->site->members && !strv_contains(s->site->members, job->order->nodes[0]);
+        return change->n > 0 && change->items[change->n - 1].command;
 }
 
-/* The installer fails while the files list the dead member, so both lists begin with their repair. Unless cluster.cnf
- * already lists the new node, the steps in `change` keep the smaller cluster. */
-static void continue_replacement(const JobOrder *order, Tasks *change, NextSteps *steps) {
-        static const LeftTask repair = { "repair", "Remove the dead member from the files of the remaining members",
-                                         "dhetcd doctor --fix" };
-        Tasks finish = {}, keep = {};
+static void add_services_after_installer(const Situation *s, Tasks *tasks) {
+        _cleanup_(tasks_done) Tasks services = {};
 
-        tasks_add_copy(&finish, &repair);
-        tasks_add_copy(&keep, &repair);
-        if (tasks_have_id(change, "add")) {
-                add_all(&finish, change);
-                add_all(&keep, &steps->give_up);
-        } else {
-                tasks_add(&finish, "repeat",
-                          strdup("Add the new node, and then follow the steps in the summary of that job"),
-                          job_command(&(JobCommand){ "add", order->options, order->nodes }));
-                add_all(&keep, change);
-        }
-
-        tasks_done(change);
-        tasks_done(&steps->give_up);
-        *change = finish;
-        steps->give_up = keep;
+        steps_start_deephaven(s, &services);
+        FOREACH_TASK (task, &services)
+                tasks_add_on(tasks, task->host, task->id,
+                             format("Only if you postpone the steps above, or services are still down after them: %s",
+                                    task->text),
+                             copy_or_null(task->command));
+        tasks->out_of_memory = tasks->out_of_memory || services.out_of_memory;
 }
 
 /* Ending an outage comes first, unless the cause of the failure blocks that. A member that has failed to restart would
@@ -213,12 +197,16 @@ static int list_in_order(const Situation *s, const Tasks *change, NextSteps *ste
         add_all(&later, change);
         if (s->job && steps_may_repeat(s->job) && !repeats_job(change) && !(s->tasks && repeats_job(s->tasks)))
                 steps_repeat_job(s->job, "repeat", &later);
-        add_further_tasks(s, /* urgent= */ false, &later);
+        steps_withhold_commands(&later);
 
         add_further_tasks(s, /* urgent= */ true, &steps->next);
         steps_restore_etcd(s->etcd, tasks_have_id(change, "replace") ? s->site->silent : NULL,
                            etcd_is_blocked ? &blocked : &steps->next);
-        steps_start_deephaven(s, etcd_is_blocked && streq(s->etcd->state, ETCD_DOWN) ? &blocked : &steps->next);
+        if (services_wait_for_installer(s, change))
+                add_services_after_installer(s, &later);
+        else
+                steps_start_deephaven(s, etcd_is_blocked && streq(s->etcd->state, ETCD_DOWN) ? &blocked : &steps->next);
+        add_further_tasks(s, /* urgent= */ false, &later);
 
         r = fix_cause(s->job, &later, steps);
         if (r < 0)
@@ -235,14 +223,14 @@ static int find_steps(const Situation *s, NextSteps *steps) {
 
         if (s->site)
                 steps_complete_change(s->site, s->job, &change, &steps->give_up);
+        steps_withhold_commands(&change);
+        steps_withhold_commands(&steps->give_up);
+
         if (s->site && s->site->unfinished) {
                 r = describe_unfinished(s->site, &change, steps);
                 if (r < 0)
                         return r;
         }
-
-        if (is_half_replacement(s))
-                continue_replacement(s->job->order, &change, steps);
 
         if (s->job && s->job->state == JOB_STUCK)
                 r = list_for_stuck_job(s, steps);

@@ -29,38 +29,36 @@ typedef struct CnfDifference {
 
         char *const *missing;   /* the members that are not known to be etcd nodes of the file */
         char *const *undecided; /* the etcd nodes that may be those members */
-        char *const *removed;   /* the etcd nodes that a job of this host has removed from the cluster */
-        char *const *others;    /* the other etcd nodes that are certainly not members */
+        char *const *others;    /* the etcd nodes that are certainly not members */
         char *const *to_ask;    /* the hosts whose addresses would make the result more exact */
         CnfHost *hosts;         /* all nodes, in the order of the file */
         size_t n_hosts;
 } CnfDifference;
 
 static inline bool cnf_may_differ(const CnfDifference *cnf) {
-        return cnf->has_errors || cnf->missing || cnf->removed || cnf->others;
+        return cnf->has_errors || cnf->missing || cnf->others;
 }
 
 /* For the file to be right, each missing member would have to be one of the undecided nodes. */
 static inline bool cnf_certainly_differs(const CnfDifference *cnf) {
-        return cnf->removed || cnf->others || strv_length(cnf->missing) != strv_length(cnf->undecided);
+        return cnf->others || strv_length(cnf->missing) != strv_length(cnf->undecided);
 }
 
 /* Finds a node by its label or its address. For an unknown host, both are `name`. */
 CnfHost cnf_host(const CnfDifference *cnf, const char *name);
 
-/* Returns the addresses with which `others` would be added to etcd. Caller frees. */
-char **cnf_new_addresses(const CnfDifference *cnf);
-
 /* Returns the address of the new node if the only difference is one node in place of one member, or else NULL. */
 const char *cnf_replacement(const CnfDifference *cnf);
 
-/* The cluster and the Deephaven installation. */
+/* The cluster and the Deephaven installation, as site_gather() finds them. */
 typedef struct SiteFacts {
         char *const *members;    /* NULL if the member list is unknown */
-        char *const *silent;     /* members that are known not to answer */
+        char *const *silent;     /* members that cluster.cnf lacks, and that are known not to answer */
         char *const *former;     /* the hosts of the history that are not members */
         char *const *gone;       /* former members that were unreachable when they left, and have not returned */
         const char *member_host; /* a member that can run etcd jobs; NULL if this host can */
+        const char *successor;   /* the new node of a replacement that failed after it had removed the dead member */
+        bool needs_repair;       /* config.yaml or the client files still list a member that a job has removed */
 
         const char *dir;         /* the installer's directory; NULL if it is unknown */
         const char *dir_host;    /* the host that has this directory, if that is known to be another one */
@@ -69,16 +67,20 @@ typedef struct SiteFacts {
         CnfDifference edited;    /* the cluster.cnf in the installer's directory */
         CnfDifference installed; /* the one with which the installer last ran to completion */
 
-        const char *unfinished; /* describes an installation that was started and not completed, or NULL */
-        char *const *new_nodes; /* those that the installation was to add with "grow"; may be NULL */
-        JobOptions options;     /* of the job that started the installation, or else of this job */
-        char *const *schedules; /* the first nodes of the pending schedules that would add a new node */
+        const char *unfinished;  /* describes an installation that was started and not completed, or NULL */
+        char *const *new_nodes;  /* those that the installation was to add with "grow"; may be NULL */
+        JobOptions options;      /* of the job that started the installation, or else of this job */
+        char *const *schedules;  /* the first nodes of the pending schedules that would add a new node */
+        char *const *left_since; /* the members that jobs have removed since the installer last started */
+        bool awaits_nodes;       /* "dhetcd install" has made the first run, and has prepared the new nodes */
 
-        bool after_job;        /* the facts are for a summary; at any other time, a host in `gone` may be back */
-        bool members_changed;  /* the job has changed the members, and the installer has not completed since */
-        bool awaits_nodes;     /* the job was the first installer run, which has failed as expected */
-        bool edited_by_job;    /* the job has added its nodes to cluster.cnf, and was rolled back */
-        char *const *outdated; /* the hosts whose client files only the installer updates */
+        /* Only a job knows the remaining facts. */
+        char *const *requested; /* the nodes that the job was asked to add, and has not added */
+        const char *replaced;   /* the member in whose place the requested node is to be installed, or NULL */
+        bool after_job;         /* the facts are for a summary; at any other time, a host in `gone` may be back */
+        bool members_changed;   /* the job has changed the members, and the installer has not completed since */
+        bool edited_by_job;     /* the job has added its nodes to cluster.cnf, and was rolled back */
+        char *const *outdated;  /* the hosts whose client files only the installer updates */
 } SiteFacts;
 
 /* A job that has ended. */

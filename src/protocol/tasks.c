@@ -58,7 +58,12 @@ char *tasks_join_commands(const Tasks *tasks) {
         FOREACH_TASK (task, tasks) {
                 if (!task->command || !streq(task->host, tasks->items[0].host))
                         break;
-                if (strv_append(&commands, task->command) < 0)
+
+                /* A successful repair exits with status 3 while the later tasks remain. */
+                const char *command = task->command;
+                if (streq(command, REPAIR_COMMAND))
+                        command = "(" REPAIR_COMMAND " || test $? = 3)";
+                if (strv_append(&commands, command) < 0)
                         return NULL;
         }
         return commands ? strv_join(commands, " && ") : NULL;

@@ -5,6 +5,8 @@
 
 #include "job-notes.h"
 
+#define REPAIR_COMMAND "dhetcd doctor --fix"
+
 typedef struct Tasks {
         Pool *pool;
         LeftTask *items;

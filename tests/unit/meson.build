@@ -56,6 +56,7 @@ else
     'explanation' : [[], protocol],
     'next-command' : [[], protocol],
     'next-steps' : [[], [traits, protocol]],
+    'follow-steps' : [[], [traits, protocol]],
     'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol],
     'notify-conf' : [[], disk],
     'notification-text' : [['../../src/monitor/notification-text.c'], [traits, protocol]],

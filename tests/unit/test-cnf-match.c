@@ -80,7 +80,11 @@ static char *first_command(const SiteFacts *site) {
 
 static void test_match(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
-                SiteFacts site = { .members = LIST(A, B), .former = LIST(FORMER), .dir = "/i", .awaits_nodes = true };
+                SiteFacts site = { .members = LIST(A, B),
+                                   .former = LIST(FORMER),
+                                   .dir = "/i",
+                                   .unfinished = "x",
+                                   .awaits_nodes = true };
                 _cleanup_free_ char *step = NULL, *to_ask = NULL;
                 _cleanup_json_ json_t *answers = json_object();
                 _cleanup_(pool_freep) Pool *pool = NULL;

@@ -15,6 +15,7 @@
 #include "engine/history/exchange.h"
 #include "engine/history/view-history.h"
 #include "engine/hosts.h"
+#include "engine/job-site.h"
 #include "engine/last-login.h"
 #include "engine/member-stop.h"
 #include "engine/notes.h"
@@ -350,6 +351,7 @@ static int examine_once(Work *w, void *userdata, Error **reterr) {
                 r = stages[i](w, &x, reterr);
                 if (r < 0) {
                         log_versions(w, &x);
+                        job_site_advise_replacement(w, &x.view, reterr);
                         return point_to_guide(w, r, reterr);
                 }
         }

@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "inspect/rejection.h"
+#include "inspect/site-facts.h"
 #include "subjects.h"
 
 /* Keys of the baseline. */
@@ -194,17 +195,9 @@ void check_logins_unknown(Examiner *e, const ViewHost *h) {
 
 /* Returns the address of the former member that the URL names, or NULL. Any other endpoint may be there on purpose. */
 static const char *find_removed(const View *v, const char *url) {
-        char host[HOST_MAX];
-        uint16_t port;
+        const char *address = find_removed_node(&v->removed, url);
 
-        if (v->cluster.source != LIST_OF_QUORUM || host_from_url(url, host, &port) < 0)
-                return NULL;
-
-        FOREACH_ITEM (node, &v->removed, left)
-                if ((streq(node->address, host) || strv_contains(node->names, host)) &&
-                    !view_member_at(v, node->address))
-                        return node->address;
-        return NULL;
+        return v->cluster.source == LIST_OF_QUORUM && address && !view_member_at(v, address) ? address : NULL;
 }
 
 static void add_left_over(Faults *faults, const ClientResult *client, const char *url) {

@@ -25,7 +25,7 @@ static bool an_installation_is_unfinished(const View *v) {
         FOREACH_VIEW_HOST (h, v)
                 if (h->deephaven.unfinished_by)
                         return true;
-        return v->installation.unfinished;
+        return v->site.unfinished;
 }
 
 /* A site may keep some processes stopped, while the others on that host run. */
@@ -102,7 +102,7 @@ void check_installer_cnf(Examiner *e, const ViewHost *h) {
         const View *v = e->view;
         Finding *f;
 
-        if (!h->this_host || !v->installer.cnf_fault || v->installation.unfinished || a_job_may_be_at_work(v))
+        if (!h->this_host || !v->installer.cnf_fault || v->site.unfinished || a_job_may_be_at_work(v))
                 return;
 
         f = finding_add(e, h->address, NULL, "%s", v->installer.cnf_fault);
@@ -129,7 +129,6 @@ void check_installation(Examiner *e, const ViewHost *h) {
                 finding_command(f, h->address, "dhetcd doctor",
                                 advise_text("shows how to finish it, or to give it up"));
         }
-        if (h->this_host && e->view->installation.unfinished)
-                finding_steps(e, finding_add(e, h->address, NULL, "%s", e->view->installation.unfinished),
-                              &e->view->installation);
+        if (h->this_host && e->view->site.unfinished)
+                finding_steps(e, finding_add(e, h->address, NULL, "%s", e->view->site.unfinished), &e->view->site);
 }

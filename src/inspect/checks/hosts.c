@@ -90,24 +90,13 @@ void check_host_unfit(Examiner *e, const ViewHost *h) {
                             host_facts_problem(facts, h->address, facts->vendor_scripts_refused));
 }
 
-/* "grow" replaces no member, so a replacement has the installer's first run made by itself. */
 static Advice *advise_installer(const View *v) {
         const char *dir = SHELL_QUOTED(v->installer_dir ?: "INSTALLER-FOLDER");
         _cleanup_strv_ char **nodes = NULL;
-        _cleanup_free_ char *words = NULL;
 
         FOREACH_VIEW_HOST (h, v)
                 if (h->role == ROLE_JOINING && strv_append(&nodes, h->address) < 0)
                         return NULL;
-
-        words = strv_join(nodes, " ");
-        if (!words)
-                return NULL;
-        if (v->job.leaving != 0)
-                return advise("Install etcd by hand, or run the Deephaven installer, which may stop Deephaven",
-                              "dhetcd cnf add --installer-dir=%s %s && dhetcd install --installer-dir=%s "
-                              "--expect=etcd-setup-check",
-                              dir, words, dir);
 
         JobCommand grow = { "grow", v->job.options ? *v->job.options : (JobOptions){}, nodes };
 
@@ -143,13 +132,13 @@ void check_etcd_missing(Examiner *e) {
         if (warns)
                 finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it",
                                 list ?: "?");
+        else if (e->view->job.leaving != 0) /* job_site_advise_replacement() has the other way. */
+                finding_message(f, "%s", list ?: "?",
+                                advise_text("Install etcd by hand, or with the Deephaven installer"));
         else
-                finding_message(
-                        f, "%s", list ?: "?",
-                        e->view->job.leaving != 0
-                                ? NULL
-                                : advise_text("To plan, rehearse or schedule with the installer, use --installer-dir="),
-                        advise_installer(e->view));
+                finding_message(f, "%s", list ?: "?",
+                                advise_text("To plan, rehearse or schedule with the installer, use --installer-dir="),
+                                advise_installer(e->view));
 }
 
 void check_clock(Examiner *e, const ViewHost *h) {

@@ -3,58 +3,48 @@
 #include "cnf-members.h"
 
 #include "basic/advice.h"
-#include "inspect/site-facts.h"
+#include "engine/job-site.h"
 #include "install.h"
 #include "outcome.h"
+#include "protocol/next-steps-text.h"
 #include "state.h"
 
 #define CANNOT_PASS "cannot pass " INSTALLER_EXPECTED
 
 /* ---- describing a difference ---- */
 
-/* Returns the steps that come before the installer as one hint, since hints are read as alternatives. */
+/* Offers to make the file list the members and, as the alternative, to add the new nodes that it lists. */
 static Advice *advise_correction(Work *w, const Installer *i, char *const *members, const CnfDifference *s) {
         _cleanup_(next_steps_done) NextSteps steps = {};
-        _cleanup_(tasks_done) Tasks first = {};
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        _cleanup_free_ char *command = NULL;
-        SiteFacts site = {
-                .members = members,
-                .silent = !w->request->kind->adds && cnf_replaces_dead_member(w, s) ? s->missing : NULL,
-                .dir = i->dir,
-                .edited = *s,
-        };
+        _cleanup_(job_site_done) JobSite site = {};
+        _cleanup_strv_ char **nodes = NULL;
+        SiteFacts *facts = &site.facts;
 
-        if (site_add_former_members(&site, &pool) < 0 || site_complete(&site, &pool) < 0 ||
-            next_steps_find(&(Situation){ .site = &site }, &steps) < 0)
+        if (job_site_gather_with(w, members, i->dir, &site) < 0)
                 return NULL;
 
-        FOREACH_TASK (task, &steps.next)
-                if (!streq(task->id, "installer"))
-                        tasks_add_copy(&first, task);
+        STRV_FOREACH (node, s->others) {
+                const char *address = cnf_host(s, *node).address;
 
-        command = tasks_join_commands(&first);
-        if (!command)
-                return first.n > 0 ? advise_text("%s", first.items->text) : NULL;
+                if (!strv_contains(facts->former, address) && !strv_contains(facts->left_since, address) &&
+                    strv_append(&nodes, address) < 0)
+                        return NULL;
+        }
 
-        return advise_on(first.items->host, first.n == 1 ? first.items->text : "To make the file list the members, run",
-                         "%s", command);
-}
-
-static Advice *advise_addition(const Work *w, char *const *members, const CnfDifference *s) {
-        _cleanup_strv_ char **nodes = cnf_new_addresses(s);
-
-        if (!nodes || s->missing)
+        /* The repeated job regenerates the scripts, and schedules do not stand in its way. */
+        facts->jar_command = NULL;
+        facts->schedules = NULL;
+        facts->requested = nodes;
+        facts->edited = *s;
+        if (next_steps_find(&(Situation){ .site = facts }, &steps) < 0)
                 return NULL;
+
+        if (steps.give_up.n == 0)
+                return advise_steps("", &steps.next);
         if (w->request->kind->adds)
-                return advise_text("To add them as well, name them in the command");
-        if (cluster_is_queried_elsewhere(w) || w->after_installer)
-                return advise_job(cluster_is_queried_elsewhere(w) ? members[0] : NULL,
-                                  "If they already have Deephaven and etcd, add them first",
-                                  &(JobCommand){ "add", {}, nodes });
-
-        return advise_job(/* host= */ NULL, "To add them instead, which may stop Deephaven",
-                          &(JobCommand){ "grow", w->request->options, nodes });
+                return advice_join(advise_steps("", &steps.give_up),
+                                   nodes ? advise_text("To add them as well, name them in the command") : NULL);
+        return advice_join(advise_steps("", &steps.give_up), advise_steps("Alternatively: ", &steps.next));
 }
 
 int cnf_explain_difference(Work *w, const Installer *i, char *const *members, const CnfDifference *s, Error **reterr) {
@@ -65,9 +55,6 @@ int cnf_explain_difference(Work *w, const Installer *i, char *const *members, co
         if (strv_length(s->missing) > strv_length(s->undecided)) {
                 fault = s->undecided ? "lacks at least one of these members" : "lacks these members";
                 list = s->missing;
-        } else if (s->removed) {
-                fault = "still lists these removed members";
-                list = s->removed;
         } else if (!s->others) {
                 fault = "has too many etcd nodes. At least one of these is not a member";
                 list = s->undecided;
@@ -75,7 +62,7 @@ int cnf_explain_difference(Work *w, const Installer *i, char *const *members, co
 
         hosts = strv_join_and(list);
         return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " %s: %s", i->dir, fault, hosts ?: "?",
-                    advise_correction(w, i, members, s), advise_addition(w, members, s));
+                    advise_correction(w, i, members, s));
 }
 
 static int warn_of_unchecked_cnf(Work *w, const Installer *i, const char *why) {
@@ -120,8 +107,7 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
                         return -ENOMEM;
 
         /* Without the installer's login, it is unknown whether the file lists a new node under another address. */
-        if (!install_may_log_in(w) && !cnf.others && !cnf.removed &&
-            strv_length(lacking) <= strv_length(cnf.undecided) &&
+        if (!install_may_log_in(w) && !cnf.others && strv_length(lacking) <= strv_length(cnf.undecided) &&
             strv_length(cnf.undecided) <= strv_length(cnf.missing))
                 return warn_of_undecided_node(w, i, &cnf);
 

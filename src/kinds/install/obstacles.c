@@ -186,10 +186,8 @@ static void check_cluster(Obstacles *o, bool deephaven_runs) {
                 return;
 
         check_members(o, &cluster, &cnf, deephaven_runs);
-        if (install_expects_setup_check(w)) {
+        if (install_expects_setup_check(w))
                 check_script_owners_of(o, &cluster, cnf.others);
-                check_script_owners_of(o, &cluster, cnf.removed);
-        }
 }
 
 /* ---- all of them ---- */

@@ -137,7 +137,7 @@ class SeparateSteps(InstallationHostCase):
         self.assertEqual(verdict.down, night.daemons(self.lab))
 
         steps = self.last_job(HOST)["next_steps"]
-        self.assertEqual([(step["id"], step.get("host")) for step in steps[-2:]],
+        self.assertEqual([(step["id"], step.get("host")) for step in steps[:2]],
                          [("add", address(1)), ("installer", None)])
         Operator(self.lab).follow_steps(HOST, steps, repair=self.fail)
         self.assert_voters(3)

@@ -216,7 +216,7 @@ class Replacement(StepsCase):
         self.typed(f"cat {INSTALLED} >{CNF}; dhetcd cnf add {AT} {address(4)}; "
                    f"dhetcd cnf remove --all-roles {AT} {address(3)}")
         job = self.ends("install", AT, "--expect=etcd-setup-check")
-        self.assertEqual((self.ids(job)[-2:], job["give_up_steps"]), (["replace", "installer"], []))
+        self.assertEqual((self.ids(job)[:2], job["give_up_steps"]), (["replace", "installer"], []))
 
         finding = next(f for f in self.findings() if f["id"] == "installation-unfinished")
         self.assertEqual(finding["next"][0]["command"], job["unfinished_installation"]["finish"])
@@ -235,6 +235,23 @@ class Replacement(StepsCase):
         self.operator.follow_steps("dh1", job["next_steps"][:3], repair=self.repair)
         self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
         self.follow(self.shown(), voters=3)
+
+    def test_failed_twice(self):
+        """The steps depend neither on the job that ran last, nor on who prints them."""
+        def commands(source):
+            return [step["command"] for step in source["next_steps"] if step["id"] in ("repair", "repeat")]
+
+        expected = commands(self.fail_to_replace())
+        self.assertEqual(commands(self.ends("add", address(4), expect=ROLLED_BACK)), expected)
+        self.assertEqual(commands(next(f for f in self.findings() if f["id"] == "cnf-stale")), expected)
+
+        self.repair()
+        self.assertEqual(self.ids(self.ends("add", address(4)))[0], "repair")
+        self.operator.paste(self.lab.host("dh1"), f"dhetcd cnf remove --all-roles {AT} {address(3)}")
+        self.operator.paste(self.lab.host("dh1"), self.ends("install", AT, expect=REFUSED)["next"][0]["command"])
+        self.ends("install", AT)
+        self.lab.check_clients("dh1", "dh2", "dh4", complete=True)
+        self.assert_site_is_complete(voters=3)
 
     def test_failed_and_given_up(self):
         job = self.fail_to_replace()

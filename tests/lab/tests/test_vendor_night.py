@@ -127,6 +127,8 @@ class FailedNightOnSite(SiteCase):
         job = self.grow(expect=ROLLED_BACK)
         self.assertEqual(job["failed_step"], "preflight")
         self.assertIn(f"{NEW[1]}: it has no etcd yet, although the installer has run", job["text"])
+        self.assertEqual([(one["source"], one["restricted"]) for one in job["problem"]["evidence"]],
+                         [("master_install.sh", True)])
         self.assertEqual(self.judge(job).down, {PASSIVE})
 
 
