@@ -64,9 +64,21 @@ static void write_finding(FILE *out, const FindingRecord *f, bool is_new) {
                 finding_print_fix(&layout, f);
 }
 
-/* The first line becomes the mail's subject. */
+/* An unreachable host is listed first, but its effect on etcd matters more. */
+static const FindingRecord *find_main_finding(const FindingRecord *list, size_t n) {
+        if (!streq(list->id, "host-silent"))
+                return list;
+
+        for (const FindingRecord *f = list + 1; f < list + n; f++)
+                if (streq(f->severity, "error") && (!f->host || streq(f->id, "voter-silent")))
+                        return f;
+        return list;
+}
+
+/* The first line becomes the mail's subject. The host comes early, because a long subject is cut. */
 static char *describe_news(const Notification *news, size_t remaining) {
-        const FindingRecord *first = news->n_appeared > 0 ? news->appeared : news->gone;
+        const FindingRecord *first = news->n_appeared > 0 ? find_main_finding(news->appeared, news->n_appeared)
+                                                          : find_main_finding(news->gone, news->n_gone);
         size_t size, changes = news->n_appeared + news->n_gone;
         _cleanup_free_ char *text = NULL;
         FILE *out = open_memstream(&text, &size);
@@ -74,8 +86,8 @@ static char *describe_news(const Notification *news, size_t remaining) {
         if (!out)
                 return NULL;
 
-        fprintf(out, "%s: %s (%s%s%s)", news->n_appeared > 0 ? "Problem" : "Resolved", first->cause ?: "?",
-                first->id ?: "?", first->host ? " on " : "", first->host ?: "");
+        fprintf(out, "%s: %s%s%s (%s)", news->n_appeared > 0 ? "Problem" : "Resolved", first->host ?: "",
+                first->host ? ": " : "", first->cause ?: "?", first->id ?: "?");
         if (changes > 1)
                 fprintf(out, ", and %zu more", changes - 1);
         fputc('\n', out);

@@ -25,10 +25,23 @@ static void test_once(void **state) {
 
         elsewhere.subject = "/srv";
         assert_news(&told, &elsewhere, &quiet, "Problem", 1);
-        assert_news(&nothing, &room, &quiet, "Problem: No room (room-low on 10.0.0.2)\n", 1);
+        assert_news(&nothing, &room, &quiet, "Problem: 10.0.0.2: No room (room-low)\n", 1);
         assert_news(&told, &room, &quiet, NULL, 1);
-        assert_news(&told, NULL, &quiet, "Resolved: No room", 0);
+        assert_news(&told, NULL, &quiet, "Resolved: 10.0.0.2: No room", 0);
         assert_news(&nothing, &(FindingRecord){ .id = "x", .severity = "note" }, &quiet, NULL, 0);
+}
+
+static void test_subject_of_a_dead_member(void **state) {
+        FindingRecord found[] = {
+                { .id = "host-silent", .severity = "error", .host = "10.0.0.3", .cause = "No host" },
+                { .id = "voter-silent", .severity = "error", .host = "10.0.0.3", .cause = "No etcd" },
+        };
+        const DoctorAnswer now = { .findings = found, .n_findings = ELEMENTSOF(found), .figures = &quiet };
+        _cleanup_(notification_done) Notification news = {};
+        _cleanup_(reported_done) Reported after = {};
+
+        assert_int_equal(finding_news(&nothing, &now, &after, &news), 1);
+        assert_ptr_equal(strstr(news.text, "Problem: 10.0.0.3: No etcd (voter-silent), and 1 more\n"), news.text);
 }
 
 static void test_unknown_is_not_gone(void **state) {
@@ -69,6 +82,7 @@ static void test_prose_wraps_and_commands_do_not(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_once),
+                cmocka_unit_test(test_subject_of_a_dead_member),
                 cmocka_unit_test(test_unknown_is_not_gone),
                 cmocka_unit_test(test_schedule_not_examined),
                 cmocka_unit_test(test_during_a_job),

@@ -102,7 +102,7 @@ const Check checks[] = {
         { "phantom-voter",        "error",   { R, R, W, _, _, _, W, N, W, _, _, _ }, -EHOSTDOWN,
           "A member counts towards the quorum, but does not exist", .member = check_phantom_voter },
         { "voter-silent",         "error",   { R, R, W, _, _, _, W, N, W, _, _, _ }, -EHOSTDOWN,
-          "A member does not answer", .member = check_voter_silent },
+          "An etcd member does not answer", .member = check_voter_silent },
         { "voter-behind",         "error",   { R, R, W, _, _, _, W, N, W, _, _, _ }, -EHOSTDOWN,
           "A member is lagging behind the leader", .member = check_voter_behind },
         { "removal-quorum",       "error",   { _, _, _, R, R, _, _, _, _, _, _, _ }, -EHOSTDOWN,
