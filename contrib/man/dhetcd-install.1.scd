@@ -79,7 +79,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 *cnf remove* _HOST_...
 	Remove the etcd role from each _HOST_. A node that has other roles gets _ROLE_ETCD=false_. A node
 	without other roles is deleted, and the following nodes are renumbered. The last etcd node cannot be
-	removed.
+	removed. A _HOST_ that is not listed causes a warning, and the exit status is still 0. If there is
+	nothing to remove, the file is not written.
 
 # OPTIONS
 

@@ -303,6 +303,8 @@ static void test_removed(void **state) {
                 { NAMED QUERY("2", "true"), "a b", false, NULL, "no node has" },
                 { NAMED, "a", false, NULL, "no node" },
                 { NAMED, "b", false, NAMED },
+                { NAMED "DH_NODE_COUNT=1\n", "10.0.0.9", true, NAMED "DH_NODE_COUNT=1\n" },
+                { NAMED QUERY("2", "true") "DH_NODE_COUNT=2\n", "10.0.0.9 b", false, NAMED QUERY("2", "false") },
                 { NAMED SECOND("gone"), "10.0.0.2", false, NULL, "'gone' does not resolve" },
                 { NAMED SECOND("gone"), "gone", false, NAMED "\n" },
         };

@@ -205,7 +205,10 @@ static int add_hosts(const CnfFile *f, char *const *hosts) {
 }
 
 static int remove_hosts(const CnfFile *f, char *const *hosts) {
-        const CnfRemoval removal = { .hosts = hosts, .all_roles = args.all_roles, .resolver = &cnf_system_resolver };
+        _cleanup_strv_ char **unlisted = NULL;
+        const CnfRemoval removal = {
+                .hosts = hosts, .ret_unlisted = &unlisted, .all_roles = args.all_roles, .resolver = &cnf_system_resolver
+        };
         _cleanup_free_ char *text = NULL;
         _cleanup_free_ Error *why = NULL;
         int k, r;
@@ -216,6 +219,9 @@ static int remove_hosts(const CnfFile *f, char *const *hosts) {
         r = cluster_cnf_remove(f->cnf, &removal, &text, &why);
         if (r < 0)
                 return say_failed(f->path, "was not changed", r, why);
+
+        STRV_FOREACH (host, unlisted)
+                say_error("warning: %s is not %s node of %s", SHORT(*host), args.all_roles ? "a" : "an etcd", f->path);
         return save_cnf_file(f, text);
 }
 

@@ -428,7 +428,7 @@ int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, Error
 
 /* ---- removing ---- */
 
-static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *removal, Error **reterr) {
+static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *removal, char ***unlisted, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         const CnfNode *node, *unknown;
         int r;
@@ -446,7 +446,7 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
                             unknown->number, unknown->unresolved,
                             advise_text("If node %u is meant, use its name", unknown->number));
         if (!node || (!node->etcd && !removal->all_roles))
-                return 0;
+                return strv_append(unlisted, host);
 
         if (node->other_roles && !removal->all_roles)
                 return set_value(c, node->number, "ROLE_ETCD", "false", reterr);
@@ -455,15 +455,21 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
 
 int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *now = NULL;
+        _cleanup_strv_ char **unlisted = NULL;
+        bool changed;
         int r;
 
         r = begin_edit(c, removal->hosts, &now, reterr);
         if (r < 0)
                 return r;
         STRV_FOREACH (host, removal->hosts) {
-                r = remove_host(&now, *host, removal, reterr);
+                r = remove_host(&now, *host, removal, &unlisted, reterr);
                 if (r < 0)
                         return r;
         }
-        return end_edit(now, ret, reterr);
+
+        changed = strv_length(unlisted) < strv_length(removal->hosts);
+        if (removal->ret_unlisted)
+                *removal->ret_unlisted = TAKE_PTR(unlisted);
+        return end_edit(changed ? now : c, ret, reterr);
 }

@@ -95,6 +95,7 @@ typedef struct CnfRemoval {
         char *const *hosts;
         bool all_roles; /* a node goes whole, also if it has other roles */
         const CnfResolver *resolver;
+        char ***ret_unlisted; /* receives the hosts for which there was nothing to remove; may be NULL */
 } CnfRemoval;
 
 /* "QUERY" (true) or "QUERY=false" as it is written; -EINVAL with what is wrong. ETCD=false is refused. */
@@ -106,6 +107,6 @@ int cluster_cnf_role(const char *text, char **ret, Error **reterr) _must_check_;
 int cluster_cnf_add(const ClusterCnf *c, const CnfAddition *a, char **ret, Error **reterr) _must_check_;
 
 /* The text without the generated part, and with no host as an etcd node: a node with other roles gets ROLE_ETCD=false,
- * any other loses its lines, and the nodes after it move up. Refused (-EINVAL) where the file has errors, a host is no
- * etcd node in it, or none would be left. Caller frees. */
+ * any other loses its lines, and the nodes after it move up. Refused (-EINVAL) where the file has errors, or no etcd
+ * node would be left. If there is nothing to remove, the text is unchanged. Caller frees. */
 int cluster_cnf_remove(const ClusterCnf *c, const CnfRemoval *removal, char **ret, Error **reterr) _must_check_;
