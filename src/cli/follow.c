@@ -107,10 +107,15 @@ static void draw(Follow *f) {
         fflush(stdout);
 }
 
+/* On a terminal, the summary replaces the journal's lines about the failure and the end, which repeat its cause. */
+static bool ends_with_summary(void) {
+        return shows_lines() && isatty(STDOUT_FILENO);
+}
+
 static bool wants_live(void) {
         const char *term = getenv("TERM");
 
-        return shows_lines() && isatty(STDOUT_FILENO) && term && !streq(term, "dumb");
+        return ends_with_summary() && term && !streq(term, "dumb");
 }
 
 /* --- the lines --- */
@@ -155,7 +160,7 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
         /* The summary has these. */
         if (is_id(l, (const EventKind[]){ EVENT_LEFT_TO_DO }, 1))
                 return false;
-        if (f->live && (end || is_id(l, (const EventKind[]){ EVENT_STEP_FAILED }, 1)))
+        if (ends_with_summary() && (end || is_id(l, (const EventKind[]){ EVENT_STEP_FAILED }, 1)))
                 return false;
         if (f->live)
                 return (l->priority <= LOG_WARNING && !l->of_systemd) || is_remark_on_installer(f, l) ||
@@ -167,8 +172,6 @@ static void print_account(const char *text) {
         while (*text) {
                 _cleanup_free_ char *line = strndup(text, strcspn(text, "\n"));
 
-                if (streq(line, NEXT_STEPS_HEADING ":") && isatty(STDOUT_FILENO))
-                        puts("Commands: " JOB_COMMANDS_NEED_ROOT);
                 say(line ?: "");
                 text += strcspn(text, "\n");
                 text += *text == '\n';
@@ -181,7 +184,7 @@ static void print_before_end(Follow *f) {
                 draw(f);
                 f->drawn = 0;
         }
-        if (shows_lines() && !f->live && f->account)
+        if (shows_lines() && !ends_with_summary() && f->account)
                 print_account(f->account);
         free(TAKE_PTR(f->account));
 }
@@ -522,7 +525,8 @@ static int print_end(Follow *f) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(job_view_done) JobView job = {};
         _cleanup_free_ char *end = NULL;
-        bool silent = args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : (f->end_shown && !f->live) || args.quiet;
+        bool silent =
+                args.json != JSON_OFF ? f->mode == FOLLOW_SILENT : (f->end_shown && !ends_with_summary()) || args.quiet;
         json_t *v = NULL;
 
         if (silent && !args.unit)

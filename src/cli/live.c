@@ -190,13 +190,14 @@ static int step_column_width(const Live *l) {
 static void draw_row(const Live *l, const Canvas *c, const Row *row, uint64_t now) {
         uint64_t ended = row->ended > 0 ? row->ended : now;
         _cleanup_free_ char *hosts = strv_join(row->hosts, " ");
+        /* A finished step needs no sentence. Once the job has ended, the summary has the cause of a failure. */
+        bool brief = row->mark == MARK_DONE || (row->mark == MARK_FAILED && l->ended > 0);
         char took[32];
 
         span_to_string(ended > row->begun ? ended - row->begun : 0, took);
-        /* A row that is over needs no sentence, unless it says why. */
         draw_line(c, marks[row->mark].colour, "%s %2u/%u %-*s %8s  %s%s%s", marks[row->mark].sign, row->index,
                   l->count, step_column_width(l), row->step, took, hosts ?: "",
-                  hosts && *hosts && row->mark != MARK_DONE ? "  " : "", row->mark == MARK_DONE ? "" : row->last ?: "");
+                  hosts && *hosts && !brief ? "  " : "", brief ? "" : row->last ?: "");
 }
 
 /* "69.9M of 220.7M, 69.4M/s, left: 2.1s", or "12 of 16065 entries". */
