@@ -4,6 +4,7 @@
 
 #include "txn-log.h"
 
+#include <systemd/sd-id128.h>
 #include <fcntl.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -49,6 +50,7 @@ DEFINE_RECORD(TxnRecord, txn_record,
         FIELD(key),
         FIELD(value),
         FIELD_LIST(problems, problem, .empty = EMPTY_OMIT),
+        FIELD(boot),
         FIELD(format, .empty = EMPTY_OMIT));
 
 static const char *const type_names[] = {
@@ -397,6 +399,8 @@ static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fie
         _cleanup_(pool_freep) Pool *pool = NULL;
         TxnRecord next = fields ? *fields : (TxnRecord){};
         char *body;
+        char boot_text[SD_ID128_STRING_MAX];
+        sd_id128_t boot;
         int r;
 
         next.seq = (int64_t) l->records->n_items + 1;
@@ -404,6 +408,8 @@ static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fie
         next.time = (int64_t) now_real();
         if (l->size == 0)
                 next.format = RECORD_FORMAT;
+        if ((type == TXN_RECORD_INTENT || type == TXN_RECORD_REVERT) && sd_id128_get_boot(&boot) >= 0)
+                next.boot = sd_id128_to_string(boot, boot_text);
         r = store_errors(&next, &pool);
         if (r < 0)
                 return r;
@@ -636,4 +642,14 @@ bool txn_records_have_failure(const TxnRecords *records) {
                 if (record->type == TXN_RECORD_FAILED && abs(record->error) != ECANCELED)
                         return true;
         return false;
+}
+
+bool txn_began_in_other_boot(const TxnRecords *records) {
+        const char *last = NULL;
+        sd_id128_t then, now;
+
+        FOREACH_ITEM (record, records, items)
+                last = record->boot ?: last;
+        return last && sd_id128_from_string(last, &then) >= 0 && sd_id128_get_boot(&now) >= 0 &&
+               !sd_id128_equal(then, now);
 }

@@ -55,7 +55,8 @@ typedef struct TxnRecord {
         } texts;
         Error *problems; /* those errors that have any data */
         size_t n_problems;
-        int format; /* in the first record */
+        int format;       /* in the first record */
+        const char *boot; /* the boot ID, in "intent" and "revert" records; NULL up to 1.9.0 */
 } TxnRecord;
 DECLARE_RECORD_PART(TxnRecord, txn_record);
 
@@ -144,3 +145,6 @@ const Error *txn_advice_of(const TxnRecords *records);
 
 /* Returns whether the point of no return is undone. Such a transaction may still end as failed. */
 bool txn_went_back(const TxnRecords *records);
+
+/* Returns whether the last step or rollback is known to have started under another boot ID than the current one. */
+bool txn_began_in_other_boot(const TxnRecords *records);

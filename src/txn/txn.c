@@ -504,8 +504,8 @@ void txn_explain_death(Txn *t, const char *how) {
 
 static Error *describe_interruption(const Txn *t) {
         if (t->death)
-                return error_new("the worker exited before the transaction was complete: it was %s", t->death);
-        return error_new("the worker exited before the transaction was complete");
+                return error_new("the worker was %s", t->death);
+        return error_new("the worker exited before the job was complete");
 }
 
 int txn_recover(Txn *t, Error **reterr) {

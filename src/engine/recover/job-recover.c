@@ -121,6 +121,12 @@ static int claim_job(Work *w, const Recovery *how, Course course, Error **reterr
         return takeover_prepare(w, &claim, reterr);
 }
 
+static const char *describe_death(const Work *w, const TxnRecords *records) {
+        if (!w->taken_over_from && txn_began_in_other_boot(records))
+                return "interrupted, and its host has rebooted or lost power";
+        return unit_kill_cause(getenv("SERVICE_RESULT"), streq(getenv("EXIT_STATUS"), "KILL"));
+}
+
 int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         Course course;
@@ -146,8 +152,7 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         if (course == COURSE_REVERT_CHECK)
                 return take_state(work_recover_revert_check(w, &how->limits, reterr), ret);
 
-        txn_explain_death(w->transaction,
-                          unit_kill_cause(getenv("SERVICE_RESULT"), streq(getenv("EXIT_STATUS"), "KILL")));
+        txn_explain_death(w->transaction, describe_death(w, records));
         return take_state(txn_recover(w->transaction, reterr), ret);
 }
 
