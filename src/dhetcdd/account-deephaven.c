@@ -73,6 +73,9 @@ static char *describe_outage(const JobView *view) {
         if (!etcd || streq(etcd->state, ETCD_UNKNOWN))
                 return TAKE_PTR(services);
 
+        if (services && streq(etcd->state, ETCD_DEGRADED) && etcd->n_members == 1)
+                return format("%s, and etcd on %s is down", services, SHORT(etcd->members->host ?: "one member"));
+
         return format("Deephaven's etcd %s%s%s", streq(etcd->state, ETCD_DOWN) ? "is down" : "has a member down",
                       services ? "; " : "", services ?: "");
 }

@@ -94,7 +94,8 @@ static const char *find_version(const View *v, bool (*has_trait)(const char *ver
 
 static void advise_upgrade(Finding *f, const char *version) {
         finding_command(f, NULL, "etcd --version",
-                        advise_text("upgrade every node to %s or later", version_first_consistent(version)));
+                        advise_text("only shows the version; to fix this, upgrade etcd on every node to %s or later",
+                                    version_first_consistent(version)));
 }
 
 void check_version_drops_writes(Examiner *e) {

@@ -12,8 +12,9 @@ const JobKind kind_abandon = {
         .doing = "abandoning the side of node",
         .noun = "abandonment of the side of node",
         .job_did = "abandoned",
-        .confirm = "In a split, the members on that side are stopped, and their data is moved aside. What was written "
-                   "only there is no longer served.",
+        .confirm = "dhetcd will stop waiting for that host. If the host belongs to the other side of a split cluster, "
+                   "etcd on that side will be stopped and its data moved aside, so writes that only it has are no "
+                   "longer served.",
         .synopsis = "abandon NODE",
         .help = "Give up one side of a split cluster, or a lost host",
         .examples = { { "Stop that side, after showing the plan and asking", "dhetcd abandon 10.128.1.149" },

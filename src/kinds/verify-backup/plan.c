@@ -54,8 +54,8 @@ static int summarize(Work *w, const Backup *b, Error **reterr) {
                            locked_out);
 
         return note_summary(w, reterr,
-                            "%s was restored into a throwaway etcd and read: %" PRIu64 " KiB of %s, revision %" PRId64
-                            ", %" PRId64 " keys%s%s",
+                            "%s was restored into a throwaway etcd and read: %" PRIu64
+                            " KiB, taken at %s, revision %" PRId64 ", %" PRId64 " keys%s%s",
                             b->path, b->bytes >> 10, backup_time(b->usec, time), b->revision, b->keys,
                             b->has_manifest ? "" : "; it has no configuration and no passwords", describe_unchecked(b));
 }
