@@ -100,9 +100,11 @@ static void print_next_command(const NextJob *j) {
         _cleanup_free_ char *configured = installer_dir_unless_older(installer_configured_dir()),
                             *installer = copy_or_null(configured) ?: installer_dir_unless_older(find_installer());
 
-        if (j->old)
-                fprintf(stderr, "To replace the member that is down%s, run:\n  %sdhetcd replace %s\n",
-                        j->bare ? ", once Deephaven is installed on the new node" : "", j->sudo, j->words);
+        if (j->old && j->bare)
+                fprintf(stderr, "For the commands that install it, run:\n  %sdhetcd plan replace %s\n", j->sudo,
+                        j->words);
+        else if (j->old)
+                fprintf(stderr, "To replace the member that is down, run:\n  %sdhetcd replace %s\n", j->sudo, j->words);
         else if (j->bare || installer)
                 fprintf(stderr,
                         "Rehearse, and then schedule the addition with the installer, which may stop Deephaven:\n  "
