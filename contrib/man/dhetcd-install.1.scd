@@ -95,7 +95,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 	Use this with *install* for the first installer run, which is expected to fail because the new nodes
 	are not members yet. The failure counts as a success if the etcd nodes in _cluster.cnf_ differ from
 	the members, Deephaven is now installed on the new nodes, and the failure did not follow an unanswered
-	prompt. The job does not compare _cluster.cnf_ with the members beforehand, but a known obstacle still
+	prompt. If a new node is found to lack the etcd binary, the job fails, and its summary quotes the
+	installer. The job does not compare _cluster.cnf_ with the members beforehand, but a known obstacle still
 	refuses it.
 
 *--expect=success*

@@ -6,24 +6,42 @@
 #include "cnf-members.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
+#include "install.h"
 #include "installer-ssh.h"
 
 /* ---- a run up to the check of etcd ---- */
 
-/* Returns 1 if the node has Deephaven, and 0 if not. A node that has no dhetcd yet is asked as the installer would. */
-static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, Error **reterr) {
+/* Returns 1 if the node has Deephaven, and 0 if not. A node that has no dhetcd yet is asked as the installer would, and
+ * its facts stay empty. */
+static int node_has_deephaven(Work *w, const Installer *i, const CnfNode *node, HostFacts *facts, Error **reterr) {
         STRV_FOREACH (address, node->addresses) {
-                _cleanup_(host_facts_done) HostFacts facts = {};
                 int r;
 
-                r = describe_address(w, *address, &facts);
+                r = describe_address(w, *address, facts);
                 if (r < 0)
                         return r;
                 if (r > 0)
-                        return host_has_deephaven(&facts);
+                        return host_has_deephaven(facts);
         }
 
         return installer_ssh_finds(w, i, node, DH_LATEST, reterr);
+}
+
+/* Returns true only if that is certain. With WritePaths= a Deephaven script may still install etcd, and the installer's
+ * user may be unable to see a binary outside the standard directories. */
+static bool node_lacks_etcd(Work *w, const Installer *i, const CnfNode *node, const HostFacts *facts) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        const char *path;
+
+        if (!host_facts_known(facts) || facts->scripts_write_elsewhere || !install_may_log_in(w))
+                return false;
+        if (!host_facts_etcd(facts) && describe_this_host(w, &own, NULL) >= 0)
+                facts = &own;
+
+        path = host_facts_etcd(facts);
+        if (facts->unit.etcd_guessed || (!streq(path, "/usr/bin/etcd") && !streq(path, "/usr/local/bin/etcd")))
+                return false;
+        return installer_ssh_finds(w, i, node, path, NULL) == 0;
 }
 
 /* If the members are unknown, every etcd node is asked. */
@@ -32,6 +50,7 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
                 const char *label = cnf_node_label(node);
+                _cleanup_(host_facts_done) HostFacts facts = {};
                 _cleanup_free_ Error *why = NULL;
                 int r;
 
@@ -41,13 +60,16 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
                     !cnf_node_among(node, w->request->named, w->host_addresses))
                         continue;
 
-                r = node_has_deephaven(w, i, node, &why);
+                r = node_has_deephaven(w, i, node, &facts, &why);
                 if (r == -ECANCELED || r == -ENOMEM)
                         return r;
                 if (r == 0)
                         r = fail(&why, -EREMOTEIO, "it has not copied Deephaven to %s", label);
                 else if (r < 0)
                         r = fail_prefix(&why, r, "whether it has copied Deephaven to %s could not be checked", label);
+                else if (!w->request->kind->adds && node_lacks_etcd(w, i, node, &facts)) /* "grow" has a preflight. */
+                        r = fail(&why, -EREMOTEIO, "it has not installed etcd on %s", label,
+                                 advise_text("If your installer does not provide etcd, install it by hand"));
 
                 result = fail_also(reterr, result, r, why);
         }
