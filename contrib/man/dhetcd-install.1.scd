@@ -231,6 +231,9 @@ If the addition is rolled back before _master_install.sh_ has started, the job r
 _cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if someone else has
 changed the file. The summary and the doctor then show the commands to run.
 
+After a failed first run of *grow*, the preflight checks that the new nodes have Deephaven and etcd. If one does
+not, the job is rolled back, and the summary quotes the end of the installer's output to root and to operators.
+
 If _master_install.sh_ fails unexpectedly, the job fails, and any nodes that have joined remain members.
 
 Deephaven does not document what the last run does to the client files. After that run, *grow* therefore
@@ -363,13 +366,22 @@ top, in a root shell, on the hosts that the steps name. The order is: restore et
 cause, complete the change, restart processes, and clean up. If a member has failed to restart, the cause comes
 before the steps that need this member. If an addition can still be given up, a second
 list shows how. It replaces the steps that would complete the addition. In JSON, the lists are *next_steps* and
-*give_up_steps*. The doctor takes its commands for _cluster.cnf_ and for an unfinished installation from the
-same rules.
+*give_up_steps*. The doctor and the refusals take their commands for _cluster.cnf_ and for an unfinished
+installation from the same facts and rules.
+
+A change is always completed in this order: repair the files, edit _cluster.cnf_, prepare the new nodes, join
+them, and run the installer. If _cluster.cnf_ lists an etcd node that is not a member, the steps add it to the
+cluster while an installation is unfinished, and otherwise remove it from the file. A former member is added
+only if an addition or a first installer run was started for it after it had left.
+
+After a successful *install --expect=etcd-setup-check*, the steps that start Deephaven come after the last
+installer run, which would stop it again. Use them earlier if you have to postpone that run.
 
 dhetcd derives the steps from the member list, the state of the services, the installed _cluster.cnf_ and the
 installer's _cluster.cnf_. It looks for the installer in the directory given to the job, in *Directory=*, in
 the directory last used on this host, or in _DH_LOCAL_DIR_. If one of these facts is unknown, a step asks you
-to find it out, and no step has a command that would run the installer unchecked.
+to find it out. After such a question or a decision, the steps that add nodes or run the installer only mention
+their commands in the text, so that nobody pastes them unchecked.
 
 Processes that cannot use etcd until they are restarted, as after a rescue, come before the installer.
 
@@ -398,8 +410,8 @@ Each step has one of these IDs:
 	The job was the preview of a rescue. Like *fix-cause*, the step lists alternatives.
 
 *repair*
-	A replacement has failed after it removed the dead member, and the files of the remaining members
-	still list that member.
+	_config.yaml_ or the root client on this host still lists a member that a job has removed, as after a
+	failed replacement. The command exits with status 3 while other findings remain.
 
 *repeat*
 	The job has to be run again, or a schedule has to be created again.
