@@ -188,6 +188,10 @@ int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetr
 int etcd_has_leader(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 int etcd_is_learner(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
+/* Reads the IDs of the member at an endpoint, without a login or a quorum. A learner returns -EOPNOTSUPP. */
+int etcd_identify(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret_cluster_id,
+                  uint64_t *ret_member_id, Error **reterr) _must_check_;
+
 /* Logs in at this endpoint, anew. Returns 0 also where authentication is off. */
 int etcd_login(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 

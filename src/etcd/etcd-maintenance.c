@@ -81,6 +81,31 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
         return 0;
 }
 
+/* An empty transaction touches no key, so it needs no permission, and the member answers it without raft. */
+int etcd_identify(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret_cluster_id,
+                  uint64_t *ret_member_id, Error **reterr) {
+        Pb__Nothing request = PB__NOTHING__INIT;
+        _cleanup_message_ Pb__TxnResponse *answer = NULL;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = ETCD_KV "Txn",
+                .message = &request.base,
+                .login = ETCD_LOGIN_WHEN_REFUSED,
+                .deadline = deadline_after(timeout),
+        };
+        int r;
+
+        r = etcd_unary(c, q, &pb__txn_response__descriptor, &answer, reterr);
+        if (r < 0)
+                return r;
+        if (!answer->header || answer->header->cluster_id == 0 || answer->header->member_id == 0)
+                return etcd_malformed(endpoint, q.method, "no cluster ID or member ID", reterr);
+
+        *ret_cluster_id = answer->header->cluster_id;
+        *ret_member_id = answer->header->member_id;
+        return 0;
+}
+
 int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint64_t timeout, Error **reterr) {
         Pb__MoveLeaderRequest request = PB__MOVE_LEADER_REQUEST__INIT;
         _cleanup_message_ Pb__MoveLeaderResponse *answer = NULL;

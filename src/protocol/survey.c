@@ -42,7 +42,8 @@ DEFINE_RECORD(EndpointResult, endpoint_result,
         FIELD(skipped),
         FIELD(silent),
         FIELD(cluster_id),
-        FIELD(member_id));
+        FIELD(member_id),
+        FIELD(identity_error));
 
 DEFINE_RECORD(ClientResult, client_result,
         FIELD(folder, .required = true),

@@ -72,6 +72,7 @@ typedef struct EndpointResult {
         const char *url, *error;
         bool skipped, silent;
         const char *cluster_id, *member_id; /* hexadecimal; NULL if etcd does not tell them */
+        const char *identity_error;         /* why an endpoint that answers has not reported its IDs */
 } EndpointResult;
 DECLARE_RECORD_PART(EndpointResult, endpoint_result);
 

@@ -20,10 +20,10 @@ typedef struct Try {
         const char *url;
         EtcdClient *client; /* NULL: the endpoint is skipped */
         int error;
-        Error *why;
-        uint64_t cluster_id, member_id; /* 0: etcd does not tell this user */
+        int identity_error;             /* etcd answers, but has not reported its IDs */
+        Error *why;                     /* for either error */
+        uint64_t cluster_id, member_id; /* 0: unknown */
         bool learner;
-        bool needs_login;   /* etcd has refused to give its status without a login */
         bool login_stalled; /* a login has timed out, so no further login waits for this endpoint */
         char *scratch_url;  /* where a node of a rehearsal answers for this endpoint; else NULL */
         bool may_be_closed; /* that is another host, and another port than the endpoint's */
@@ -99,7 +99,6 @@ static void try_scratch_endpoint(Try *try) {
 }
 
 static void try_endpoint(void *item) {
-        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         _cleanup_(etcd_status_done) EtcdStatus status = {};
         Try *try = item;
         int r;
@@ -121,12 +120,14 @@ static void try_endpoint(void *item) {
                 return;
         }
 
-        /* Some versions of etcd give their status to root alone, and the member list to every user. */
-        try->learner = r == -EOPNOTSUPP;
-        try->needs_login = r == -EACCES;
-        if (r == -EACCES &&
-            etcd_member_list(try->client, try->url, /* linearizable= */ false, SURVEY_TRY_USEC, &members, NULL) >= 0)
-                try->cluster_id = members->cluster_id;
+        /* Newer versions of etcd require a login for the status. The status is still requested first, because it also
+         * identifies a learner where it is allowed. */
+        try->identity_error =
+                etcd_identify(try->client, try->url, SURVEY_TRY_USEC, &try->cluster_id, &try->member_id, &try->why);
+
+        /* A proxy that rejects the request must not pass for a learner, or no password would be tested there. */
+        if (try->identity_error == -EOPNOTSUPP)
+                try->learner = etcd_is_learner(try->client, try->url, SURVEY_TRY_USEC, NULL) > 0;
 }
 
 static bool is_skipped(const SurveyFolders *input, const char *url) {
@@ -197,38 +198,6 @@ static bool takes_logins(const Try *try) {
         return try->client && try->error == 0 && !try->learner;
 }
 
-static void try_endpoint_again(void *item) {
-        Try *try = item;
-
-        if (!try->needs_login)
-                return;
-
-        try_endpoint(try);
-        try->needs_login = false;
-}
-
-/* Repeats the status requests that need a login. Each goes to a different member, so they run in parallel. */
-static int try_endpoints_with_login(const Folder *folder, Error **reterr) {
-        size_t n = strv_length(folder->files->endpoints);
-
-        if (login_turn_is_over())
-                return 0;
-
-        for (Try *try = folder->tries; try < folder->tries + n; try++) {
-                int r;
-
-                if (!try->needs_login)
-                        continue;
-
-                try->client = etcd_client_free(try->client);
-                r = client_folder_open(folder->files, /* login= */ true, &try->client, reterr);
-                if (r < 0)
-                        return r;
-        }
-        run_in_parallel(try_endpoint_again, folder->tries, n, sizeof(Try));
-        return 0;
-}
-
 static void try_login(Folder *folder) {
         for (size_t i = 0; folder->client && folder->files->endpoints[i]; i++) {
                 Try *try = folder->tries + i;
@@ -273,10 +242,6 @@ static int try_logins(Folders *folders, Error **reterr) {
 
                 if (!folder->files || !folder->files->user)
                         continue;
-
-                r = try_endpoints_with_login(folder, reterr);
-                if (r < 0)
-                        return r;
 
                 r = plan_login(folders, folder, reterr);
                 if (r < 0)
@@ -336,6 +301,7 @@ static int describe_folder(const Folder *folder, const SurveyFolders *input, Sur
                         .silent = is_silence(try->error),
                         .cluster_id = pool_strdup(&answer->pool, ID_TEXT(try->cluster_id)),
                         .member_id = pool_strdup(&answer->pool, ID_TEXT(try->member_id)),
+                        .identity_error = error_line(answer, try->identity_error, try->why),
                 };
         }
         return verify_certificate(folder, input, &answer->pool, ret);

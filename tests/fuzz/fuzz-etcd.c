@@ -187,6 +187,10 @@ static int call(EtcdClient *c, char letter, Error **reterr) {
                 return etcd_move_leader(c, ENDPOINT, 7, TIMEOUT, reterr);
         case 's':
                 return ask_status(c, reterr);
+        case 'i':
+                r = etcd_identify(c, ENDPOINT, TIMEOUT, &(uint64_t){ 0 }, &id, reterr);
+                MUST((id != 0) == (r >= 0));
+                return r;
         case 'h':
                 return etcd_hash_kv(c, ENDPOINT, 0, TIMEOUT, &hash, reterr);
         case 'A':

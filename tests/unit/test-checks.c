@@ -1755,6 +1755,24 @@ static void test_unknown_login_excuses_nothing(void **state) {
         assert_refusal(0, said, "the login fails");
 }
 
+static void test_unidentified_endpoint_only_warns(void **state) {
+        static const Moment moments[] = { MOMENT_PREFLIGHT, MOMENT_GATE, MOMENT_VERIFY };
+        _cleanup_json_ json_t *facts = fixture_healthy(), *baseline = NULL, *findings = NULL;
+
+        free(refusals(facts, MOMENT_PREFLIGHT, NULL, &baseline));
+        fixture_set(facts, S "clients.0.endpoints.0.cluster_id", "null");
+        fixture_set(facts, S "clients.0.endpoints.0.member_id", "null");
+        fixture_set(facts, S "clients.0.endpoints.0.identity_error", "'needs a login'");
+
+        findings = examine(facts);
+        assert_non_null(strstr(json_get_string(find(findings, "not-checked"), "evidence"), "needs a login"));
+        for (size_t i = 0; i < ELEMENTSOF(moments); i++) {
+                _cleanup_free_ char *said = refusals(facts, moments[i], baseline, NULL);
+
+                assert_refusal(i, said, NULL);
+        }
+}
+
 /* Of a long line the part that matters; a character that is cut is no harm. */
 static void test_long_line(void **state) {
         _cleanup_json_ json_t *facts = fixture_healthy(), *findings = NULL;
@@ -1918,6 +1936,7 @@ int main(void) {
                 cmocka_unit_test(test_baseline),
                 cmocka_unit_test(test_trust),
                 cmocka_unit_test(test_cause_of_silent_cluster),
+                cmocka_unit_test(test_unidentified_endpoint_only_warns),
                 cmocka_unit_test(test_every_row),
                 cmocka_unit_test(test_working_member_is_left_alone),
                 cmocka_unit_test(test_ended_job),

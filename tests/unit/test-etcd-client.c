@@ -136,6 +136,16 @@ static uint16_t connection_to(uint16_t port) {
         return 0;
 }
 
+/* The IDs that a client without a password gets must be those in the status. */
+static void check_identity(EtcdClient *anonymous, EtcdClient *root) {
+        _cleanup_(etcd_status_done) EtcdStatus status = {};
+        uint64_t cluster_id = 0, member_id = 0;
+
+        CHECK_CALL(etcd_identify(anonymous, first.endpoint, PATIENCE, &cluster_id, &member_id, &why), 0);
+        CHECK_CALL(etcd_status(root, first.endpoint, PATIENCE, &status, &why), 0);
+        CHECK(cluster_id == status.cluster_id && member_id == status.member_id);
+}
+
 static void test_auth_off(EtcdClient *nobody, EtcdClient *root) {
         printf("authentication off\n");
         CHECK_CALL(member_count(nobody, first.endpoint, &why), 1);
@@ -165,6 +175,7 @@ static void test_auth_on(EtcdClient *nobody, EtcdClient *root) {
         CHECK_CALL(status_of(root, first.endpoint, NULL, &why), 0);
         CHECK_CALL(status_of(plain, first.endpoint, NULL, &why), 0);
         CHECK_CALL(etcd_is_learner(nobody, first.endpoint, PATIENCE, &why), 0);
+        check_identity(nobody, root);
 }
 
 static void test_calls(EtcdClient *root) {
@@ -255,6 +266,8 @@ static void test_learner(EtcdClient *root) {
         start_node(&second);
         await_ready(root, &second);
         CHECK_CALL(etcd_is_learner(root, second.endpoint, PATIENCE, &why), 1);
+        CHECK_CALL(etcd_identify(lone, second.endpoint, PATIENCE, &(uint64_t){ 0 }, &(uint64_t){ 0 }, &why),
+                   -EOPNOTSUPP);
         CHECK_CALL(status_of(root, second.endpoint, &s, &why), 0);
         CHECK(s.learner && s.member_id == id && s.leader == id_of(root, &first));
 
@@ -298,7 +311,7 @@ static void test_learner(EtcdClient *root) {
         CHECK(streq(etcd_members_find_id(m, id)->client_urls[0], second.endpoint));
 }
 
-static void test_two_voters(EtcdClient *root) {
+static void test_two_voters(EtcdClient *nobody, EtcdClient *root) {
         uint64_t mine = id_of(root, &first), id = id_of(root, &second), end = now_boot() + 60 * SEC;
         EtcdStatus s = {};
         int r;
@@ -319,6 +332,7 @@ static void test_two_voters(EtcdClient *root) {
         }
         CHECK(r == 0);
         CHECK_CALL(etcd_is_learner(root, first.endpoint, PATIENCE, &why), 0);
+        check_identity(nobody, root);
         kill(second.pid, SIGCONT);
         await_ready(root, &first);
         end = now_boot() + 60 * SEC;
@@ -444,7 +458,7 @@ static void test_restart(EtcdClient *root) {
 }
 
 static void test_certificates(EtcdClient *root) {
-        _cleanup_(etcd_client_freep) EtcdClient *c = NULL, *d = NULL, *with = NULL;
+        _cleanup_(etcd_client_freep) EtcdClient *c = NULL, *d = NULL, *with = NULL, *certificate_only = NULL;
         _cleanup_free_ char *cluster = format("%s=%s", first.name, first.peer_url), *missing = in_folder("missing");
         EtcdOptions o = { .user = "root", .password = PASSWORD, .ca_file = other_ca_file, .cancel_fd = -1 };
 
@@ -472,6 +486,9 @@ static void test_certificates(EtcdClient *root) {
         CHECK_CALL(etcd_client_new(&o, &with, &why), 0);
         await_ready(with, &first);
         CHECK_CALL(member_count(with, first.endpoint, &why), 1);
+        o.user = o.password = NULL;
+        CHECK_CALL(etcd_client_new(&o, &certificate_only, &why), 0);
+        check_identity(certificate_only, with);
         CHECK_CALL(member_count(root, first.endpoint, &why), -EKEYREJECTED);
         for (unsigned i = 0; i < 50; i++)
                 CHECK(member_count(root, first.endpoint, NULL) == -EKEYREJECTED);
@@ -562,7 +579,7 @@ static void test_known_key(EtcdClient *root) {
         CHECK(metrics.quota == 64 * MEBIBYTE && metrics.size > 0 && metrics.size < metrics.quota);
 }
 
-static void test_full_database(EtcdClient *root) {
+static void test_full_database(EtcdClient *nobody, EtcdClient *root) {
         _cleanup_free_ char *value = malloc(MEBIBYTE), *want = format("NOSPACE at %" PRIx64, id_of(root, &first));
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         _cleanup_(pool_freep) Pool *pool = NULL;
@@ -587,6 +604,7 @@ static void test_full_database(EtcdClient *root) {
                     pool_format(&pool, "%s; CORRUPT at 0; alarm 3 at a1", want)));
         CHECK_CALL(etcd_status(root, first.endpoint, PATIENCE, &s, &why), 0);
         CHECK(s.errors && strstr(s.errors, "NOSPACE"));
+        check_identity(nobody, root);
         printf("  %s; status says: %s\n", want, s.errors);
 }
 
@@ -617,14 +635,14 @@ int main(void) {
         test_peer_port(root);
         test_members(root);
         test_learner(root);
-        test_two_voters(root);
+        test_two_voters(nobody, root);
         test_snapshot(root);
         test_restart(root);
         test_certificates(root);
         test_deadline_and_cancel(root);
         test_urls(root);
         test_known_key(root);
-        test_full_database(root);
+        test_full_database(nobody, root);
 
         printf("all well\n");
         return EXIT_SUCCESS;

@@ -191,6 +191,14 @@ void check_logins_unknown(Examiner *e, const ViewHost *h) {
                                              PLAIN(client->login_error));
 }
 
+void check_endpoints_unknown(Examiner *e, const ViewHost *h) {
+        FOREACH_ITEM (client, &h->survey, clients)
+                FOREACH_ITEM (at, client, endpoints)
+                        if (at->identity_error)
+                                return add_unchecked(e, h->address, "the identity of a client endpoint",
+                                                     PLAIN(at->identity_error));
+}
+
 /* ---- out of date ---- */
 
 /* Returns the address of the former member that the URL names, or NULL. Any other endpoint may be there on purpose. */

@@ -14,7 +14,8 @@ typedef void MemberCheck(Examiner *e, const ViewMember *m, const HostFacts *fact
 HostCheck check_certificate_expires, check_certificate_invalid;
 
 /* clients.c */
-HostCheck check_clients_broken, check_logins_unknown, check_clients_left_over, check_clients_incomplete;
+HostCheck check_clients_broken, check_logins_unknown, check_endpoints_unknown, check_clients_left_over,
+        check_clients_incomplete;
 
 /* Returns whether a client folder works, and the running member on that host does not refuse it. */
 bool client_is_served_by(const View *v, const ClientResult *client, const ViewHost *h);

@@ -288,6 +288,8 @@ const Check checks[] = {
           "A check could not be completed", .once = check_data_unknown },
         { "not-checked",          "warning", { W, N, N, W, N, _, W, N, W, _, _, N }, -ENODATA,
           "A check could not be completed", .host = check_logins_unknown },
+        { "not-checked",          "warning", { W, _, W, W, W, _, W, W, W, _, _, W }, -ENODATA,
+          "A check could not be completed", .host = check_endpoints_unknown },
         { "not-checked",          "warning", { W, _, _, W, _, _, W, _, W, _, _, _ }, -ENODATA,
           "A check could not be completed", .member = check_data_directory_unknown },
         { "not-checked",          "warning", { W, _, _, _, _, _, _, _, _, _, _, _ }, -ENODATA,

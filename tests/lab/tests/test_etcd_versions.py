@@ -2,6 +2,7 @@
 """What depends on etcd's version: the newest releases, the pause of a restart, and another etcd that is installed."""
 
 import json
+import re
 import unittest
 
 from support import REFUSED, SUCCEEDED, LabCase, RealHostCase, address
@@ -33,6 +34,44 @@ class Newest36(Newest35):
 
 class Newest37(Newest35):
     lab_options = {**Newest35.lab_options, "etcd_version": "3.7"}
+
+
+class Logins(LabCase):
+    """etcd 3.5.30 reports its status only after a login, which is too expensive for identifying an endpoint."""
+
+    seconds, independent = 20, True
+    lab_options = {"hosts": 2, "members": 2, "keys": 20, "etcd_version": "3.5.30"}
+    CLIENT = "/etc/sysconfig/deephaven/etcd/client/schema"
+
+    def count_logins(self) -> int:
+        metrics = "".join(self.lab.exec("dh1", ["openssl", "s_client", "-quiet", "-connect", f"{address(n)}:2379"],
+                                        input="GET /metrics HTTP/1.0\r\n\r\n", check=False).stdout for n in (1, 2))
+        return sum(map(int, re.findall(r'grpc_server_started_total{grpc_method="Authenticate".*} (\d+)', metrics)))
+
+    def doctor(self) -> dict[str, str]:
+        return {f["id"]: f["evidence"] for f in json.loads(self.dhetcd("doctor", "--json=short").stdout)}
+
+    def replace(self, name: str, text: str) -> None:
+        path = f"{self.CLIENT}/{name}"
+        self.addCleanup(self.lab.exec, "dh1", ["tee", path], input=self.lab.read("dh1", path))
+        self.lab.exec("dh1", ["tee", path], input=text)
+
+    def test_more_endpoints_need_no_more_logins(self):
+        names = [f"alias{n}" for n in range(6)]
+        self.lab.exec("dh1", ["tee", "-a", "/etc/hosts"], input=f"{address(1)} {' '.join(names)}\n")
+        counts = []
+        for listed in (names[:2], names):
+            self.replace("endpoints", "".join(f"https://{name}:2379\n" for name in listed))
+            before = self.count_logins()
+            findings = self.doctor()
+            counts.append(self.count_logins() - before)
+            self.assertIn("client-incomplete", findings)
+            self.assertNotIn("not-checked", findings)
+        self.assertTrue(0 < counts[1] <= counts[0], counts)
+
+    def test_wrong_password(self):
+        self.replace("password", "wrong\n")
+        self.assertIn("the login fails", self.doctor()["client-broken"])
 
 
 class OpenWatch(RealHostCase):
