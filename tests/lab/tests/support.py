@@ -203,9 +203,10 @@ class LabCase(unittest.TestCase):
             self.assert_levels(self.newest_job(host)["job"], host)
         return done.stdout + done.stderr
 
-    def hold_recovery_timer(self, host: str) -> None:
-        """Keeps the timer from retrying a stuck job until the host's next boot. A retry refuses other commands."""
-        self.lab.write(host, "/run/systemd/system/dhetcd-recover.timer.d/10-hold.conf",
+    def hold_recovery_timer(self, host: str, *, persistent: bool = False) -> None:
+        """Keeps the timer from retrying a stuck job until the host's next boot, or for good if `persistent` is set.
+        A retry refuses other commands. Stopping the timer is not enough, because dhetcdd starts it."""
+        self.lab.write(host, f"/{'etc' if persistent else 'run'}/systemd/system/dhetcd-recover.timer.d/10-hold.conf",
                        "[Timer]\nOnCalendar=\nOnCalendar=2099-01-01\n")
         self.lab.exec(host, ["systemctl", "daemon-reload"])
         self.lab.exec(host, ["systemctl", "try-restart", "dhetcd-recover.timer"])

@@ -138,8 +138,8 @@ class Account(LabCase):
         unit = f"dhetcd-add@{address(3)}"
         self.lab.write("dh1", CONF, "[recover]\nBudgetSec=1\n[ssh]\nConnectTimeoutSec=3\n")
         self.lab.break_script("dh1", "config_generator", "hang")
-        # A retry would change the job's text during the check. Stopping the timer is of no use: dhetcdd starts it.
-        self.sh(f"systemctl mask --runtime --now dhetcd-recover.timer; systemctl start --no-block {unit}")
+        self.hold_recovery_timer("dh1")  # A retry would change the job's text during the check.
+        self.sh(f"systemctl start --no-block {unit}")
         self.wait("the generator hangs", lambda: self.script_hangs("dh1"))
         job = self.newest_job()["job"]
         self.lab.cut_link("dh2")

@@ -83,8 +83,7 @@ class EndedAddition(ShortLife, LabCase):
         """At its first return, dhetcdd has never run on dh2."""
         # A retry while both hosts are up would end the stuck job before the restore does.
         for host in self.lab.hosts:
-            host.write("/etc/systemd/system/dhetcd-recover.timer.d/never.conf",
-                       "[Timer]\nOnCalendar=\nOnCalendar=2099-01-01\n")
+            self.hold_recovery_timer(host.name, persistent=True)
         said = self.live("same-ca; off dh2; rescue dh1; backup dh1; on dh2; "
                          "add dh1 dh2 at=run.start.after-intent cut=dh1; doctor dh2; on dh1; off dh2; restore dh1")
         self.assertRegex(said, r"dhetcd restore \w+ \w+ -> 0 ")

@@ -335,8 +335,9 @@ class Recover(RecoverCase):
         self.assert_unchanged(self.before, self.list_before)
 
     def check_kept(self, job):
-        self.lab.exec("dh1", ["systemctl", "stop", "dhetcd-recover.timer"])
-        self.addCleanup(self.lab.exec, "dh1", ["systemctl", "start", "dhetcd-recover.timer"])
+        self.hold_recovery_timer("dh1")
+        self.addCleanup(self.set_timer, "")
+        self.addCleanup(self.lab.exec, "dh1", ["rm", "-rf", TIMER.rpartition("/")[0]])
         for _ in range(3):
             self.assertIn(job, self.add(address(3), expect=REFUSED))
         self.assertEqual(self.job(job)["state"], "stuck")
