@@ -489,7 +489,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 		The names of those client directories, up to ten.
 
 	*not_checked* (string, optional)
-		Why the server was not tested, or why the test has no result.
+		Why the server was not tested, or why the test has no result. It is also set if the connections were
+		tested, but the endpoints in the client directories could not be checked.
 
 *already_members* (array of strings, optional)
 	The requested nodes that were already members.
