@@ -2,8 +2,9 @@
 """The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
 rest is for tests/check/surface.
 
-DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt and
-VERSION-optional-lab.txt. A version that dhlab/releases.py does not list yet is this tree's."""
+DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt,
+VERSION-optional-lab.txt and VERSION-damage-lab.txt. A version that dhlab/releases.py does not list yet is this
+tree's."""
 
 import json
 import os
@@ -11,6 +12,8 @@ import re
 import unittest
 
 from support import LAB, LabCase, address
+from test_clients_after_installer import CLIENTS, END_OF_RUN
+from test_vendor_night import TAKE_SUDO, SiteCase
 from upgrade import SHAPE, failing
 
 from dhlab import releases
@@ -49,6 +52,7 @@ class SurfaceCase(LabCase):
     maxDiff = None
 
     def setUp(self):
+        super().setUp()
         self.seen, self.said = set(), {}
         if PACKAGED:
             self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
@@ -62,17 +66,17 @@ class SurfaceCase(LabCase):
         self.seen.update(f"json {line}" for line in fields(answer, shape) if shape)
         return answer
 
-    def assert_is_kept(self, suffix: str) -> None:
+    def assert_is_kept(self, suffix: str, at_least: int = 30) -> None:
         """Compares what was seen with the files VERSION-`suffix`.txt."""
         if RELEASE:
             typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
-            earlier = listed(suffix, lambda other: other < version(RELEASE))
-            earlier |= listed("lab", lambda other: other < version(RELEASE))
+            earlier = {line for each in (suffix, "lab", "optional-lab")
+                       for line in listed(each, lambda other: other < version(RELEASE))}
             (LISTS / f"{RELEASE}-{suffix}.txt").write_text(
                 f"# JSON fields and exit codes that dhetcd {RELEASE} introduced.\n"
                 + "".join(f"{line}\n" for line in sorted(self.seen - typed - earlier)))
         promised = sorted(listed(suffix, lambda other: not RELEASE or other <= version(RELEASE)))
-        self.assertGreater(len(promised), 30)
+        self.assertGreaterEqual(len(promised), at_least)
         self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
 
 
@@ -226,6 +230,37 @@ class OptionalFields(SurfaceCase):
         self.run_job("rescue")
         left = self.run_job("rescue", "--yes-i-lose-quorum")["left"]
         self.assertLessEqual({"cnf-remove", "installer", "clients", "restart"}, {task["id"] for task in left})
+
+
+@unittest.skipIf(RELEASE and version(RELEASE) < [1, 9, 0], "earlier releases do not check the site after the installer")
+class DamageFields(SurfaceCase, SiteCase):
+    """The fields that appear only if files are damaged, or cannot be checked."""
+
+    seconds = 240
+    lab_options = {**SiteCase.lab_options, "dhetcd": not PACKAGED}
+
+    def grow_with_damage(self, node: str, script: str) -> None:
+        self.lab.write("dh1", "/etc/damage", script)
+        self.dhetcd("grow", INSTALLER, node, timeout=600)
+        job = self.shown()
+        self.said[job["job"]] = job["text"]
+        for name in ("tolerance", "client_servers"):
+            self.seen.update(f"json {line}" for line in fields(job.get(name), f"show.{name}"))
+
+    def test_are_kept(self):
+        self.clients_work = False
+        self.lab.make_ready()
+        self.insert(END_OF_RUN, ". /etc/damage")
+
+        outdate = f"sed -i /{address(2)}/d {CLIENTS}/schema/endpoints"
+        self.grow_with_damage(address(2), f"on_node {address(2)} '{outdate}'; on_node {address(4)} '{outdate}'")
+        self.grow_with_damage(address(3), f"on_node {address(3)} 'systemctl mask --now dhetcdd'; "
+                                          f"on_node {address(4)} '{TAKE_SUDO}'")
+
+        self.lab.exec("dh1", ["tee", "/etc/etcd/dh/latest/config.yaml"], input="name: [\n")
+        status = json.loads(self.dhetcd("cluster", "--json=short").stdout)
+        self.seen.update(f"json {line}" for line in fields(status.get("config_error"), "cluster.config_error"))
+        self.assert_is_kept("damage-lab", at_least=9)
 
 
 if __name__ == "__main__":
