@@ -24,6 +24,12 @@ static struct {
 } network;
 
 int __wrap_grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr);
+uint64_t __wrap_now_boot(void);
+
+/* libFuzzer copies compared values into its inputs, so real deadlines would make every run different. */
+uint64_t __wrap_now_boot(void) {
+        return USEC_PER_SEC;
+}
 
 /* ---- the network ---- */
 

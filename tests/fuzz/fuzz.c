@@ -14,6 +14,13 @@ const char *__asan_default_options(void) {
         return "quarantine_size_mb=8";
 }
 
+/* Jansson's random hash seed would change the order in which memory is freed, and so make every run different. */
+int LLVMFuzzerInitialize(int *argc, char ***argv);
+int LLVMFuzzerInitialize(int *argc, char ***argv) {
+        json_object_seed(1);
+        return 0;
+}
+
 const char *fuzz_dir(void) {
         static char dir[PATH_MAX];
 

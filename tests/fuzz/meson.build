@@ -13,7 +13,7 @@ if get_option('fuzz')
     'cluster-cnf' : [[], disk, []],
     'config-yaml' : [[], disk, []],
     'endpoints' : [[], disk, []],
-    'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer']],
+    'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer', '-Wl,--wrap=now_boot']],
     'history' : [[], disk, []],
     'wal-head' : [[], disk, []],
     'etcd-log' : [[], etcd, []],
