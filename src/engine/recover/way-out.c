@@ -71,7 +71,7 @@ static bool has_waited_enough(const Work *w) {
 
 TxnWayOut way_out_find(void *world, const Error *why) {
         Work *w = world;
-        bool skips = w->step->dispensable && !txn_is_undoing(w->transaction);
+        bool skips = !txn_is_undoing(w->transaction) && w->step->dispensable; /* "dhetcd rollback" has no step. */
         Host *h;
 
         if (!has_waited_enough(w))
