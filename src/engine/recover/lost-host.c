@@ -117,10 +117,15 @@ bool lost_host_give_up(void *world) {
         bool given_up = false;
         Work *w = world;
 
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (h->reach == REACH_SILENT && h->joins > 0 && h->hold != HOLD_UNDONE &&
-                    !answers(w, h)) /* it may only have been slow */
-                        given_up = lost_host_leave_out(w, h, NULL, NULL) >= 0 || given_up;
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                /* A rollback calls every host, whereas a step may keep failing at a node's etcd before it does so. */
+                bool may_be_lost = h->reach == REACH_SILENT || (!h->this_host && !txn_is_undoing(w->transaction));
+
+                if (!may_be_lost || h->joins == 0 || h->hold == HOLD_UNDONE || answers(w, h))
+                        continue;
+                if (lost_host_leave_out(w, h, NULL, NULL) >= 0)
+                        given_up = true;
+        }
         return given_up;
 }
 
