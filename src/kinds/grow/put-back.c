@@ -6,6 +6,7 @@
 #include "engine/cnf-status.h"
 #include "engine/notes.h"
 #include "engine/processes/may-start.h"
+#include "engine/retry.h"
 #include "grow.h"
 #include "kinds/install/install.h"
 
@@ -16,7 +17,12 @@ static bool members_are_same(const EtcdMembers *before, const EtcdMembers *now) 
         return now->n == before->n;
 }
 
+static int list_current_members(Work *w, void *ret, Error **reterr) {
+        return cluster_list_members(w, ret);
+}
+
 void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
+        const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *before = w->state; /* Only the first worker has this list, and Work.may_upgrade. */
 
@@ -29,9 +35,14 @@ void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
                 .installer_exited = install_runs_have_exited(w),
                 .keeps_version = fact_of(!w->may_upgrade),
         };
-        if (!before || ret->stuck || ret->interrupted || cluster_list_members(w, &members) < 0)
+        if (!before || ret->stuck || ret->interrupted)
                 return;
 
+        /* An election at this moment must not keep Deephaven down. */
+        if (work_retry(w, &retry, list_current_members, &members, /* reterr= */ NULL) < 0)
+                return;
+
+        ret->interrupted = work_is_interrupted(w);
         ret->quorum = fact_of(members->cluster_id == before->cluster_id);
         ret->same_members = fact_of(members_are_same(before, members));
 }
