@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "engine/job-site.h"
+#include "engine/retry.h"
 #include "install.h"
 #include "outcome.h"
 #include "protocol/next-steps-text.h"
@@ -83,15 +84,24 @@ static int warn_of_undecided_node(Work *w, const Installer *i, const CnfDifferen
 
 /* ---- an addition ---- */
 
+static int read_member_addresses(Work *w, void *ret, Error **reterr) {
+        int r;
+
+        r = member_addresses(w, ret);
+        if (r < 0)
+                return fail(reterr, r, "the member list cannot be read",
+                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+        return 0;
+}
+
 int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
         CnfDifference cnf;
         _cleanup_strv_ char **members = NULL, **lacking = NULL;
         int r;
 
-        r = member_addresses(w, &members);
+        r = work_wait_out(w, read_member_addresses, &members, reterr);
         if (r < 0)
-                return fail(reterr, r, "the member list cannot be read",
-                            advise("To diagnose the cluster, run", "dhetcd doctor"));
+                return r;
 
         STRV_FOREACH (node, w->request->named)
                 if (strv_append_once(&members, *node) < 0)
