@@ -133,6 +133,12 @@ int process_hosts_ask(ProcessHosts *hosts) {
         return call_wanted_hosts(hosts, ask_for_processes);
 }
 
+static int start_once(Work *w, const ProcessHost *host, Error **reterr) {
+        if (host->by_login)
+                return login_start(w, host->address, host->admin, &host->start, reterr);
+        return host_start_processes(host->client, w->job, &host->start, reterr);
+}
+
 static void start_on_host(void *item) {
         const ProcessCall *call = item;
         const ProcessHost *host = call->hosts->items + call->index;
@@ -140,10 +146,10 @@ static void start_on_host(void *item) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (host->by_login)
-                r = login_start(w, host->address, host->admin, &host->start, &why);
-        else
-                r = host_start_processes(host->client, w->job, &host->start, &why);
+        /* The host has just answered, so a failed login deserves a second attempt. Starting twice does no harm. */
+        r = start_once(w, host, &why);
+        if (r < 0 && (host->by_login || r == -EHOSTUNREACH))
+                r = start_once(w, host, &why);
         if (r < 0)
                 work_event(w, EVENT_CALL_FAILED, LOG_WARNING, work_find_host(w, host->address), "%s", CAUSE(why, r));
 }
