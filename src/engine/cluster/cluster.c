@@ -153,6 +153,9 @@ int cluster_change(Work *w, const Host *but, ClusterCall call, void *userdata, E
         r = cluster_leader(w, &leader, reterr);
         if (r < 0)
                 return r;
+        if (leader == but)
+                return fail(reterr, -EAGAIN, "%s has just become the leader", leader->address);
+
         r = call(w, leader, userdata, &first);
         if (r >= 0)
                 return r;
