@@ -293,24 +293,46 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 
 If *grow* fails or is rolled back after the installer has started, it starts the services that monit was
 monitoring before the job, whichever step has failed. It starts _configuration_server_ first,
-then _authentication_server_, and then the rest. Unreachable nodes are skipped. *install* and a
+then _authentication_server_, and then the rest. *install* and a
 later *dhetcd rollback* start no service.
 
-Nothing is started in the following cases, and the summary names the one that applied:
+Nothing is started in the following cases, and the summary describes the one that applied:
 
-- The job became stuck, for example because a member could not be rolled back. A lost new node does not have
-  to be rolled back.
-- The job was interrupted by a crash, a shutdown, or a direct stop of the worker's unit.
-- A cancellation terminated the installer or prevented its last run. If a canceled job is rolled back, it does
-  start the services.
-- The installer timed out, was terminated, or may still be running. An exit status that reports a signal
-  counts as a termination.
-- The etcd cluster has no quorum, or is not the cluster with which the job started.
-- The installer has changed _/usr/illumon/latest_ on a node that answers. If a reinstallation has only brought
-  an outdated node to the version of the members, just that node is skipped.
-- The job may have been an upgrade, because _DH_VERSION_ is not known to be the installed version. Such a job
-  starts services only after a rollback, and only if etcd has the same members as before, all of them serve,
-  and every host of the job that was running a service answers.
+_stuck_
+	The job became stuck, for example because a member could not be rolled back. A lost new node does not
+	have to be rolled back.
+
+_interrupted_
+	The job was interrupted by a crash, a shutdown, or a direct stop of the worker's unit.
+
+_canceled_
+	A cancellation terminated the installer or prevented its last run. If a canceled job is rolled back, it
+	does start the services.
+
+_installer-terminated_
+	The installer timed out, was terminated, or may still be running. An exit status that reports a signal
+	counts as a termination, and so does an exit that could not be written to the job log.
+
+_no-quorum_
+	The etcd cluster has no quorum, or is not the cluster with which the job started.
+
+_version-changed_
+	The installer has changed _/usr/illumon/latest_ on a node that answers. If a reinstallation has only
+	brought an outdated node to the version of the members, just that node is skipped.
+
+_upgrade_
+	The job may have been an upgrade, because _DH_VERSION_ is not known to be the installed version. Such a
+	job starts services only after a rollback, and only if etcd has the same members as before, all of them
+	serve, and every host of the job that was running a service answers.
+
+In two more cases, only some services stay stopped:
+
+_node-unavailable_
+	The node or its monit does not answer, or fails to start the service. After a rollback, the job does not
+	wait for such a node.
+
+_passive_
+	monit has the service in passive mode.
 
 Starting the services does not change the result of the job, and the installation remains unfinished.
 Deephaven's files may be incomplete, so fix the cause and run the installer again soon.

@@ -256,6 +256,37 @@ The job does not wait in the following cases:
 - A cancellation, a shutdown and the end of the maintenance window end the wait.
 - Rollbacks and recoveries retry for *BudgetSec=* instead.
 
+# EXCEPTIONS TO THE GUARANTEES
+
+An addition succeeds despite a short fault. After any other fault, it either succeeds or leaves etcd as it was.
+These are the cases in which it ends differently. *dhetcd-install*(1) lists those in which Deephaven's services
+stay stopped.
+
+_opening-checks_
+	A short fault during the opening checks refuses a job that no schedule or timer has started. The same
+	applies to *dhetcd rollback*. Nothing has been changed, so run the command again.
+
+_installer-failed_
+	An installer run has failed or was terminated, possibly because of a short fault. The run is not
+	repeated. The job fails or is rolled back, and nodes that have all become voters remain members.
+
+_installer-step_
+	An error, a lasting fault, a crash or a cancellation has ended a step that prepares or runs the
+	installer, or has prevented the last run. The job fails, and the changes to _cluster.cnf_ remain.
+
+_no-quorum_
+	etcd has lost its quorum, so the member list can be neither changed nor trusted. The job becomes
+	stuck, and is completed or rolled back when the quorum returns.
+
+_member-lost_
+	An existing member stays unreachable, so its files cannot be updated or restored. The job becomes
+	stuck, and is completed or rolled back when the member returns. This can also happen to *dhetcd rollback*
+	if an added node is lost, because the quorum may then need the node that is to be removed first.
+
+_past-no-return_
+	A host or the quorum is lost for good after the point of no return, or after *dhetcd rollback* has
+	removed the nodes. The member list is as requested, but the job fails and reports what is broken.
+
 # REHEARSING
 
 *dhetcd rehearse* runs *preflight*, *lock*, *generate* and *unpack*, but does not replace the client
