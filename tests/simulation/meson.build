@@ -2,7 +2,7 @@
 # The real worker, connected to a model of the hosts and etcd. See README.md.
 simulation_args = []
 foreach name : ['clock_gettime', 'time', 'poll', '__poll_chk', 'sleep', 'fsync', 'flock', 'sd_bus_open_system',
-    'sd_bus_message_new_method_call', 'sd_journal_sendv', 'sd_journal_sendv_with_location']
+    'sd_bus_message_new_method_call', 'sd_journal_sendv', 'sd_journal_sendv_with_location', 'PEM_read_bio_X509_AUX']
   simulation_args += '-Wl,--wrap=' + name
 endforeach
 
@@ -12,8 +12,8 @@ if not get_option('tests').disabled() and python.found() and cc.sizeof('long') =
   # The linker takes a file from a static library only if it defines a missing symbol. The files in worker/ therefore
   # replace the files of the same name in src.
   simulated_worker = executable('simulated-worker',
-    'worker/grpc-transport.c', 'worker/host-connection.c', 'worker/threads.c',
-    'worker/model.c', 'worker/system.c',
+    'worker/grpc-transport.c', 'worker/host-connection.c', 'worker/run-installer.c', 'worker/threads.c',
+    'worker/certificate-cache.c', 'worker/model.c', 'worker/system.c',
     objects : dhetcd_worker.extract_all_objects(recursive : false),
     link_args : simulation_args,
     dependencies : kinds)

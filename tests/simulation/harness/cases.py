@@ -2,30 +2,23 @@
 """Runs one case, or sweeps: tries every fault at every call of a job."""
 
 import fnmatch
-import itertools
+import zlib
 from typing import NamedTuple
 
 from model import Violation
+from model.site import SCENARIOS
 
-from . import sandbox
-from .faults import FAULTS, Call
-from .job import SCENARIOS, Job
+from . import judge, sandbox, selection
+from .calls import Call
+from .faults import FAULTS
+from .job import Job
 from .worker import Worker
-
-SINGLE_FAULTS = list(SCENARIOS)
-
-# A sweep of one of these cases adds a second fault to a rollback, or to a recovery in either direction.
-SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for fault in (
-    "trust-new-ca/dh1/host.ManageUnit/1:cancel",
-    "promote-2/dh1/disk.log-intent/1:cancel",
-    "promote-2/dh1/disk.log-intent/1:crash",
-    "promote-2/dh1/disk.log-commit/1:crash",
-)]
 
 
 class Result(NamedTuple):
     case: str
     violation: str | None
+    exceptions: frozenset[str] = frozenset()
 
 
 def parse(case: str) -> tuple[str, dict[str, str]]:
@@ -48,10 +41,9 @@ def new_job(binary: int, case: str) -> Job:
 def finish(job: Job, case: str) -> Result:
     job.run()
     try:
-        job.check()
+        return Result(case, None, frozenset(judge.check(job)))
     except Violation as violation:
         return Result(case, str(violation))
-    return Result(case, None)
 
 
 class Sweep(NamedTuple):
@@ -59,23 +51,31 @@ class Sweep(NamedTuple):
 
     binary: int
     base: str
-    pattern: str = "*"
+    pattern: str | None = None  # replaces the selection of the full set
     part: int = 0
     parts: int = 1
 
     def run(self) -> list[Result]:
         """The cases share their beginning, so the job runs only once. It branches at each call, once for each fault."""
         job = new_job(self.binary, self.base)
-        numbers = itertools.count()
         results = []
+        groups = set()
+
+        def is_wanted(call: Call, fault: str, case: str) -> bool:
+            if self.pattern:
+                return fnmatch.fnmatchcase(case, self.pattern)
+            group = (fault, selection.group_of(self.base, call, fault))
+            is_first = group not in groups
+            groups.add(group)
+            return is_first
 
         def try_faults(worker: Worker, call: Call) -> None:
-            if job.verbs or (job.faults and not job.interrupted):
+            if job.verbs or len(job.hits) < len(job.faults):
                 return
             for name, fault in FAULTS.items():
                 case = f"{self.base},{call.name}:{name}"
-                wanted = fault.applies(job.etcd, call) and fnmatch.fnmatchcase(case, self.pattern)
-                if wanted and next(numbers) % self.parts == self.part:
+                wanted = fault.applies(job.site, call) and is_wanted(call, name, case)
+                if wanted and zlib.crc32(case.encode()) % self.parts == self.part:
                     results.append(run_branch(job.branch(call, name), worker, call, case))
 
         job.before_call = try_faults

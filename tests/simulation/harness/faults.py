@@ -1,68 +1,164 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The calls of the worker, and the faults that can hit them."""
+"""The faults: what each one does, and at which calls a sweep tries it."""
 
-import base64
-import json
+import errno
 from collections.abc import Callable
-from signal import SIGKILL, SIGTERM
+from signal import SIGINT, SIGKILL, SIGTERM
 from typing import Literal, NamedTuple
 
-from model import Json
-from model.etcd import MEMBERSHIP_CHANGES, Cluster
+from model import FOREVER, SECOND, Json, address_of
+from model.deephaven import NEXT_VERSION
+from model.etcd import MEMBERSHIP_CHANGES, Outage
+from model.site import SCENARIOS, Site
 
-from . import protobuf
+from .calls import Call
+from .network import Network, error_reply, failed_login
 
+DELAY = 5 * SECOND  # of a late request, and until a stopped member runs again
+DURATIONS = {"10": 10 * SECOND, "30": 30 * SECOND, "forever": FOREVER}
+STARTS_ETCD = ("Enable", "ManageUnit")
 
-class Call(NamedTuple):
-    name: str  # STAGE/HOST/SERVICE.METHOD/N
-    stage: str  # the step, "undo", or the worker's verb before its first step
-    host: int
-    service: Literal["host", "etcd", "disk"]
-    method: str  # for "disk", the file that is synced
-    message: Json
-
-    def request(self) -> Json:
-        if self.service == "host":
-            return json.loads(self.message["request"])
-        return protobuf.read_request(self.method, base64.b64decode(self.message["request"]))
+# outcomes.py derives the promised outcome from the kind of a fault.
+Kind = Literal["short", "lasting", "error", "defect", "signal"]
 
 
 class Fault(NamedTuple):
-    request: Literal["delivered", "rejected", "delayed"] = "delivered"
-    loses_reply: bool = False
+    kind: Kind
+    applies: Callable[[Site, Call], object]
+    inject: Callable[[Network, Call], Json] = Network.deliver  # returns the reply to the call
     signal: int = 0  # arrives before the worker has read the reply
-    victim: Callable[[Cluster, Call], int | None] | None = None  # selects an etcd that dies after the call
-
-    def applies(self, etcd: Cluster, call: Call) -> bool:
-        if self.request == "delayed":
-            return call.method in MEMBERSHIP_CHANGES
-        if self.victim:
-            return self.victim(etcd, call) is not None
-        return not (self.loses_reply and call.service == "disk")
 
 
-def running_learner(etcd: Cluster, call: Call) -> int | None:
+# ---- faults of one call ----
+
+def reject(network: Network, call: Call) -> Json:
+    if call.is_installer_phase():
+        return network.site.installer.run_phase([])
+    return error_reply(call, "injected failure")
+
+
+def lose_reply(network: Network, call: Call) -> Json:
+    network.deliver(call)
+    return {"errno": errno.ECONNRESET if call.service == "host" else errno.ETIMEDOUT}
+
+
+def delay_request(network: Network, call: Call) -> Json:
+    network.delayed.append((network.etcd.now + DELAY, call))
+    return {"errno": errno.ECONNRESET}
+
+
+def drop_login(network: Network, call: Call) -> Json:
+    return failed_login(call, f"Connection closed by {address_of(call.host)} port 22")
+
+
+def fail_midway(network: Network, call: Call) -> Json:
+    return network.site.installer.run_phase([1, 2])
+
+
+def upgrade_midway(network: Network, call: Call) -> Json:
+    """The installer copies a version that cluster.cnf has not announced."""
+    network.site.installer.version = NEXT_VERSION
+    return fail_midway(network, call)
+
+
+# ---- faults of a member ----
+
+def running_learner(site: Site, call: Call) -> int | None:
     """No check can notice a death just before the promotion, so a learner dies only while the worker writes its log."""
     if call.service != "disk":
         return None
-    return min(etcd.processes.keys() - etcd.voters(), default=None)
+    return min(site.etcd.processes.keys() - site.etcd.voters(), default=None)
 
 
-def other_voter(etcd: Cluster, call: Call) -> int | None:
+def kill_learner(network: Network, call: Call) -> Json:
+    network.etcd.die(running_learner(network.site, call))
+    return network.deliver(call)
+
+
+def other_voter(site: Site, call: Call) -> int | None:
     """A voter fails during the rolling restart, when restarting the next one would cost the quorum."""
     if call.method not in ("Configure", "ManageUnit") or call.stage != "trust-new-ca":
         return None
-    return max(etcd.voters() - {etcd.leader, call.host}, default=None)
+    return max(site.etcd.voters() - {site.etcd.leader, call.host}, default=None)
 
 
-NO_FAULT = Fault()
+def stop_voter(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    if voter := other_voter(network.site, call):
+        network.etcd.die(voter)
+        network.delayed.append((network.etcd.now + DELAY, voter))
+    return reply
+
+
+def catch_up_slowly(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    network.etcd.processes[call.host].behind_until = network.etcd.now + DURATIONS["30"]
+    return reply
+
+
+def defect(name: str, method: str) -> Fault:
+    """The host has the defect from a call of this method on. Only the job's checks can find it."""
+    def inject(network: Network, call: Call) -> Json:
+        network.etcd.defects[call.host] = name
+        return network.deliver(call)
+
+    return Fault("defect", lambda site, call: call.method == method, inject)
+
+
+# ---- outages ----
+
+def outage(host: int, duration: int) -> Fault:
+    """Host 0 stands for the leader. A sweep skips the calls that the outage does not affect, because starting it there
+    has the same effect as starting a shorter one at the next call."""
+    def applies(site: Site, call: Call) -> bool:
+        if host > len(site.deephaven.servers) or site.etcd.outage.since:
+            return False
+        if call.host == host or call.is_installer_phase():
+            return True
+        if call.method == "log-intent" and call.stage in ("install", "install-again"):
+            return True  # The worker has to notice this outage before it starts the installer.
+        if host == 0:
+            return call.service == "etcd" or call.method in (*STARTS_ETCD, "Survey")
+        return host in site.etcd.members and call.method in (*STARTS_ETCD, *MEMBERSHIP_CHANGES, "MoveLeader")
+
+    def inject(network: Network, call: Call) -> Json:
+        network.etcd.outage = Outage(host, network.etcd.now, network.etcd.now + duration)
+        network.etcd.elect()
+        return network.deliver(call)
+
+    return Fault("lasting" if duration == FOREVER else "short", applies, inject)
+
+
+SERVERS = max(scenario.hosts for scenario in SCENARIOS.values()) + 1
+VICTIMS = {"no-leader": 0, **{f"dh{number}": number for number in range(2, SERVERS + 1)}}
+NO_FAULT = Fault("short", lambda site, call: False)
 FAULTS = {
-    "fail": Fault(request="rejected"),
-    "lost": Fault(loses_reply=True),
-    "crash": Fault(signal=SIGKILL),
-    "cancel": Fault(signal=SIGTERM),
-    "late": Fault(request="delayed"),
-    "late-crash": Fault(request="delayed", signal=SIGKILL),
-    "learner-dies": Fault(victim=running_learner),
-    "voter-stops": Fault(victim=other_voter),
+    "fail": Fault("error", lambda site, call: True, reject),
+    "lost": Fault("short", lambda site, call: call.service in ("host", "etcd"), lose_reply),
+    "late": Fault("short", lambda site, call: call.method in MEMBERSHIP_CHANGES, delay_request),
+    "login-dropped": Fault("short", lambda site, call: call.logs_in(), drop_login),
+
+    "crash": Fault("signal", lambda site, call: True, signal=SIGKILL),
+    "late-crash": Fault("signal", lambda site, call: call.method in MEMBERSHIP_CHANGES, delay_request, SIGKILL),
+    "cancel": Fault("signal", lambda site, call: True, signal=SIGTERM),
+    "stop": Fault("signal", lambda site, call: site.scenario.kind == "grow", signal=SIGINT),
+
+    "voter-stops": Fault("short", other_voter, stop_voter),
+    "slow": Fault("short", lambda site, call: call.method in STARTS_ETCD, catch_up_slowly),
+    "learner-dies": Fault("defect", running_learner, kill_learner),
+    "cannot-restart": defect("cannot-restart", "TryStart"),
+    "firewall": defect("firewall", "Enable"),
+    "bad-clients": defect("bad-clients", "Enable"),
+
+    "fail-midway": Fault("error", lambda site, call: call.is_installer_phase(), fail_midway),
+    "upgrade-midway": Fault("error", lambda site, call: call.method == "copy", upgrade_midway),
+    "killed": Fault("error", lambda site, call: call.is_installer_phase(),
+                    lambda network, call: network.site.installer.terminate()),
+    "not-found": Fault("error", lambda site, call: call.is_installer_phase(),
+                       lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
+    "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"),
+                  lambda network, call: {"errno": errno.ETIME}),
+
+    **{f"{victim}@{length}": outage(host, duration)
+       for victim, host in VICTIMS.items() for length, duration in DURATIONS.items()},
 }

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""Runs the real worker against a model of the hosts and etcd. By default it tries every single fault, a sample of the
-second faults, and the planted bugs."""
+"""Runs the real worker against a model of the site. By default it runs a sample of the cases, and the planted bugs."""
 
 import argparse
 import collections
@@ -12,28 +11,29 @@ import shlex
 import shutil
 import time
 
-from model import certificates
+from model import SECOND, certificates, local
+from model.site import SCENARIOS
 
 from . import TREE, cases, changes, mutants, sandbox
-from .cases import SECOND_FAULTS, SINGLE_FAULTS, Result, Sweep
-from .job import SCENARIOS
+from .cases import Result, Sweep
+from .selection import QUICK, SECOND_FAULTS, SINGLE_FAULTS
 
 SKIPPED = 77
 QUICK_SHARE = 97  # --quick runs one of this many cases
-SECOND_SHARE = 11  # of the second faults, without --all
-FAILURES_SHOWN = 20
+SAMPLE_SHARE = 4  # without an option; this many consecutive seeds cover the full set
+FAILURES_SHOWN = 40
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="tests/simulation/run", description=__doc__)
     what = parser.add_mutually_exclusive_group()
     what.add_argument("--quick", action="store_true", help="run the fixed sample that meson test uses")
-    what.add_argument("--all", action="store_true", help="run all second faults too")
+    what.add_argument("--all", action="store_true", help="run the full set of cases")
     what.add_argument("--match", metavar="PATTERN", help="run the cases that match, such as '*MemberPromote*'")
     what.add_argument("--case", metavar="SCENARIO[,CALL:FAULT]...", help="run one case and print its trace")
     what.add_argument("--mutants", action="store_true", help="only check that the planted bugs are caught")
-    what.add_argument("--changes", action="store_true", help="print what changes.txt should contain")
-    parser.add_argument("--seed", type=int, default=0, help="selects the sample of second faults")
+    what.add_argument("--changes", choices=changes.FILES, help="print what this file should contain")
+    parser.add_argument("--seed", type=int, default=0, help="selects the sample")
     parser.add_argument("--jobs", type=int, default=len(os.sched_getaffinity(0)), help="processes (one for each core)")
     parser.add_argument("--worker", type=pathlib.Path, default=TREE / "build/tests/simulation/simulated-worker",
                         help="the binary (build/tests/simulation/simulated-worker)")
@@ -53,12 +53,13 @@ def arguments() -> argparse.Namespace:
 
 
 def choose(binary: int, args: argparse.Namespace) -> list[Sweep]:
+    bases = (*SINGLE_FAULTS, *SECOND_FAULTS)
     if args.quick:
-        return [Sweep(binary, base, parts=QUICK_SHARE) for base in (*SINGLE_FAULTS, *SECOND_FAULTS[:4])]
-    whole = [*SINGLE_FAULTS, *SECOND_FAULTS] if args.all or args.match else SINGLE_FAULTS
-    sweeps = [Sweep(binary, base, args.match or "*", part, args.jobs) for base in whole for part in range(args.jobs)]
-    return sweeps + [Sweep(binary, base, part=args.seed % SECOND_SHARE, parts=SECOND_SHARE)
-                     for base in SECOND_FAULTS if base not in whole]
+        return [Sweep(binary, base, parts=QUICK_SHARE) for base in QUICK]
+
+    share = 1 if args.all or args.match else SAMPLE_SHARE
+    return [Sweep(binary, base, args.match, args.seed % share + share * process, share * args.jobs)
+            for base in bases for process in range(args.jobs)]
 
 
 def run_sweeps(sweeps: list[Sweep], jobs: int) -> list[list[Result]]:
@@ -69,13 +70,23 @@ def run_sweeps(sweeps: list[Sweep], jobs: int) -> list[list[Result]]:
         return list(pool.map(Sweep.run, sweeps))
 
 
+def show_failures(failed: list[Result], worker: pathlib.Path) -> None:
+    """One bug fails many cases, so this shows one case for each violation and each stage."""
+    groups = collections.defaultdict(list)
+    for case, violation, _ in failed:
+        groups[violation, case.rpartition(",")[2].partition("/")[0]].append(case)
+    for (violation, _), similar in list(groups.items())[:FAILURES_SHOWN]:
+        print(f"FAILED: {violation} (cases like this one: {len(similar)})")
+        print("repeat:", shlex.join(["tests/simulation/run", "--worker", str(worker), "--case", similar[0]]))
+
+
 def check_cases(binary: int, args: argparse.Namespace) -> bool:
     started = time.monotonic()
     results = list(dict.fromkeys(result for part in run_sweeps(choose(binary, args), args.jobs) for result in part))
     failed = [result for result in results if result.violation]
-    for result in failed[:FAILURES_SHOWN]:
-        print(f"FAILED: {result.violation}")
-        print("repeat:", shlex.join(["tests/simulation/run", "--worker", str(args.worker), "--case", result.case]))
+    show_failures(failed, args.worker)
+    for exception, count in sorted(collections.Counter(name for r in results for name in r.exceptions).items()):
+        print(f"{count:6} cases need the exception {exception}")
 
     faults = collections.Counter(result.case.count(",") for result in results)
     print(f"simulation: {len(results)} cases ran in {time.monotonic() - started:.0f} s, {faults[1]} with one fault and "
@@ -85,9 +96,12 @@ def check_cases(binary: int, args: argparse.Namespace) -> bool:
 
 def show_case(binary: int, case: str) -> bool:
     job = cases.new_job(binary, case)
-    job.trace = print
+    start = job.site.etcd.now
+    job.trace = lambda line: print(f"{(job.site.etcd.now - start) / SECOND:7.2f} {line}")
     result = cases.finish(job, case)
-    print(f"FAILED: {result.violation}" if result.violation else f"passed: the outcome is {job.expected}")
+    for exception in sorted(result.exceptions):
+        print(f"exception: {exception}")
+    print(f"FAILED: {result.violation}" if result.violation else f"passed: the outcome is {local.logged_outcome()}")
     return not result.violation
 
 
@@ -104,7 +118,7 @@ def work(args: argparse.Namespace) -> bool:
     if args.case:
         return show_case(binary, args.case)
     if args.changes:
-        print(*changes.simulate(binary), sep="\n")
+        print(*changes.simulate(binary, args.changes), sep="\n")
         return True
     if not args.mutants and not (check_cases(binary, args) and changes.check(binary)):
         return False

@@ -1,81 +1,132 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The one outcome that each case must have.
+"""The outcome that the user is promised. It follows from the kind of the fault, and from the phase of the job.
 
-Accepting either a success or a clean rollback would hide bugs that make a job give up too easily. So this file states
-which faults interrupt a job, and where an interrupted job ends. The patterns match the names of calls.
+Accepting any clean rollback would hide bugs that make a job give up too easily. An outcome that is worse than the
+promise therefore needs one of the exceptions that the manual lists.
 """
 
-import fnmatch
+from model import SECOND, Violation, require
+from model.host import CHANGING
 
-from model.etcd import Cluster
+from .calls import Call
+from .job import Hit, Job
 
-from .faults import Call
+UNCHANGED = {"refused", "rolled-back"}
+INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
 
-# An error from a host or from the disk interrupts the job, except in these calls.
-TOLERATED = (
-    # They only serve the job's report.
-    "*.DescribeDeephaven/*", "*.ScriptOutput/*", "*.log-note-relayed/*", "*.log-note-voter-history/*",
-    # A trial without a result is only a warning.
-    "generate/*.TryMember/*",
-    # The check of a started learner and the gate are retried.
-    "start*.Describe/*", "promote*.Describe/1", "promote*.Survey/*",
-    # "dhetcd rollback" needs no survey, and no forecast of a host that is as the addition has left it.
-    "revert/*.Survey/*", "revert/dh1/host.Describe/3", "revert/dh[2-5]/host.Describe/2",
-)
+PATIENCE = 60 * SECOND
+DURATION_MAX = 1200 * SECOND  # from the start of an outage; the default time limits of a job add up to less
 
-# A failed request to etcd is repeated or sent to another member, except for these.
-NOT_REPEATED = (
-    # Preflight asks each member once whether it is healthy.
-    "preflight/dh1/etcd.Status/2", "preflight/dh[23]/etcd.Status/1",
-    # A promoted node has to prove at the first attempt that it votes and accepts writes.
-    "promote/dh[24]/etcd.MemberList/*", "promote/*.Put/*", "promote/*.Range/*", "promote/*.DeleteRange/*",
-)
-
-# These are only sent to another member, which a cluster of one does not have.
-NEED_ANOTHER_MEMBER = (
-    "preflight/*.Authenticate/*", "preflight/*.MemberList/*", "preflight/*.Status/3", "preflight/*.Range/*",
-    "trust-new-ca/*.Status/1", "add-learner/*.Authenticate/*", "add-learner/*.Alarm/*", "add-learner/*.MemberList/*",
-    "promote/dh1/etcd.Status/6",
-)
-
-
-def matches(call: Call, patterns: tuple[str, ...]) -> bool:
-    return any(fnmatch.fnmatchcase(call.name, pattern) for pattern in patterns)
+# These only serve the job's report, so an error must not end the job.
+REPORTING = ("DescribeDeephaven", "ScriptOutput", "log-note-relayed", "log-note-voter-history", "monit-status", "ports",
+             "endpoints")
+# A rollback or a recovery depends on these, so the job must not continue after an error.
+ESSENTIAL = (*CHANGING, "Lock", "Snapshot", "Deliver", "log-intent", "log-snapshot", "log-done",
+             "log-revert", "edit-cnf", "jar")
 
 
 def has_called(calls: list[Call], stage: str, method: str) -> bool:
     return any(call.stage == stage and call.method == method for call in calls)
 
 
-def is_saving_configuration(calls: list[Call]) -> bool:
-    """A backup is good enough without its copy of the configuration."""
-    return has_called(calls, "backup", "Settings") and not has_called(calls, "backup", "log-note-backup")
+def is_harmless(hit: Hit) -> bool:
+    return hit.kind == "short" or (hit.kind == "error" and hit.call.method in REPORTING)
 
 
-def interrupts(fault: str, calls: list[Call], etcd: Cluster) -> bool:
-    """Returns whether a fault in the last of these calls makes the job give up its current course."""
-    call = calls[-1]
-    if fault in ("crash", "late-crash", "cancel", "learner-dies"):
-        return True
-    if fault == "voter-stops":  # The job waits for the voter.
-        return False
-    if call.service != "etcd":  # After a lost reply, the call is repeated on a new connection.
-        return fault == "fail" and not matches(call, TOLERATED) and not is_saving_configuration(calls)
-    if call.method == "MemberPromote":  # The member list shows whether the request has taken effect.
-        return fault != "lost"
-    return matches(call, NOT_REPEATED) or (len(etcd.voters()) == 1 and matches(call, NEED_ANOTHER_MEMBER))
+def must_give_up(hit: Hit) -> bool:
+    return hit.kind in ("signal", "defect") or (hit.kind == "error" and hit.call.method in ESSENTIAL)
 
 
-def after_interruption(fault: str, calls: list[Call], goal: str) -> str:
-    """Returns the outcome of a job that was interrupted in the last of these calls."""
-    effective = calls[:-1] if fault == "fail" else calls
+def is_opening(job: Job, call: Call) -> bool:
+    return call.stage in ("run", "revert", "examine" if job.site.scenario.kind == "grow" else "preflight")
 
-    # The worker notices a cancellation only when it waits for a host or for etcd.
-    if fault == "cancel" and matches(calls[-1], ("lock/*.log-done/*",)):
-        return "rolled-back"
 
-    if goal == "rolled-back":  # "dhetcd rollback" leaves the addition alone until it has logged its decision.
-        return goal if has_called(effective, "revert", "log-revert") else "succeeded"
-    if has_called(effective, "promote-2", "MemberPromote"):  # This is the point of no return.
-        return "succeeded"
-    return "rolled-back" if has_called(effective, "backup", "log-intent") else "refused"
+def promised(job: Job) -> set[str]:
+    """Returns the outcomes that need no exception. The first serious fault decides, and no later one changes that."""
+    goal = "rolled-back" if job.site.scenario.rollback else "succeeded"
+    hit = next((hit for hit in job.hits if not is_harmless(hit)), None)
+    if not hit:
+        return {goal}
+
+    effective = job.calls[:hit.position + (hit.kind == "signal")]
+    if job.site.scenario.rollback:  # "dhetcd rollback" leaves the addition alone until it has logged its decision.
+        given_up = {goal if has_called(effective, "revert", "log-revert") else "succeeded"}
+    elif hit.committed or has_called(effective, "promote-2", "MemberPromote"):
+        given_up = {goal}
+    elif any(call.method in CHANGING or call.is_installer_phase() for call in effective):
+        given_up = {"rolled-back"}
+    else:
+        given_up = UNCHANGED
+    return given_up if must_give_up(hit) else given_up | {goal}
+
+
+def has_installer_failed(job: Job) -> bool:
+    """A run does not count if the job has started it during a short fault that it should have waited out."""
+    unavoidable = any(hit.kind != "short" or (hit.call.stage in INSTALLER_STEPS and
+                                              hit.call.service not in ("ssh", "disk")) for hit in job.hits)
+    return unavoidable and job.site.installer.runs[-1:] in (["failed"], ["terminated"])
+
+
+def find_exception(job: Job, outcome: str | None) -> str | None:
+    site, etcd = job.site, job.site.etcd
+    serious = [hit for hit in job.hits if not is_harmless(hit)]
+    lost = etcd.outage.host if etcd.is_cut_off(etcd.outage.host) else None
+
+    if outcome == "stuck":
+        if lost is not None and not etcd.has_quorum():
+            return "no-quorum"
+        was_member = lost not in site.nodes or site.scenario.rollback
+        return "member-lost" if was_member and lost in etcd.voters() else None
+
+    if outcome == ("succeeded" if site.scenario.rollback else "refused"):
+        attended = not site.scenario.scheduled and any(is_opening(job, hit.call) for hit in job.hits)
+        return "opening-checks" if attended else None
+
+    if outcome in ("failed", "rolled-back") and has_installer_failed(job):
+        return "installer-failed"
+    if outcome != "failed":
+        return None
+    if lost is not None and (site.nodes_vote() or site.scenario.rollback):
+        return "past-no-return"
+    if any(hit.call.stage in INSTALLER_STEPS for hit in serious):
+        return "installer-step"
+    if site.scenario.kind == "grow" and site.nodes_vote() and "complete" not in site.installer.runs:
+        if job.recoveries or any(hit.fault == "cancel" for hit in serious):
+            return "installer-step"
+        if not site.installer.runs and any(hit.fault == "stop" for hit in serious):
+            return "installer-step"
+    return None
+
+
+def check_duration(job: Job, outcome: str) -> None:
+    """An outage must end the job in time. An operator who names an unreachable host must not be kept waiting."""
+    etcd, scenario = job.site.etcd, job.site.scenario
+    if not etcd.outage.since:
+        return
+    call = job.hits[0].call
+    at_once = outcome == "refused" and not scenario.scheduled and is_opening(job, call) and call.logs_in()
+    duration = etcd.now - etcd.outage.since
+    require(duration < (PATIENCE if at_once else DURATION_MAX), f"the job has taken {duration // SECOND} s to end")
+
+
+def check_cancellation(job: Job) -> None:
+    """A job that is canceled before it has announced its first installer run must not stop Deephaven."""
+    for hit in job.hits:
+        if hit.fault in ("cancel", "stop") and job.site.installer.runs:
+            require(any(call.method == "log-note-installer-running" for call in job.calls[:hit.position]),
+                    "the installer was started although the job was canceled")
+
+
+def check(job: Job, outcome: str | None) -> set[str]:
+    """Returns the exception that the outcome needs, if any."""
+    check_cancellation(job)
+    runs = job.site.installer.runs
+    require(outcome != "refused" or not runs, "the job was refused after the installer had run")
+    if outcome == "succeeded" and job.site.scenario.kind == "grow":
+        require(runs[-1:] == ["complete"], "the job has succeeded without a complete installer run")
+
+    if outcome in promised(job):
+        return set()
+    if exception := find_exception(job, outcome):
+        return {exception}
+    raise Violation(f"the outcome is {outcome} instead of {' or '.join(sorted(promised(job)))}")

@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A model of everything that the worker calls during an addition. Read etcd.py first, then host.py and rules.py."""
+"""A model of everything that the worker calls during an addition. site.py shows its parts."""
 
 from typing import Any
 
 Json = dict[str, Any]
 
 SECOND = 1_000_000  # all times are in microseconds
+FOREVER = 10**9 * SECOND
 JOB = "0123abcd"
 CONFIGURATION_ID = "c1a2b3c4d"  # the name that Deephaven gives the cluster
 

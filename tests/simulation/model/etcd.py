@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The etcd cluster, with the behavior of etcd 3.5.16 when authentication is enabled.
 
-Replication and elections take no time. A Refusal is etcd's own answer. require() marks a request that etcd would carry
-out or reject, but that a correct worker never sends.
+Elections take no time. A Refusal is etcd's own answer. require() marks a request that etcd would carry out or reject,
+but that a correct worker never sends.
 """
 
 import dataclasses
@@ -17,6 +17,7 @@ INITIAL_KEYS = {b"/deephaven/schema": b"value"}
 
 # etcd counts a voter as healthy only after it has been connected for this long.
 HEALTH_INTERVAL = 5 * SECOND
+BACKLOG = 5000  # the entries that a member lacks until it has caught up
 MEMBERSHIP_CHANGES = ("MemberAdd", "MemberPromote", "MemberRemove")
 
 
@@ -34,9 +35,24 @@ class Process:
     started: int
     issuer: str
     trusted: frozenset[str]
+    behind_until: int = 0  # 0 once the member has caught up
 
     def connects_to(self, peer: "Process") -> bool:
         return peer.issuer in self.trusted and self.issuer in peer.trusted
+
+
+@dataclasses.dataclass
+class Outage:
+    """One host is cut off from all others, or etcd cannot elect a leader."""
+
+    host: int = 0  # 0: there is no leader
+    since: int = 0
+    until: int = 0
+    noticed: bool = False  # A call to the host has failed, so the worker can know about the outage.
+
+
+class NoLeader(Exception):
+    """The request needs a quorum."""
 
 
 class Cluster:
@@ -46,9 +62,12 @@ class Cluster:
         self.now = now
         self.members = {number: Member(0x100 + number) for number in range(1, size + 1)}
         self.processes = {number: Process(now - 600 * SECOND, "old", frozenset({"old"})) for number in self.members}
-        self.leader = 1
+        self.leader = 1  # 0 without a quorum
+        self.leader_is_news = False  # The leader was elected after the worker's last status request.
+        self.outage = Outage()
+        self.defects: dict[int, str] = {}  # by host: "firewall", "bad-clients" or "cannot-restart"
         self.keys = dict(INITIAL_KEYS)
-        self.index = 1000
+        self.index = 100_000
         self.revision = 500
         self.backed_up = False
 
@@ -57,35 +76,66 @@ class Cluster:
     def voters(self) -> set[int]:
         return {number for number, member in self.members.items() if not member.learner}
 
-    def has_quorum(self) -> bool:
+    def is_cut_off(self, number: int) -> bool:
+        return self.outage.host == number and self.now < self.outage.until
+
+    def connected(self) -> set[int]:
+        return {number for number in self.processes if not self.is_cut_off(number)}
+
+    def seem_alive(self) -> set[int]:
+        """The worker is not to blame for an outage that starts after its last check."""
+        return self.connected() if self.outage.noticed else set(self.processes)
+
+    def is_majority(self, numbers: set[int]) -> bool:
         voters = self.voters()
-        return len(voters & self.processes.keys()) > len(voters) // 2
+        return len(voters & numbers) > len(voters) // 2
+
+    def has_quorum(self) -> bool:
+        return not self.is_cut_off(0) and self.is_majority(self.connected())
 
     def healthy_voters(self, seen_from: int) -> set[int]:
         """A connection is as old as the younger of its two processes."""
         settled = {number for number, p in self.processes.items() if self.now - p.started >= HEALTH_INTERVAL}
+        if self.now < self.outage.until + HEALTH_INTERVAL:
+            settled.discard(self.outage.host)
         return settled & self.voters() if seen_from in settled else {seen_from}
 
-    def elect(self) -> None:
-        candidates = self.voters() & self.processes.keys()
-        if candidates and self.leader not in candidates:
-            self.leader = min(candidates)
+    def elect(self, anew: bool = False) -> None:
+        """The newest voter wins, because a new node as the leader is the hardest case for a rollback."""
+        candidates = self.voters() & self.connected() if self.has_quorum() else {0}
+        if anew or self.leader not in candidates:
+            self.leader, self.leader_is_news = max(candidates), True
+
+    def require_handover(self, number: int, action: str) -> None:
+        require(number != self.leader or self.leader_is_news, f"the leader dh{number} was {action} without a handover")
+
+    def read_from_quorum(self) -> None:
+        if not self.leader:
+            raise NoLeader
 
     def commit(self) -> None:
-        if not self.has_quorum():
-            raise TimeoutError
+        self.read_from_quorum()
         self.index += 1
 
     # ---- processes ----
 
     def start(self, number: int, issuer: str, trusted: frozenset[str]) -> None:
         require(number in self.members, f"etcd was started on dh{number}, which is not a member")
-        process = Process(self.now, issuer, trusted)
+        process = Process(self.now, issuer, trusted, behind_until=0 if self.voters() == {number} else self.now)
         if not all(process.connects_to(peer) for peer in self.processes.values()):
             raise Refusal("tls: bad certificate")
         self.processes[number] = process
         self.members[number].has_started = True
         self.elect()
+
+    def catch_up(self) -> None:
+        """This is called when the worker has slept. A worker that does not wait for a member thus never gets lucky."""
+        for process in self.processes.values():
+            if process.behind_until <= self.now:
+                process.behind_until = 0
+
+    def behind(self) -> set[int]:
+        return {number for number, p in self.processes.items() if p.behind_until and number != self.leader}
 
     def die(self, number: int) -> None:
         self.processes.pop(number, None)
@@ -93,10 +143,12 @@ class Cluster:
 
     def stop(self, number: int) -> None:
         """Stops etcd at the worker's request. An outage is unavoidable only if this is the only voter."""
-        alone = self.voters() == {number}
-        require(alone or number != self.leader, f"the leader dh{number} was stopped without a handover")
+        others = self.voters() - {number}
+        if others and number in self.voters():
+            self.require_handover(number, "stopped")
+            require(self.is_majority(self.seem_alive() - {number}), f"stopping dh{number} has cost the quorum")
+            require(not others & self.behind(), f"dh{number} was stopped while another voter was catching up")
         self.die(number)
-        require(alone or self.has_quorum(), f"stopping dh{number} has cost the quorum")
 
     # ---- requests ----
 
@@ -142,33 +194,37 @@ class Cluster:
 
     def member_promote(self, at: int, request: Json) -> None:
         """etcd compares only the raft indexes, so it would promote a dead learner and could lose its quorum."""
+        self.read_from_quorum()
         if at != self.leader:
             raise TimeoutError  # A follower forwards the request without its token.
         number = self.find(request["id"])
         if not self.members[number].learner:
             raise Refusal("etcdserver: can only promote a learner member")
-        require(number in self.processes, f"the dead learner dh{number} was promoted")
+        require(number in self.seem_alive(), f"the dead learner dh{number} was promoted")
+        require(number not in self.behind(), f"dh{number} was promoted before it had caught up")
+        require(not self.defects, f"dh{number} was promoted despite a defect that the checks show: {self.defects}")
 
         self.commit()
         self.members[number].learner = False
+        self.elect()
 
     def member_remove(self, at: int, request: Json) -> None:
         """A learner can always leave. A running voter can leave if the others have a healthy majority."""
         number = self.find(request["id"])
         others = self.voters() - {number}
-        votes = number in self.voters() and number in self.processes
+        votes = number in self.voters() and number in self.connected()
         if votes and len(others) > 1 and len(self.healthy_voters(at)) - 1 <= len(others) // 2:
             raise Refusal("etcdserver: unhealthy cluster")
-        require(number != self.leader, f"the leader dh{number} was removed without a handover")
+        self.require_handover(number, "removed")
 
         self.commit()
         del self.members[number]
         self.die(number)  # A removed member exits.
-        require(self.has_quorum(), f"removing dh{number} has cost the quorum")
+        require(self.is_majority(self.seem_alive()), f"removing dh{number} has cost the quorum")
 
     def member_list(self, at: int, request: Json) -> Json:
-        if request.get("linearizable") and not self.has_quorum():
-            raise TimeoutError
+        if request.get("linearizable"):
+            self.read_from_quorum()
         return {"members": [self.describe(number) for number in self.members]}
 
     def move_leader(self, at: int, request: Json) -> None:
@@ -177,7 +233,7 @@ class Cluster:
             raise Refusal("etcdserver: not leader")
         if target not in self.voters():
             raise Refusal("etcdserver: bad leader transferee")
-        if target not in self.processes:
+        if target not in self.connected():
             raise TimeoutError
         self.leader = target
 
@@ -187,9 +243,11 @@ class Cluster:
         return {"token": str(self.now)}
 
     def status(self, at: int, request: Json) -> Json:
+        self.leader_is_news = False
+        index = self.index - BACKLOG if at in self.behind() else self.index
         return {"version": VERSION, "db_size": len(DATABASE), "db_size_in_use": len(DATABASE), "raft_term": 2,
-                "raft_index": self.index, "raft_applied_index": self.index, "is_learner": self.members[at].learner,
-                "leader": self.members[self.leader].id if self.has_quorum() else 0}
+                "raft_index": index, "raft_applied_index": index, "is_learner": self.members[at].learner,
+                "leader": self.members[self.leader].id if self.leader else 0}
 
     def alarm(self, at: int, request: Json) -> None:
         """Listing the alarms goes through the raft log. The worker uses that to test the quorum without a write."""
@@ -204,6 +262,8 @@ class Cluster:
 
     def get(self, at: int, request: Json) -> Json:
         """The worker asks either for one key or for all of them."""
+        if not request.get("serializable"):
+            self.read_from_quorum()
         found = [{"key": key, "value": value} for key, value in self.keys.items()
                  if "range_end" in request or key == request["key"]]
         return {"kvs": found[:request.get("limit")], "count": len(found)}
@@ -227,6 +287,6 @@ class Cluster:
             raise ConnectionRefusedError
         own = self.members[at].id
         peers = [f'etcd_network_active_peers{{Local="{own:x}",Remote="{self.members[number].id:x}"}} 1'
-                 for number in self.processes if number != at]
-        return "\n".join([f"etcd_server_quota_backend_bytes {2 << 30}",
+                 for number in self.connected() if number != at]
+        return "\n".join([f"etcd_server_quota_backend_bytes {2 << 30}", f"etcd_server_has_leader {self.leader > 0:d}",
                           f"etcd_mvcc_db_total_size_in_bytes {len(DATABASE)}", *peers, ""])

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import errno
 import pathlib
 import re
 from typing import TYPE_CHECKING
@@ -59,7 +60,7 @@ def describe(host: Host, request: Json) -> Json:
         "version": DHETCD_VERSION, "hostname": f"dh{host.number}", "boot_id": f"{host.number:032x}",
         "addresses": [address_of(host.number)], "time_usec": host.etcd.now, "after_undo": "after_undo" in request,
         "listening": [2379, 2380] if host.number in host.etcd.processes else [], "unit": describe_unit(host),
-        "lock": host.lock, "history": {"last": host.last_entry()}, "deephaven_version": "1.20250101.001",
+        "lock": host.lock, "history": {"last": host.last_entry()}, "deephaven_version": host.server.version,
         "state_free_bytes": FREE_BYTES, "data_parent_free_bytes": FREE_BYTES, "data_directory": {"state": "absent"},
         **(describe_configuration(host.number, files) if files.issuer else {}),
     }
@@ -67,7 +68,10 @@ def describe(host: Host, request: Json) -> Json:
 
 def try_peer(host: Host, peer: Json) -> Json:
     """A new node without etcd runs a temporary listener, so that firewalls are found before anything is changed."""
-    process = host.etcd.processes.get(number_of(peer["url"]))
+    number = number_of(peer["url"])
+    process = host.etcd.processes.get(number)
+    if host.etcd.is_cut_off(number) or host.etcd.defects.get(host.number) == "firewall":
+        return {"url": peer["url"], "error": "Connection timed out"}
     if not process and not peer.get("listener"):
         return {"url": peer["url"], "error": "Connection refused", "refused": True}
     if process and peer.get("tls") and host.files.issuer not in process.trusted:
@@ -79,6 +83,8 @@ def try_endpoint(cluster: etcd.Cluster, number: int, skip: list[str]) -> Json:
     url = client_url(number)
     if address_of(number) in skip:
         return {"url": url, "skipped": True}
+    if cluster.is_cut_off(number):
+        return {"url": url, "error": "Connection timed out", "silent": True}
     if number not in cluster.processes:
         return {"url": url, "error": "Connection refused", "silent": True}
     return {"url": url, "cluster_id": f"{etcd.CLUSTER_ID:x}", "member_id": f"{cluster.members[number].id:x}"}
@@ -86,21 +92,34 @@ def try_endpoint(cluster: etcd.Cluster, number: int, skip: list[str]) -> Json:
 
 def survey(host: Host, request: Json) -> Json:
     answer = {"peers": [try_peer(host, peer) for peer in request.get("peers", [])], "listen": "listen" in request,
-              "etcd": {"version": etcd.VERSION}}
+              "etcd": {"version": etcd.VERSION} if host.server.has_etcd else {"no_program": True}}
     if request.get("clients") and (numbers := files_for(host, request).endpoints):
         endpoints = [try_endpoint(host.etcd, number, request["clients"].get("skip", [])) for number in numbers]
-        answer["clients"] = [{"folder": "root", "logged_in": host.etcd.has_quorum(), "endpoints": endpoints}]
+        client = {"folder": "root", "logged_in": True, "endpoints": endpoints}
+        if host.etcd.defects.get(host.number) == "bad-clients":
+            client |= {"logged_in": False, "login_error": "authentication failed, invalid user ID or password"}
+        elif not host.etcd.has_quorum():
+            client |= {"logged_in": False, "login_error": "the cluster has no leader", "login_unknown": True}
+        answer["clients"] = [client]
     return answer
+
+
+def try_start(host: Host, request: Json) -> Json:
+    """Tests that the member could restart, without touching its running etcd."""
+    if host.etcd.defects.get(host.number) == "cannot-restart":
+        return {"started": False, "error": -errno.EREMOTEIO, "why": "cannot read its key", "represents_unit": True}
+    return {"started": True}
 
 
 METHODS = {
     "Describe": describe,
     "Examine": describe,
     "Survey": survey,
-    # The simulated site has default settings, silent scripts and no monit.
+    "TryStart": try_start,
+    "DescribeDeephaven": lambda host, request: host.server.describe(host.etcd.now),
+    # The simulated site has default settings and silent scripts.
     "AdminUser": lambda host, request: {"user": "irisadmin", "uid": 9000, "gid": 9000, "etcd_uid": 9001},
     "Settings": lambda host, request: {"values": {}, "files": {}},
     "ScriptOutput": lambda host, request: {"lines": []},
     "Changes": lambda host, request: {"changes": {}},
-    "DescribeDeephaven": lambda host, request: {"answered": False, "processes": []},
 }

@@ -9,10 +9,11 @@ import json
 from typing import NamedTuple
 
 from . import JOB, SECOND, Json, Refusal, address_of, certificates, facts, initial_cluster, local, number_of, require
+from .deephaven import Deephaven
 from .etcd import Cluster
 
 # dhetcdd accepts these only from the job that holds the lock, and not once the job's Undo has been called.
-CHANGING = ("Generate", "TryMember", "Unpack", "PrepareDataDirectory", "Configure", "ManageUnit", "Enable")
+CHANGING = ("Generate", "Unpack", "PrepareDataDirectory", "Configure", "ManageUnit", "Enable")
 # If one of these is repeated after a lost reply, the host returns the first result and does nothing.
 REPLAYED = ("Generate", "Unpack", "PrepareDataDirectory", "ManageUnit", "Enable")
 
@@ -30,9 +31,11 @@ class Files(NamedTuple):
 
 
 class Host:
-    def __init__(self, number: int, etcd: Cluster) -> None:
+    def __init__(self, number: int, etcd: Cluster, deephaven: Deephaven) -> None:
         self.number = number
         self.etcd = etcd
+        self.deephaven = deephaven
+        self.server = deephaven.servers[number]
         self.files = Files()
         if number in etcd.members:
             self.files = Files("old", frozenset({"old"}), initial_cluster(list(etcd.members)), "new",
@@ -97,10 +100,6 @@ class Host:
         """The generator works on copies, so the package is its only result."""
         local.store_package(certificates.package(*map(number_of, request["servers"])))
 
-    def try_member(self, request: Json) -> Json:
-        """Tests that the member could restart, without touching its running etcd."""
-        return {"started": True}
-
     def deliver(self, request: Json) -> None:
         self.has_package = True
 
@@ -108,6 +107,7 @@ class Host:
 
     def unpack(self, request: Json) -> None:
         require(not self.original.issuer, f"the package was unpacked on the member dh{self.number}")
+        require(self.server.has_etcd, f"the package was unpacked on dh{self.number}, which has no etcd")
         require(self.has_package, f"dh{self.number} has no package to unpack")
         self.change(request, issuer="new", trusted=frozenset({"old", "new"}), endpoints=facts.endpoints_in(request))
         self.edit_config(request)
@@ -195,8 +195,13 @@ class Host:
         """"dhetcd rollback" requires that the host is still as the addition has left it."""
         return {"differences": [] if self.snapshots[request["step"]] == self.files else ["the files differ"]}
 
-    METHODS = {"Lock": take_lock, "Snapshot": snapshot, "Generate": generate, "TryMember": try_member,
-               "Deliver": deliver, "Unpack": unpack, "PrepareDataDirectory": prepare_data_directory,
+    def start_processes(self, request: Json) -> None:
+        require(not request.get("member"), f"etcd was started on dh{self.number}, where no installer had stopped it")
+        names = list(self.server.services) if request.get("all") else request.get("names", [])
+        self.deephaven.start(self.number, names, request.get("monitored", []))
+
+    METHODS = {"Lock": take_lock, "Snapshot": snapshot, "Generate": generate, "Deliver": deliver,
+               "Unpack": unpack, "PrepareDataDirectory": prepare_data_directory,
                "Configure": configure, "ManageUnit": manage_unit, "Enable": enable, "Undo": undo,
                "ReadHistory": read_history, "WriteHistory": write_history, "Unlock": unlock, "Recall": recall,
-               "Compare": compare, **facts.METHODS}
+               "Compare": compare, "StartProcesses": start_processes, **facts.METHODS}

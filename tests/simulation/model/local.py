@@ -6,6 +6,7 @@ import os
 import pathlib
 import shutil
 from collections.abc import Iterator
+from typing import Any
 
 from . import JOB, Json, address_of, client_url
 
@@ -17,12 +18,17 @@ RECORDS = STATE / "host" / JOB
 LOCK = STATE / "host/lock.json"
 ROOT_CLIENT = pathlib.Path("/etc/sysconfig/deephaven/etcd/client/root")
 
-# Simulated time is free, but the worker polls ten times a second while it waits.
-SETTINGS = "[recover]\nBudgetSec=30\n"
+# The files that the installer changes are below STATE, so that they are restored after a branch.
+INSTALLER = STATE / "installer"
+INSTALLED_CNF = STATE / "installed.cnf"
+VERSIONS = STATE / "illumon"
+LINKS = {"/etc/sysconfig/deephaven/cluster.cnf": INSTALLED_CNF, "/usr/illumon": VERSIONS}
 
 
 def write(path: pathlib.Path, data: bytes) -> None:
+    """Creates a new file, so that the saved state of a branch keeps its modification times."""
     os.makedirs(path.parent, exist_ok=True)
+    path.unlink(missing_ok=True)
     path.write_bytes(data)
 
 
@@ -32,15 +38,26 @@ def write_record(path: pathlib.Path, record: Json) -> None:
 
 def install(members: list[int]) -> None:
     shutil.rmtree(STATE, ignore_errors=True)
-    write(pathlib.Path("/etc/dhetcd/dhetcd.conf"), SETTINGS.encode())
+    write(pathlib.Path("/etc/dhetcd/dhetcd.conf"), b"")
+    write(pathlib.Path("/etc/passwd"), b"root:x:0:0::/:/bin/sh\n")
     write(ROOT_CLIENT / "user", b"root\n")
     write(ROOT_CLIENT / "password", b"secret\n")
     write(ROOT_CLIENT / "endpoints", "\n".join(map(client_url, members)).encode())
+    for link, target in LINKS.items():
+        if not os.path.islink(link):
+            os.symlink(target, link)
 
 
-def store_job(nodes: list[int], **flags: bool) -> None:
-    write_record(JOB_DIRECTORY / "job.json", {"job": JOB, "kind": "add", "nodes": list(map(address_of, nodes)),
-                                              "options": {}, "uid": 0, "user": "root", "state": "running", **flags})
+def switch_version(version: str) -> None:
+    os.makedirs(VERSIONS / version, exist_ok=True)
+    (VERSIONS / "latest").unlink(missing_ok=True)
+    (VERSIONS / "latest").symlink_to(version)
+
+
+def store_job(kind: str, nodes: list[int], options: Json, revert: bool) -> None:
+    write_record(JOB_DIRECTORY / "job.json", {
+        "job": JOB, "kind": kind, "nodes": list(map(address_of, nodes)), "options": options, "uid": 0, "user": "root",
+        "state": "running", "revert": revert})
 
 
 def store_lock(lock: Json, plan: Json | None) -> None:
@@ -77,6 +94,12 @@ def logged_outcome() -> str | None:
     return None
 
 
-def cancel_job() -> None:
+def logged_note(key: str) -> Any:
+    """Returns the newest value of a note in the job log, or None."""
+    lines = (line for line in reversed(LOG.read_text().splitlines()) if f'"{key}"' in line)
+    return next((record.get("value") for record in map(json.loads, lines) if record.get("key") == key), None)
+
+
+def cancel_job(spare_installer: bool) -> None:
     path = JOB_DIRECTORY / "job.json"
-    write_record(path, {**json.loads(path.read_text()), "cancel": True})
+    write_record(path, {**json.loads(path.read_text()), "cancel": True, "spare_installer": spare_installer})

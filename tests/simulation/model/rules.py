@@ -4,13 +4,16 @@
 import json
 
 from . import initial_cluster, local, require
-from .etcd import INITIAL_KEYS, Cluster
+from .etcd import INITIAL_KEYS
 from .host import Files, Host
+from .site import Site
 
 
-def check_end(etcd: Cluster, hosts: list[Host], outcome: str) -> None:
-    added = outcome == "succeeded"
-    members = [host.number for host in hosts if added or host.original.enabled]
+def check_all_or_nothing(site: Site, added: bool) -> None:
+    """A host that is lost for good keeps its files and its lock."""
+    etcd = site.etcd
+    hosts = [host for host in site.hosts if not etcd.is_cut_off(host.number)]
+    members = [host.number for host in site.hosts if added or host.original.enabled]
 
     require(set(etcd.members) == set(members), f"the members are {sorted(etcd.members)} instead of {members}")
     require(etcd.voters() == set(members), "a learner is left")

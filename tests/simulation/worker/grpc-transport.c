@@ -46,9 +46,7 @@ int64_t grpc_channel_certificate_expires(const GrpcChannel *ch) {
         return 0;
 }
 
-static const char *find_token(const Transfer *t) {
-        static const char name[] = "authorization: ";
-
+static const char *find_header(const Transfer *t, const char *name) {
         for (const struct curl_slist *header = t->headers; header; header = header->next)
                 if (strncmp(header->data, name, strlen(name)) == 0)
                         return header->data + strlen(name);
@@ -83,8 +81,10 @@ int grpc_channel_transfer(GrpcChannel *ch, Transfer *t, Error **reterr) {
         int error;
 
         if (!is_canceled(t->cancel_fd))
-                reply = model_ask(json_pack("{ss ss ss ss ss}", "service", "etcd", "target", ch->endpoint, "method",
-                                            grpc_method_name(t->path), "request", body, "token", find_token(t)));
+                reply = model_ask(json_pack("{ss ss ss ss ss ss sI}", "service", "etcd", "target", ch->endpoint,
+                                            "method", grpc_method_name(t->path), "request", body, "token",
+                                            find_header(t, "authorization: "), "needs_leader",
+                                            find_header(t, "hasleader: "), "deadline", (json_int_t) t->deadline));
 
         error = is_canceled(t->cancel_fd) ? ECANCELED : (int) json_get_integer(reply, "errno", 0);
         if (error == ETIMEDOUT && t->deadline > model_now())

@@ -73,7 +73,7 @@ HostConnection *host_connection_free(HostConnection *c) {
 }
 
 const char *host_connection_last_words(HostConnection *c) {
-        return "";
+        return c->words;
 }
 
 static sd_bus_message *make_answer(const json_t *reply) {
@@ -104,9 +104,12 @@ int host_connection_call(HostConnection *c, sd_bus_message *m, uint64_t deadline
         REQUIRE(sd_bus_message_seal(m, 1, 0) >= 0);
         REQUIRE(sd_bus_message_read(m, "s", &request) > 0);
 
-        c->was_ready = true;
-        reply = model_ask(json_pack("{ss ss ss ss}", "service", "host", "target", ((Connection *) c)->address, "method",
-                                    sd_bus_message_get_member(m), "request", request));
+        reply = model_ask(json_pack("{ss ss ss ss sI sb}", "service", "host", "target", ((Connection *) c)->address,
+                                    "method", sd_bus_message_get_member(m), "request", request, "deadline",
+                                    (json_int_t) deadline, "connected", c->was_ready));
+        if (!json_object_get(reply, "no_login"))
+                c->was_ready = true;
+        (void) snprintf(c->words, sizeof(c->words), "%s", json_get_string(reply, "ssh") ?: "");
         if (is_canceled(cancel_fd))
                 return -ECANCELED;
         if (json_object_get(reply, "errno"))

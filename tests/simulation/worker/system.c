@@ -14,6 +14,9 @@
 #include "basic/string-util.h"
 #include "model.h"
 
+/* Simulated time is free, but calls are not, and the worker polls ten times a second while it waits. */
+#define SLEEP_MIN_MSEC 1000
+
 /* All clocks show the same time. */
 WRAP(int, clock_gettime, clockid_t clock, struct timespec *ret) {
         ret->tv_sec = (time_t) (model_now() / USEC_PER_SEC);
@@ -34,8 +37,8 @@ WRAP(int, poll, struct pollfd *fds, nfds_t n, int msec) {
         int r = ppoll(fds, n, &(struct timespec){}, NULL);
 
         REQUIRE(msec >= 0);
-        if (r == 0)
-                model_advance((uint64_t) msec * USEC_PER_MSEC);
+        if (r == 0 && msec > 0)
+                model_advance((uint64_t) (msec > SLEEP_MIN_MSEC ? msec : SLEEP_MIN_MSEC) * USEC_PER_MSEC);
         return r;
 }
 

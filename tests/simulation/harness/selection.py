@@ -1,0 +1,55 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Defines the full set of cases.
+
+Trying every fault at every call of every scenario would mostly repeat the same code. Each part of a job therefore gets
+all of its faults in one scenario. The other scenarios try each fault only once in each group of similar calls.
+"""
+
+from collections.abc import Hashable
+
+from model.site import SCENARIOS
+
+from .calls import Call
+from .faults import FAULTS
+
+SINGLE_FAULTS = list(SCENARIOS)
+
+# A sweep of one of these cases adds a second fault to a rollback, or to a recovery in either direction.
+SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for fault in (
+    "trust-new-ca/dh1/host.ManageUnit/1:cancel",
+    "promote-2/dh1/disk.log-intent/1:cancel",
+    "promote-2/dh1/disk.log-intent/1:crash",
+    "promote-2/dh1/disk.log-commit/1:crash",
+)] + [
+    # These lead to a start of Deephaven's services, and to a restored cluster.cnf.
+    "grow,start/dh2/host.Enable/1:fail",
+    "grow,install-again/dh1/installer.configure/1:fail",
+    "grow-once,generate/dh1/host.Generate/1:fail",
+]
+
+QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2])
+
+GROW_STAGES = ("examine", "prepare-installer", "install", "preflight", "install-again", "conclude")
+FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", *(name for name in FAULTS if "@" in name))
+
+
+def group_of(base: str, call: Call, fault: str) -> Hashable:
+    """A sweep of the case `base` tries the fault at the first call of each group."""
+    every_call = call.name
+    each_method = (call.stage, call.host, call.service, call.method)
+    each_service = (call.stage, call.service)
+    scenario = base.partition(",")[0]
+
+    if base in ("1-to-3", "3-back-to-1") or fault not in FREQUENT_FAULTS or call.service == "installer":
+        return every_call
+    if SCENARIOS[scenario].kind == "add":
+        if "@" not in fault:
+            return every_call if base == scenario else each_method
+        return each_method if base == scenario and call.stage in ("trust-new-ca", "undo") else each_service
+    if call.stage not in GROW_STAGES:
+        return each_service if scenario == "grow" else call.stage
+    if scenario == "grow":
+        return every_call
+    if scenario == "grow-once" and call.stage in ("prepare-installer", "install-again"):
+        return each_method
+    return each_service

@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Compares the notes in the job log, from which the summary is printed, with the model."""
+
+from model import Json, installer, local, number_of, require
+
+from .job import Job
+
+
+def services_in(entries: list[Json] | None) -> set[tuple[int, str]]:
+    return {(number_of(entry["host"]), entry["name"]) for entry in entries or []}
+
+
+def check_services(job: Job, outcome: str, note: Json) -> None:
+    deephaven = job.site.deephaven
+    troubled = {job.site.etcd.outage.host, *(hit.call.host for hit in job.hits if hit.kind == "error")}
+    down = note.get("down") or []
+    stopped = services_in([entry for entry in down if not entry.get("unknown") and entry["condition"] == "stopped"])
+    unknown = {number_of(entry["host"]) for entry in down + (note.get("unasked") or []) if entry.get("unknown")}
+
+    hidden = {key for key in deephaven.missing() - stopped if key[0] not in unknown}
+    require(not hidden, f"the summary omits the stopped services {sorted(hidden)}")
+    wrong = {key for key in stopped if deephaven.services()[key].started}
+    require(not wrong, f"the summary reports the running services {sorted(wrong)} as stopped")
+    require(unknown <= troubled, f"the summary lacks the state of the reachable hosts {sorted(unknown - troubled)}")
+    unwanted = {key for key in stopped - deephaven.missing() if key[0] not in troubled}
+    require(not unwanted, f"the summary asks for {sorted(unwanted)}, which a person has stopped")
+
+    if any(number not in troubled for number, _ in deephaven.missing()):
+        require(note["state"] == "stopped", f"the summary reports a stopped Deephaven as {note['state']}")
+        require(outcome == "stuck" or note.get("not_started"), "the summary does not say why nothing was started")
+    elif not deephaven.missing() and not unknown:
+        require(note["state"] == "as-before", f"the summary reports a running Deephaven as {note['state']}")
+
+    claimed, started = services_in(note.get("started")), deephaven.started_by_job()
+    require(claimed <= started, f"the summary claims to have started {sorted(claimed - started)}")
+    require(job.recoveries or all(number in troubled for number, _ in started - claimed),
+            f"the summary omits the started services {sorted(started - claimed)}")
+
+    upgraded = set(map(number_of, (note.get("upgrade") or {}).get("hosts") or []))
+    require(deephaven.upgraded() - troubled <= upgraded <= deephaven.upgraded(),
+            f"the summary reports an upgrade of {sorted(upgraded)} instead of {sorted(deephaven.upgraded())}")
+
+
+def check_installation(job: Job, outcome: str) -> None:
+    runs = job.site.installer.runs
+    require(not runs or local.logged_note("installer-began"), "the summary omits that the installer has run")
+    if runs and outcome in ("succeeded", "rolled-back"):
+        require(bool(local.logged_note("unfinished-installation")) == (runs[-1] != "complete"),
+                "the summary is wrong about whether the installation is finished")
+
+    edited = installer.etcd_nodes(installer.CNF.read_text())[-1] in job.site.nodes
+    require(not edited or not local.logged_note("undone-step"), "the summary claims that cluster.cnf was restored")
+    require(not edited or outcome != "refused", "the job was refused after it had edited cluster.cnf")
+    if outcome == "rolled-back" and not runs and not job.recoveries and len(job.hits) == 1:
+        require(not edited, "cluster.cnf was not restored although the installer has not run")
+
+
+def check_etcd(job: Job, outcome: str) -> None:
+    etcd = job.site.etcd
+    if outcome == "succeeded" and (members := local.logged_note("members")):
+        require(set(map(number_of, members)) == set(etcd.members), f"the summary lists the members {members}")
+    if trouble := local.logged_note("etcd-trouble"):
+        require(etcd.outage.since or trouble["state"] == "unknown", f"the summary reports etcd as {trouble['state']}")
+    elif not etcd.has_quorum() and job.site.installer.runs:
+        require(job.hits[-1].call.stage == "conclude", "the summary omits that etcd has no quorum")
+
+
+def check(job: Job, outcome: str) -> None:
+    if any(hit.fault == "fail" and hit.call.method.startswith("log-note") and hit.call.stage == "conclude"
+           for hit in job.hits):
+        return  # A part of the summary could not be written.
+
+    if outcome != "stuck":
+        check_etcd(job, outcome)
+    if job.site.scenario.kind == "grow":
+        check_installation(job, outcome)
+    if job.site.installer.runs:
+        note = local.logged_note("deephaven")
+        require(note, "the summary says nothing about Deephaven")
+        check_services(job, outcome, note)

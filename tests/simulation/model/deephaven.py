@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""Deephaven's services under monit, on every node of cluster.cnf."""
+
+import dataclasses
+
+from . import SECOND, Json, require
+from .etcd import Cluster
+
+VERSION, NEXT_VERSION = "1.20250101.001", "1.20250601.002"
+START_TIME = SECOND
+START_ORDER = ("configuration_server", "authentication_server")  # All other services need these.
+STOPPED_BY_PERSON = "db_merge_server"
+
+
+@dataclasses.dataclass
+class Service:
+    started: int  # 0 while it is stopped
+    ran_before: bool
+    passive: bool = False  # monit never starts it, and neither may the job
+    started_by_job: bool = False
+
+    def status(self, now: int) -> str:
+        if not self.started:
+            return "Not monitored"
+        return "OK" if now >= self.started + START_TIME else "Initializing"
+
+    def pid(self) -> int:
+        return self.started and 2 + self.started // 1000 % 4_000_000
+
+
+@dataclasses.dataclass
+class Server:
+    services: dict[str, Service] = dataclasses.field(default_factory=dict)
+    version: str = VERSION
+    has_etcd: bool = True
+    endpoints: tuple[int, ...] = ()  # only for a server outside the cluster, whose client files the installer writes
+
+    def describe(self, now: int) -> Json:
+        """Returns the answer to DescribeDeephaven."""
+        processes = [{"name": name, "status": s.status(now), "running": s.status(now) == "OK", "stopped": not s.started,
+                      "starting": s.status(now) == "Initializing", "active": not s.passive, "pid": s.pid(),
+                      "dated": bool(s.started), "began_usec": s.started} for name, s in self.services.items()]
+        if not processes:
+            return {"answered": False, "processes": []}
+        return {"answered": True, "version": f"/usr/illumon/{self.version}", "admin": "irisadmin", "now_usec": now,
+                "processes": processes}
+
+
+class Deephaven:
+    def __init__(self, etcd: Cluster, servers: int) -> None:
+        self.etcd = etcd
+        self.servers = {number: Server() for number in range(1, servers + 1)}
+        self.out_of_order = ""
+
+    def run_services(self) -> None:
+        """dh1 is the infrastructure node. The first and the last server have a service that a person has stopped."""
+        for number, server in self.servers.items():
+            for name in (*START_ORDER, "iris_controller") if number == 1 else ("db_query_server",):
+                server.services[name] = Service(self.etcd.now - 500 * SECOND, ran_before=True)
+            if number in (1, len(self.servers)):
+                server.services[STOPPED_BY_PERSON] = Service(0, ran_before=False)
+
+    def services(self) -> dict[tuple[int, str], Service]:
+        return {(number, name): service for number, server in self.servers.items()
+                for name, service in server.services.items()}
+
+    def missing(self) -> set[tuple[int, str]]:
+        return {key for key, service in self.services().items() if service.ran_before and not service.started}
+
+    def started_by_job(self) -> set[tuple[int, str]]:
+        return {key for key, service in self.services().items() if service.started_by_job}
+
+    def upgraded(self) -> set[int]:
+        return {number for number, server in self.servers.items() if server.version != VERSION}
+
+    def start(self, number: int, names: list[str], monitored: list[str]) -> None:
+        """Starts services at the worker's request. monit also starts an active one that it is told to monitor."""
+        for name in (*names, *monitored):
+            service = self.servers[number].services[name]
+            require(service.ran_before, f"{name} was started on dh{number}, although a person had stopped it")
+            if service.passive:
+                require(name not in names, f"the passive service {name} was started on dh{number}")
+                continue
+            for needed in START_ORDER[:START_ORDER.index(name)] if name in START_ORDER else START_ORDER:
+                if self.servers[1].services[needed].status(self.etcd.now) != "OK":
+                    self.out_of_order = f"{name} was started on dh{number} before {needed} was running"
+            if not service.started:
+                service.started, service.started_by_job = self.etcd.now, True

@@ -1,0 +1,142 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The programs in the installer's directory. master_install.sh follows the lab's imitation of that script."""
+
+import re
+
+from . import SECOND, Json, Violation, address_of, initial_cluster, local, number_of, require
+from .deephaven import VERSION, Deephaven
+from .host import Host
+
+CNF = local.INSTALLER / "cluster.cnf"
+GENERATED = "DH_NODE_COUNT="
+PHASES = ("connect", "stop", "copy", "check", "configure", "start")  # of master_install.sh
+PHASE_TIME = 2 * SECOND
+KILLED = 137  # the exit status of a shell whose command has got SIGKILL
+
+
+def describe_node(index: int, number: int, *roles: str) -> str:
+    settings = {"NAME": f"dh{number}", "HOST": address_of(number), **{f"ROLE_{role}": "true" for role in roles}}
+    return "".join(f'DH_NODE_{index}_{key}="{value}"\n' for key, value in settings.items())
+
+
+def etcd_nodes(cnf: str) -> list[int]:
+    return sorted(map(number_of, re.findall(r'_HOST="(.*)"\n.*_ROLE_ETCD=', cnf)))
+
+
+class Installer:
+    def __init__(self, deephaven: Deephaven, hosts: list[Host], version: str) -> None:
+        self.deephaven = deephaven
+        self.etcd = deephaven.etcd
+        self.hosts = hosts
+        self.version = version
+        self.original = ""  # cluster.cnf before the job, without its generated part
+        self.phase = 0  # the next one
+        self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
+
+    def create_directory(self) -> None:
+        members = list(self.etcd.members)
+        self.original = f'DH_CLUSTER_NAME="site"\nDH_VERSION="{self.version}"\nDH_SSH_USER="dh_service"\n'
+        for number in members:
+            self.original += describe_node(number, number, "ETCD", "INFRA" if number == 1 else "QUERY")
+        self.original += describe_node(len(members) + 1, len(self.deephaven.servers), "QUERY")
+
+        local.write(CNF, self.original.encode())
+        self.run_jar()
+        for name in ("master_install.sh", f"Installer-{self.version}.jar"):
+            (local.INSTALLER / name).touch(0o755)
+        local.write(local.INSTALLED_CNF, CNF.read_text().replace(self.version, VERSION).encode())
+        local.switch_version(VERSION)
+
+    def identify(self, argv: list[str]) -> str:
+        if argv[0].endswith("/master_install.sh"):
+            return PHASES[self.phase]
+        return {"-version": "java", "-jar": "jar", "cnf": "edit-cnf"}.get(argv[1], argv[1])
+
+    def serve(self, method: str, argv: list[str]) -> Json:
+        """The reply has a status once the program has exited."""
+        if method in PHASES:
+            return self.run_phase(list(self.deephaven.servers))
+        if method == "edit-cnf":
+            self.add_nodes(argv[4:])
+        elif method == "undo-cnf":
+            require(not self.runs, "cluster.cnf was restored although the installer had run")
+            local.write(CNF, self.original.encode())
+        elif method == "jar":
+            self.run_jar()
+        elif method != "java":
+            raise Violation(f"the model lacks the program {argv}")
+        return {"status": 0}
+
+    # ---- cluster.cnf ----
+
+    def add_nodes(self, addresses: list[str]) -> None:
+        text = CNF.read_text().partition(GENERATED)[0]
+        for address in addresses:
+            text += describe_node(text.count("_HOST=") + 1, number_of(address), "ETCD")
+        local.write(CNF, text.encode())
+
+    def run_jar(self) -> None:
+        text = CNF.read_text()
+        require(GENERATED not in text, "the jar was run on a cluster.cnf that has a generated part")
+        local.write(CNF, f"{text}{GENERATED}{text.count('_HOST=')}\n".encode())
+
+    # ---- master_install.sh ----
+
+    def is_running(self) -> bool:
+        return "running" in self.runs
+
+    def launch(self) -> None:
+        cnf = CNF.read_text()
+        hosts = [host for host in self.hosts if not self.etcd.is_cut_off(host.number)]
+        require(self.etcd.backed_up, "the installer was run without a backup")
+        require(not self.etcd.defects, f"the installer was run for a job that cannot succeed: {self.etcd.defects}")
+        require(not any(host.lock for host in hosts), "the installer was run while a host was locked")
+        require(GENERATED in cnf and len(etcd_nodes(cnf)) == len(self.hosts), "the installer was not prepared")
+        require(not self.deephaven.started_by_job(), "the installer was run after the job had started services")
+        require("terminated" not in self.runs, "the installer was run after a terminated run")
+        if len(self.etcd.voters()) < len(self.hosts):
+            needed = self.version != VERSION or not all(host.server.has_etcd for host in self.hosts)
+            require(needed and not self.runs, "the installer was run needlessly before the nodes were members")
+        require(len(self.runs) < 2, "the installer was run a third time")
+        self.runs.append("running")
+
+    def end(self, result: str, status: int, text: str) -> Json:
+        if self.is_running():
+            self.runs[-1], self.phase = result, 0
+        return {"status": status, "text": text}
+
+    def terminate(self) -> Json:
+        return self.end("terminated", KILLED, "Killed")
+
+    def run_phase(self, numbers: list[int]) -> Json:
+        """Works on these servers in turn. The script fails at an unreachable one, or if the list lacks a server."""
+        phase = PHASES[self.phase]
+        for number in numbers:
+            if self.etcd.is_cut_off(number):
+                return self.end("failed", 1, f"ssh: connect to host {address_of(number)} port 22: No route to host")
+            self.change_server(phase, number)
+        if len(numbers) < len(self.deephaven.servers):
+            return self.end("failed", 1, "No space left on device")
+
+        if phase == "check" and self.hosts[0].files.initial_cluster != initial_cluster(etcd_nodes(CNF.read_text())):
+            return self.end("failed as expected", 1, "FAILED: etcd_configure.sh.setup_check")
+        if phase == "check" and not self.etcd.has_quorum():
+            return self.end("failed", 1, "etcd_configure.sh.health_check: the etcd cluster is not healthy")
+
+        self.etcd.now += PHASE_TIME
+        self.phase += 1
+        return self.end("complete", 0, "Installation complete") if self.phase == len(PHASES) else {}
+
+    def change_server(self, phase: str, number: int) -> None:
+        server = self.deephaven.servers[number]
+        if phase in ("stop", "start"):
+            for service in server.services.values():
+                service.started = self.etcd.now if phase == "start" else 0
+        elif phase == "copy":
+            server.version, server.has_etcd = self.version, True
+            if number == local.HOST:
+                local.switch_version(self.version)
+        elif phase == "configure":
+            server.endpoints = tuple(etcd_nodes(CNF.read_text()))
+            if number == local.HOST:
+                local.write(local.INSTALLED_CNF, CNF.read_bytes())

@@ -1,0 +1,60 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""The whole model, and the sites and jobs that it can represent."""
+
+from typing import NamedTuple
+
+from . import SECOND, local
+from .deephaven import NEXT_VERSION, VERSION, Deephaven, Service
+from .etcd import Cluster
+from .host import Host
+from .installer import Installer
+
+
+class Scenario(NamedTuple):
+    members: int
+    hosts: int
+    kind: str = "add"
+    rollback: bool = False  # "dhetcd rollback" follows the addition
+    scheduled: bool = False
+    lacks_etcd: bool = False  # on the new nodes
+    upgrade: bool = False
+    passive_service: bool = False
+
+
+SCENARIOS = {
+    "1-to-3": Scenario(1, 3),
+    "3-to-5": Scenario(3, 5),
+    "3-back-to-1": Scenario(1, 3, rollback=True),
+    "5-back-to-3": Scenario(3, 5, rollback=True),
+    "grow": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True),
+    "grow-to-5": Scenario(3, 5, "grow", scheduled=True, lacks_etcd=True, passive_service=True),
+    "grow-once": Scenario(1, 3, "grow", scheduled=True),
+    "upgrade": Scenario(1, 3, "grow", upgrade=True),
+}
+
+
+class Site:
+    def __init__(self, scenario: Scenario, now: int) -> None:
+        """A site with an installer has monit, and one more server, which has neither etcd nor dhetcd."""
+        servers = scenario.hosts + (scenario.kind == "grow")
+        self.scenario = scenario
+        self.etcd = Cluster(scenario.members, now)
+        self.deephaven = Deephaven(self.etcd, servers)
+        self.hosts = [Host(number, self.etcd, self.deephaven) for number in range(1, scenario.hosts + 1)]
+        self.nodes = list(range(scenario.members + 1, scenario.hosts + 1))
+        self.installer = Installer(self.deephaven, self.hosts, NEXT_VERSION if scenario.upgrade else VERSION)
+
+        local.install(list(self.etcd.members))
+        for number in self.nodes:
+            self.deephaven.servers[number].has_etcd = not scenario.lacks_etcd
+        if scenario.kind == "grow":
+            self.deephaven.servers[servers].endpoints = tuple(self.etcd.members)
+            self.deephaven.run_services()
+            self.installer.create_directory()
+        if scenario.passive_service:
+            service = Service(now - 500 * SECOND, ran_before=True, passive=True)
+            self.deephaven.servers[1].services["log_aggregator_service"] = service
+
+    def nodes_vote(self) -> bool:
+        """Returns whether the addition has passed its point of no return."""
+        return self.etcd.voters() >= set(self.nodes)

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Replaces src/kinds/install/run-installer.c. The model runs a program in phases, and each phase is one call. */
+
+#include "kinds/install/run-installer.h"
+
+#include "basic/json-util.h"
+#include "model.h"
+
+void program_end_done(ProgramEnd *end) {
+        strv_free(TAKE_PTR(end->lines));
+        free(TAKE_PTR(end->output));
+}
+
+const char *program_ssh_agent(const Work *w, const Installer *i) {
+        return NULL;
+}
+
+int program_stop_all(Work *w, Error **reterr) {
+        model_tell(json_pack("{sb}", "stop_programs", true));
+        return 0;
+}
+
+static bool is_terminated_by_signal(Work *w, const Program *p) {
+        if (p->is_query || !is_canceled(w->stop_fd))
+                return false;
+        return work_is_stopped(w) || (!p->name && w->cancel_fd >= 0 && work_is_canceled(w));
+}
+
+static json_t *run_phase(const Program *p) {
+        json_t *argv = json_array();
+
+        for (const char *const *word = p->argv; *word; word++)
+                REQUIRE(json_array_append_new(argv, json_string(*word)) >= 0);
+        return model_ask(
+                json_pack("{ss so sI}", "service", "program", "argv", argv, "deadline", (json_int_t) p->deadline));
+}
+
+static int time_out(Work *w, const Program *p, Error **reterr) {
+        uint64_t window = w->request->options.deadline;
+
+        if (p->on_overdue && window > model_now() && window < p->deadline) {
+                model_advance(window - model_now());
+                p->on_overdue(w);
+        }
+        if (p->deadline > model_now())
+                model_advance(p->deadline - model_now());
+
+        REQUIRE(program_stop_all(w, NULL) >= 0);
+        return fail(reterr, -ETIME, "\"%s\" timed out, and was stopped", p->argv[0]);
+}
+
+static int read_exit(const Program *p, const json_t *reply, ProgramEnd *ret, Error **reterr) {
+        const char *line = json_get_string(reply, "text"), *output = json_get_string(reply, "output");
+
+        if (line)
+                REQUIRE(strv_append(&ret->lines, line) >= 0);
+        if (output && p->is_query) {
+                ret->output = strdup(output);
+                ret->output_size = strlen(output);
+                REQUIRE(ret->output);
+        }
+
+        ret->status = (int) json_get_integer(reply, "status", 0);
+        if (ret->status != 0)
+                return fail(reterr, -EREMOTEIO, "\"%s\" failed (exit status %d)", p->argv[0], ret->status);
+        return 0;
+}
+
+int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
+        *ret = (ProgramEnd){ .status = -1 };
+
+        while (!is_terminated_by_signal(w, p)) {
+                _cleanup_json_ json_t *reply = run_phase(p);
+
+                if (json_object_get(reply, "errno"))
+                        return time_out(w, p, reterr);
+                if (json_object_get(reply, "status"))
+                        return read_exit(p, reply, ret, reterr);
+        }
+
+        REQUIRE(program_stop_all(w, NULL) >= 0);
+        return fail(reterr, -ECANCELED, "\"%s\" was canceled; its changes so far are kept", p->argv[0]);
+}
