@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A real addition and its rollback make the same changes, in the same order, as they do in tests/simulation."""
+"""Real jobs make the same changes, in the same order, as they do in tests/simulation."""
 
 import datetime
 import json
+import re
 import unittest
 
 from support import SUCCEEDED, LabCase, address
 from dhlab import paths
+from test_vendor_night import SiteCase
 
-SIMULATED = (paths.TREE / "tests/simulation/changes.txt").read_text().splitlines()
+HOSTS = ("dh1", "dh2", "dh3")
 CAPTURE = "/run/host-calls"
 READ_ONLY = ("Describe", "Examine", "AdminUser", "Survey", "DescribeDeephaven", "Settings", "ScriptOutput", "Changes",
-             "Compare", "ReadHistory", "Recall")
+             "Compare", "ReadHistory", "Recall", "TryStart")
 ETCD_MESSAGES = {"added member": "MemberAdd", "promote member": "MemberPromote", "removed member": "MemberRemove"}
 
 
@@ -19,10 +21,7 @@ def json_lines(text: str) -> list[dict]:
     return [json.loads(line) for line in text.splitlines() if line.startswith("{")]
 
 
-class SimulatedCalls(LabCase):
-    seconds = 60
-    lab_options = {"hosts": 3, "members": 1, "keys": 30, "switches": {"ca": "new"}}
-
+class ComparedCase(LabCase):
     def capture(self, host: str) -> None:
         self.lab.exec(host, ["systemd-run", "-p", f"StandardOutput=file:{CAPTURE}", "busctl", "monitor", "--json=short",
                              "--match=type=method_call,interface=org.dhetcd1.Host"])
@@ -57,20 +56,49 @@ class SimulatedCalls(LabCase):
                 changes.append((usec, f"etcd {ETCD_MESSAGES[logged['msg']]} {node}"))
         return changes
 
-    def test_addition_and_rollback(self):
-        hosts = [host.name for host in self.lab.hosts]
-        for host in hosts:
+    def installer_programs(self) -> list[tuple[int, str]]:
+        entries = json_lines(self.lab.journal("dh1", "-o", "json", "_PID=1", "JOB_TYPE=start"))
+        return [(int(entry["__REALTIME_TIMESTAMP"]), f"installer {unit[1]}") for entry in entries
+                if (unit := re.fullmatch(r"dhetcd-installer-[0-9a-f]{8}-(.*)\.service", entry["UNIT"]))
+                and "JOB_RESULT" not in entry]
+
+    def setUp(self) -> None:
+        super().setUp()
+        for host in HOSTS:
             self.capture(host)
+
+    def assert_as_simulated(self, name: str) -> None:
+        """The real worker calls the hosts in parallel, so each host is compared separately."""
+        self.maxDiff = None
+        simulated = (paths.TREE / "tests/simulation" / name).read_text().splitlines()
+        shared = self.membership_changes() + self.installer_programs()
+        for host in HOSTS:
+            real = [line for _, line in sorted(self.host_calls(host) + shared)]
+            self.assertEqual(real, [line for line in simulated if line.startswith((host, "etcd", "installer"))])
+
+
+class SimulatedCalls(ComparedCase):
+    seconds = 60
+    lab_options = {"hosts": 3, "members": 1, "keys": 30, "switches": {"ca": "new"}}
+
+    def test_addition_and_rollback(self):
         self.add(address(2), address(3))
         done = self.dhetcd("rollback", "--yes", self.newest_job()["job"])
         self.assertEqual(done.returncode, SUCCEEDED, done.stdout + done.stderr)
+        self.assert_as_simulated("changes.txt")
 
-        # The real worker calls the hosts in parallel, so each host is compared separately.
-        self.maxDiff = None
-        changes = self.membership_changes()
-        for host in hosts:
-            real = [line for _, line in sorted(self.host_calls(host) + changes)]
-            self.assertEqual(real, [line for line in SIMULATED if line.startswith((host, "etcd"))])
+
+class SimulatedGrow(ComparedCase, SiteCase):
+    seconds = 150
+    lab_options = {"site": True, "keys": 30, "switches": {"ca": "new"}}
+
+    def test_two_installer_runs(self):
+        self.grow()
+        self.assert_as_simulated("changes-grow.txt")
+
+    def test_rollback_that_starts_services(self):
+        self.failed_night()
+        self.assert_as_simulated("changes-failed-grow.txt")
 
 
 if __name__ == "__main__":
