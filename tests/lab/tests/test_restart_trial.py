@@ -127,6 +127,12 @@ class TryStartMethod(TrialCase):
         self.assertEqual(plan.returncode, 0, plan.stdout)
         self.assertIn("systemctl cat dh-etcd.service", json.loads(plan.stdout)["hazard_commands"])
 
+    def test_another_release_is_not_called(self):
+        with self.other_version("dh1") as other:
+            for verb in ("plan", "rehearse", "add"):
+                self.assertIn(other, self.said(verb, NODE, expect=REFUSED))
+        self.assertEqual(self.count_trials(), 0)
+
     def test_doctor_runs_no_trial(self):
         self.said("schedule", "--on=2098-01-01", NODE)
         self.assertEqual(self.count_trials(), 1)
