@@ -93,7 +93,8 @@ static int collect_problems(Work *w, Examined *x, Error **reterr) {
         return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
 }
 
-/* A member that cannot start again does not prevent the rest of the rehearsal, which restarts no member. */
+/* If a member cannot start again, the scripts are still tested. The new nodes are not started, because they copy the
+ * settings of the members and would only report the same problem again. */
 static int try_members(Work *w, Examined *x, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
@@ -103,7 +104,7 @@ static int try_members(Work *w, Examined *x, Error **reterr) {
 
         r = preflight_try_members(w, &why);
         if (r == -EUCLEAN)
-                return problems_add_refusal(w, CAUSE(why, r), reterr);
+                return problems_add_refusal(w, CAUSE(why, r), TRIAL_START, reterr);
         if (r < 0)
                 return fail_with(reterr, r, why);
         return 0;

@@ -78,8 +78,8 @@ int problems_add(Work *w, const Error *why, Error **reterr) {
         return add_problem(w, NULL, why, (RehearsalProblem){ .prevents = _TRIAL_END }, reterr);
 }
 
-int problems_add_refusal(Work *w, const Error *why, Error **reterr) {
-        return add_problem(w, NULL, why, (RehearsalProblem){ .preflight = true, .prevents = _TRIAL_END }, reterr);
+int problems_add_refusal(Work *w, const Error *why, Trial prevents, Error **reterr) {
+        return add_problem(w, NULL, why, (RehearsalProblem){ .preflight = true, .prevents = prevents }, reterr);
 }
 
 /* That the ports of a host are closed is no further problem if the host is off. */

@@ -23,8 +23,8 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
 /* Logs a problem that prevents no trial. */
 int problems_add(Work *w, const Error *why, Error **reterr) _must_check_;
 
-/* Like problems_add(), for a problem that makes the preflight refuse an addition. */
-int problems_add_refusal(Work *w, const Error *why, Error **reterr) _must_check_;
+/* Logs a problem that makes the preflight refuse an addition. */
+int problems_add_refusal(Work *w, const Error *why, Trial prevents, Error **reterr) _must_check_;
 
 /* Returns whether a logged problem rules out this part of the rehearsal. */
 bool problems_prevent(const Work *w, Trial trial);
