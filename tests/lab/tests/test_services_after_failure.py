@@ -31,10 +31,11 @@ class ServicesAreStarted(FailedGrowCase):
         self.assertIn(("check-services", address(3)), [(step["id"], step.get("host")) for step in job["next_steps"]])
 
     def test_last_run_does_not_start(self):
+        """An unsafe installer directory also rules out the login to dh4, which has no dhetcd."""
         self.insert("half_done", f"chmod o+w {DIR}/master_install.sh")
         job = self.grow(expect=FAILED)
         self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install-again", 1))
-        self.assertEqual(self.judge(job).down, {PASSIVE})
+        self.assertEqual(self.judge(job, away={"dh4"}).down, {PASSIVE})
 
     def test_first_run_breaks_a_member(self):
         """The trial after that run finds the change, so the member is not restarted."""
