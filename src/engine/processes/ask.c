@@ -125,7 +125,7 @@ static void ask_for_processes(void *item) {
         call->result = ask_once(call->hosts->work, host, facts);
 
         /* A broken connection fails at once, while a lost host has cost a timeout already. */
-        if (call->result >= 0 && facts->silent && now_boot() < began + QUICK_FAILURE)
+        if (call->result >= 0 && facts->silent && !host->may_lack_key && now_boot() < began + QUICK_FAILURE)
                 call->result = ask_once(call->hosts->work, host, facts);
 }
 
@@ -161,16 +161,19 @@ int process_hosts_start(ProcessHosts *hosts) {
 /* ---- before the job ---- */
 
 int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const char *admin, ProcessHosts *ret) {
+        bool has_login = w->plan->run_on_node && w->revert == REVERT_NONE;
         int r;
 
         r = process_hosts_open(w, addresses, ret);
         if (r < 0)
                 return r;
 
-        for (size_t i = n_own; i < ret->n; i++)
-                ret->items[i].wanted = false;
+        for (size_t i = 0; i < ret->n; i++) {
+                ret->items[i].wanted = i < n_own;
+                ret->items[i].may_lack_key = has_login && ret->items[i].own_client;
+        }
         r = process_hosts_ask(ret);
-        if (r < 0 || !w->plan->run_on_node || w->revert != REVERT_NONE)
+        if (r < 0 || !has_login)
                 return r;
 
         for (size_t i = 0; i < n_own; i++)
@@ -181,6 +184,7 @@ int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const
         for (size_t i = 0; i < ret->n; i++) {
                 ret->items[i].wanted = ret->items[i].by_login = ret->facts[i].silent;
                 ret->items[i].admin = admin;
+                ret->items[i].may_lack_key = false;
         }
         r = process_hosts_ask(ret);
 

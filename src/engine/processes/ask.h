@@ -11,6 +11,7 @@ typedef struct ProcessHost {
         HostClient *own_client;      /* for a host that the roster lacks */
         bool by_login;               /* it is reached through the installer's login */
         const char *admin;           /* the account for dh_monit in that login */
+        bool may_lack_key;           /* a failed query is not repeated, because the installer's login is tried next */
         bool wanted;                 /* it is among those that are called next */
         StartProcessesRequest start; /* for process_hosts_start() */
 } ProcessHost;

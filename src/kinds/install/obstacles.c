@@ -18,6 +18,8 @@
 
 typedef struct Obstacles {
         Work *work;
+        const DeephavenFacts *nodes;
+        size_t n_nodes;
         bool may_refuse;
         int result;
         Error **refusal;
@@ -56,12 +58,12 @@ static void check_shutdown(Obstacles *o, const char *host, uint64_t usec) {
 }
 
 /* An installation host is not among the nodes. */
-static void check_shutdowns(Obstacles *o, const DeephavenFacts *nodes, size_t n) {
+static void check_shutdowns(Obstacles *o) {
         check_shutdown(o, /* host= */ NULL, scheduled_shutdown_of_this_host());
 
-        for (size_t i = 0; i < n; i++)
-                if (nodes[i].shutdown_usec > 0 && address_is_local(nodes[i].host) <= 0)
-                        check_shutdown(o, nodes[i].host, nodes[i].shutdown_usec - (uint64_t) nodes[i].clock_offset);
+        FOREACH_ITEM (node, o, nodes)
+                if (node->shutdown_usec > 0 && address_is_local(node->host) <= 0)
+                        check_shutdown(o, node->host, node->shutdown_usec - (uint64_t) node->clock_offset);
 }
 
 /* ---- scripts that root does not own ---- */
@@ -94,13 +96,20 @@ static void check_script_owners(Obstacles *o) {
                 check_new_node(o, h->address, &h->facts, member->address);
 }
 
-static const char *find_member_needing_permission(Work *w, const ClusterStatus *cluster) {
+/* Queries a host only if it has just answered through dhetcd. sshd penalizes rejected logins, and would then turn the
+ * installer away too. */
+static bool describe_if_set_up(const Obstacles *o, const char *address, HostFacts *ret) {
+        FOREACH_ITEM (node, o, nodes)
+                if (streq(node->host, address) && !node->silent && !node->by_login)
+                        return describe_address(o->work, address, ret) > 0;
+        return false;
+}
+
+static const char *find_member_needing_permission(const Obstacles *o, const ClusterStatus *cluster) {
         FOREACH_ITEM (member, cluster, members) {
                 _cleanup_(host_facts_done) HostFacts facts = {};
 
-                if (!member->answers || !member->address)
-                        continue;
-                if (describe_address(w, member->address, &facts) > 0 && facts.scripts_need_permission)
+                if (describe_if_set_up(o, member->address, &facts) && facts.scripts_need_permission)
                         return member->address;
         }
         return NULL;
@@ -113,14 +122,14 @@ static void check_script_owners_of(Obstacles *o, const ClusterStatus *cluster, c
         if (!nodes)
                 return;
 
-        member = find_member_needing_permission(o->work, cluster);
+        member = find_member_needing_permission(o, cluster);
         if (!member)
                 return;
 
         STRV_FOREACH (node, nodes) {
                 _cleanup_(host_facts_done) HostFacts facts = {};
 
-                if (describe_address(o->work, *node, &facts) > 0)
+                if (describe_if_set_up(o, *node, &facts))
                         check_new_node(o, *node, &facts, member);
         }
 }
@@ -205,10 +214,12 @@ int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **rete
         _cleanup_free_ Error *refusal = NULL;
         Fact running = deephaven_is_running(nodes, n);
         Obstacles o = { .work = w,
+                        .nodes = nodes,
+                        .n_nodes = n,
                         .may_refuse = !streq(w->request->options.expect, "success") && !run_is_awaited(w, running),
                         .refusal = &refusal };
 
-        check_shutdowns(&o, nodes, n);
+        check_shutdowns(&o);
         if (w->request->kind->adds)
                 check_script_owners(&o);
         else /* The preflight of an addition checks etcd. */
