@@ -45,7 +45,8 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
         if (w->request->kind->adds)
                 return advice_join(advise_steps("", &steps.give_up),
                                    nodes ? advise_text("To add them as well, name them in the command") : NULL);
-        return advice_join(advise_steps("", &steps.give_up), advise_steps("Alternatively: ", &steps.next));
+        return advice_join(advise_steps("Only to continue without new nodes: ", &steps.give_up),
+                           advise_steps("Otherwise: ", &steps.next));
 }
 
 int cnf_explain_difference(Work *w, const Installer *i, char *const *members, const CnfDifference *s, Error **reterr) {
