@@ -76,7 +76,7 @@ void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
         _cleanup_(next_steps_done) NextSteps steps = {};
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_(job_site_done) JobSite site = {};
-        _cleanup_strv_ char **members = NULL;
+        _cleanup_strv_ char **members = NULL, **gone = NULL;
 
         if (!refusal || !*refusal || !*old || !work_old_member(w) || !needs_installer(w, v))
                 return;
@@ -89,7 +89,9 @@ void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
         if (!host_is_member(work_old_member(w))) {
                 then = "Then follow the next steps in the summary of that job";
                 site.facts.silent = old;
-                site.facts.gone = describe_address(w, *old, &facts) == 0 ? old : NULL;
+                gone = strv_copy(site.facts.gone);
+                if (describe_address(w, *old, &facts) == 0 && strv_append(&gone, *old) >= 0)
+                        site.facts.gone = gone;
         }
 
         if (next_steps_find(&(Situation){ .site = &site.facts }, &steps) >= 0)

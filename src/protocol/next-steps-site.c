@@ -257,6 +257,11 @@ static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
  * and is refused while a member in cluster.cnf is down. */
 static void prepare_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
         const char *old = site->replaced, *node = site->requested[0];
+        _cleanup_strv_ char **leaving = NULL;
+
+        STRV_FOREACH (other, cnf->others)
+                if (!is_to_join(site, cnf_host(cnf, *other).address))
+                        append(&leaving, *other, tasks);
 
         if (streq(old, node))
                 tasks_add_on(tasks, site->member_host, "remove-member",
@@ -265,7 +270,8 @@ static void prepare_replacement(const SiteFacts *site, const CnfDifference *cnf,
         if (!strv_contains(cnf->others, cnf_host(cnf, node).label))
                 add_to_cnf(site, site->requested, tasks);
         if (!streq(old, node) && strv_contains(site->silent, old) && !strv_contains(cnf->missing, old))
-                remove_from_cnf(site, (char *[]){ (char *) old, NULL }, "", tasks);
+                append(&leaving, old, tasks);
+        remove_from_cnf(site, leaving, "", tasks);
         prepare_nodes(site, tasks);
 }
 
