@@ -37,6 +37,7 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
         facts->schedules = NULL;
         facts->requested = nodes;
         facts->edited = *s;
+        facts->awaits_nodes = facts->awaits_nodes || w->after_installer;
         if (next_steps_find(&(Situation){ .site = facts }, &steps) < 0)
                 return NULL;
 
@@ -46,7 +47,10 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
                 return advice_join(advise_steps("", &steps.give_up),
                                    nodes ? advise_text("To add them as well, name them in the command") : NULL);
         return advice_join(advise_steps("Only to continue without new nodes: ", &steps.give_up),
-                           advise_steps("Otherwise: ", &steps.next));
+                           advise_steps(tasks_have_id(&steps.next, "add")
+                                                ? "Otherwise, once they have Deephaven and etcd: "
+                                                : "Otherwise: ",
+                                        &steps.next));
 }
 
 int cnf_explain_difference(Work *w, const Installer *i, char *const *members, const CnfDifference *s, Error **reterr) {
