@@ -379,7 +379,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         (void) (unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, NULL) < 0);
         read_rest(&run.pipe);
         if (r == -ECONNRESET)
-                return fail(reterr, r, "\"%s\" may have run: %s", p->argv[0], CAUSE(why, r));
+                return fail(reterr, r, "\"%s\" may have run, but %s", p->argv[0], CAUSE(why, r));
         if (!result)
                 return fail(reterr, r, "\"%s\" was not run: %s", p->argv[0], CAUSE(why, r));
 
