@@ -247,8 +247,8 @@ The system bus
 
 The job does not wait in the following cases:
 
-- The opening checks of a job that no schedule or timer has started report a fault at once, and so do *plan*,
-  *rehearse*, *schedule* and *doctor*.
+- The opening checks of a job that no schedule or timer has started report a fault at once, and so do
+  *dhetcd plan*, *dhetcd rehearse*, *dhetcd schedule* and *dhetcd doctor*.
 - A failed installer run is never repeated, even if a short fault has caused the failure.
 - A wrong password, certificate or host key, and a denial by sudo, are not expected to pass. Neither is
   "Permission denied" for a login that has not worked in this job.
