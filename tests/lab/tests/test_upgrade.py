@@ -82,6 +82,11 @@ class UpgradeFrom180(Upgrade):
     packages = (release, "present")
 
 
+class UpgradeFrom190(Upgrade):
+    release = "1.9.0"
+    packages = (release, "present")
+
+
 class ScheduleOf150(UpgradeCase):
     release = "1.5.0"
     packages = (release, "present")
