@@ -259,5 +259,21 @@ class MixedJobHostLast(MixedCase):
         self.check_mixed()
 
 
+class MemberOf190(UpgradeCase):
+    """That release lacks the Host method with which the opening checks try the start of a member."""
+
+    release = "1.9.0"
+    packages = (release, "present")
+    lab_options = {"hosts": 3, "members": 2, **SHAPE}
+
+    def test_refusal_names_the_version(self):
+        self.upgrade("dh1", "dh3")
+        for verb in ("plan", "add"):
+            said = self.ok(verb, address(3), expect=REFUSED)
+            self.assertIn(self.release, said)
+            self.assertNotIn("TryStart", said)
+        self.assertIn(("dhetcd-version", address(2)), {(f["id"], f["host"]) for f in self.ask("doctor", expect=FOUND)})
+
+
 if __name__ == "__main__":
     unittest.main()
