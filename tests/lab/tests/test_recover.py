@@ -489,15 +489,13 @@ class HostGone(RecoverCase):
         self.assert_voters(3)
 
     def test_4_new_voter_in_verify(self):
-        """Nobody has restarted it, and the message does not say so; the job ends when it is back."""
+        """The job ends without the node, as in any other step after the promotion. The node votes when it is back."""
         self.need_dh4()
         self.lab.write("dh1", CONF, "[job]\nStepTimeoutSec=15\n[recover]\nBudgetSec=4\n[ssh]\nConnectTimeoutSec=5\n")
-        said, job = self.add_and_cut(3, "forward.verify.after-intent", NEW, STUCK, options=["--move-data-aside"])
-        self.assertIn(f"{address(3)} has not caught up with the leader within 15 s", said)
-        self.lab.boot(NEW)
-        self.lab.wait_healthy(4)
-        done = self.dhetcd("recover", job)
-        self.assertEqual(self.job(job)["state"], "succeeded", done.stdout + done.stderr)
+        said, job = self.add_and_cut(3, "forward.verify.after-intent", NEW, REFUSED, options=["--move-data-aside"])
+        self.assertEqual(self.job(job)["state"], "failed")
+        self.assertIn(f"dhetcd remove {address(3)}", said)
+        self.boot_and_follow(NEW)
         self.assert_voters(4)
 
     def give_up(self, point, *argv):
