@@ -137,6 +137,11 @@ class TimersOf180(TimersOf160):
     packages = (release, "present")
 
 
+class TimersOf190(TimersOf160):
+    release = "1.9.0"
+    packages = (release, "present")
+
+
 class HistoryOf120(UpgradeCase):
     seconds = 75
     release = "1.2.0"

@@ -67,5 +67,12 @@ class UnfinishedInstallationOf180(UnfinishedInstallationOf170):
     packages = (release, "present")
 
 
+class UnfinishedInstallationOf190(UnfinishedInstallationOf170):
+    """Its record of the installer run has no place in the history, and does not say whether the nodes are prepared."""
+
+    release = "1.9.0"
+    packages = (release, "present")
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -115,6 +115,13 @@ class OpenNight180(OpenNight140):
     packages = (release, "present")
 
 
+class OpenNight190(OpenNight140):
+    """It has not tried the members in its opening checks, and its log has no boot ID."""
+
+    release = "1.9.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 
