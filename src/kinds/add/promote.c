@@ -115,6 +115,7 @@ static int prove_vote(Work *w, void *userdata, Error **reterr) {
         return r;
 }
 
+/* A node counts as caught up although it may lack the last few entries, which include its own promotion. */
 static int prove_write(Work *w, void *userdata, Error **reterr) {
         const Host *new = work_node(w);
         int r;
@@ -123,12 +124,13 @@ static int prove_write(Work *w, void *userdata, Error **reterr) {
         if (r < 0)
                 return r;
         if (r > 0)
-                return fail(reterr, -EUCLEAN, "%s still reports that it is a learner", new->client_url);
+                return fail(reterr, -EHOSTDOWN, "%s still reports that it is a learner", new->client_url);
 
         return cluster_prove_write(w, new, reterr);
 }
 
 static int promote_prove(void *world, Error **reterr) {
+        const Retry retry = { .timeout = ETCD_TIMEOUT, .is_transient = etcd_error_is_transient };
         Work *w = world;
         int r;
 
@@ -140,7 +142,7 @@ static int promote_prove(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return work_wait_out(w, prove_write, /* userdata= */ NULL, reterr);
+        return work_retry(w, &retry, prove_write, /* userdata= */ NULL, reterr);
 }
 
 static void promote_foresee(void *world, StepForecast *f) {

@@ -96,6 +96,13 @@ def catch_up_slowly(network: Network, call: Call) -> Json:
     return reply
 
 
+def apply_promotion_late(network: Network, call: Call) -> Json:
+    etcd = network.etcd
+    for learner in etcd.processes.keys() - etcd.voters():
+        etcd.processes[learner].learner_until = etcd.now + DURATIONS["30"]
+    return network.deliver(call)
+
+
 def defect(name: str, method: str) -> Fault:
     """The host has the defect from a call of this method on. Only the job's checks can find it."""
     def inject(network: Network, call: Call) -> Json:
@@ -145,6 +152,7 @@ FAULTS = {
 
     "voter-stops": Fault("short", other_voter, stop_voter),
     "slow": Fault("short", lambda site, call: call.method in STARTS_ETCD, catch_up_slowly),
+    "slow-promotion": Fault("short", lambda site, call: call.method == "MemberPromote", apply_promotion_late),
     "learner-dies": Fault("defect", running_learner, kill_learner),
     "cannot-restart": defect("cannot-restart", "TryStart"),
     "firewall": defect("firewall", "Enable"),

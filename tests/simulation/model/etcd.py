@@ -36,6 +36,7 @@ class Process:
     issuer: str
     trusted: frozenset[str]
     behind_until: int = 0  # 0 once the member has caught up
+    learner_until: int = 0  # The member applies its own promotion only at this time.
 
     def connects_to(self, peer: "Process") -> bool:
         return peer.issuer in self.trusted and self.issuer in peer.trusted
@@ -158,13 +159,16 @@ class Cluster:
         if at not in self.processes:
             raise ConnectionRefusedError
         member = self.members[at]
-        if member.learner and method != "Status":
+        if self.acts_as_learner(at) and method != "Status":
             raise Refusal("etcdserver: rpc not supported for learner")
         if token and int(token) < self.processes[at].started:
             raise Refusal("etcdserver: invalid auth token")
 
         answer = self.METHODS[method](self, at, request) or {}
         return {"header": {"cluster_id": CLUSTER_ID, "member_id": member.id, "revision": self.revision}, **answer}
+
+    def acts_as_learner(self, number: int) -> bool:
+        return self.members[number].learner or self.now < self.processes[number].learner_until
 
     def find(self, member_id: int) -> int:
         for number, member in self.members.items():
@@ -246,7 +250,7 @@ class Cluster:
         self.leader_is_news = False
         index = self.index - BACKLOG if at in self.behind() else self.index
         return {"version": VERSION, "db_size": len(DATABASE), "db_size_in_use": len(DATABASE), "raft_term": 2,
-                "raft_index": index, "raft_applied_index": index, "is_learner": self.members[at].learner,
+                "raft_index": index, "raft_applied_index": index, "is_learner": self.acts_as_learner(at),
                 "leader": self.members[self.leader].id if self.leader else 0}
 
     def alarm(self, at: int, request: Json) -> None:
