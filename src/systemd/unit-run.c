@@ -100,7 +100,7 @@ typedef struct Wait {
         const char *unit;
         uint64_t end;
         const char *path; /* valid only in send_and_wait() */
-        bool accepted;    /* systemd has answered the request */
+        uint32_t job;     /* the ID of the job; 0 until systemd has answered the request */
         char *result;     /* NULL: it has not ended */
 } Wait;
 
@@ -190,7 +190,7 @@ static int send_and_wait(sd_bus *bus, sd_bus_message *call, Wait *w, Error **ret
         if (r < 0)
                 return fail(reterr, r, "%s: systemd's answer is invalid: %s", w->unit, strerror(-r));
 
-        w->accepted = true;
+        w->job = (uint32_t) strtoul(basename(w->path), NULL, 10);
         r = wait_for(connection, w, w->end);
         if (r < 0)
                 return fail(reterr, r, "%s: waiting for the result failed: %s", w->unit, strerror(-r));
@@ -215,15 +215,19 @@ const char *unit_infer_job_result(const char *method, bool accepted, const UnitS
         return streq(state->type, "oneshot") && state->exec_main_code == CLD_EXITED ? "done" : "canceled";
 }
 
-/* Waits for the unit's current job, or infers the result of a job that has ended while the bus was away. */
+/* Waits until the unit has no job, and then infers the result from its state. If the unit still has the requested job,
+ * the result of that job is used instead. */
 static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr) {
+        const uint32_t requested = w->job;
+        int r = -ECONNRESET;
+
         do {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
                 _cleanup_(unit_state_done) UnitState state = {};
-                int r;
 
-                /* The reference that keeps an ended unit loaded belonged to the lost connection. */
-                if (streq(method, "StartTransientUnit"))
+                /* The reference that keeps an ended unit loaded belonged to the lost connection. systemd counts
+                 * references, so each connection takes only one. */
+                if (r == -ECONNRESET && streq(method, "StartTransientUnit"))
                         (void) sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                                   "RefUnit", NULL, NULL, "s", w->unit);
 
@@ -231,7 +235,7 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
                 if (r < 0)
                         break;
                 if (state.job == 0) {
-                        w->result = copy_or_null(unit_infer_job_result(method, w->accepted, &state));
+                        w->result = copy_or_null(unit_infer_job_result(method, requested != 0, &state));
                         break;
                 }
 
@@ -240,8 +244,12 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
                         break;
 
                 r = send_and_wait(bus, call, w, reterr);
-                if (r != -ECONNRESET && r != -ENXIO)
+                if (r < 0 && r != -ECONNRESET && r != -ENXIO)
                         return r;
+                if (r >= 0 && state.job == requested)
+                        return 0;
+
+                free(TAKE_PTR(w->result));
         } while (now_boot() < w->end);
 
         if (!w->result)

@@ -30,6 +30,7 @@ typedef enum Manner {
         ERROR,
         HANG_UP, /* after the answer */
         HANG_UP_AT_ONCE,
+        LOSE_REQUEST, /* the bus reports that systemd has disconnected, and the unit has somebody else's job */
 } Manner;
 
 typedef struct Fixture {
@@ -38,7 +39,8 @@ typedef struct Fixture {
         pthread_t thread;
         Manner manner;
         const char *result, *error_name;
-        unsigned subscribed, reloaded;
+        unsigned subscribed, reloaded, referenced;
+        bool other_job_has_ended;
 } Fixture;
 
 /* ---- the false systemd ---- */
@@ -83,6 +85,12 @@ static int on_job_call(sd_bus_message *m, void *userdata, sd_bus_error *reterr) 
                 return 1;
         case ERROR:
                 return sd_bus_error_set(reterr, f->error_name, "as the test wants it");
+        case LOSE_REQUEST:
+                if (!sd_bus_message_is_method_call(m, NULL, "GetJob"))
+                        return sd_bus_error_set(reterr, SD_BUS_ERROR_NO_REPLY, "Remote peer disconnected");
+                f->other_job_has_ended = true;
+                send_removed(f, OTHER_JOB, UNIT, "done");
+                return sd_bus_reply_method_return(m, "o", OTHER_JOB);
         case END_THEN_ANSWER:
                 send_removed(f, OUR_JOB, UNIT, f->result);
                 return sd_bus_reply_method_return(m, "o", OUR_JOB);
@@ -129,10 +137,25 @@ static int on_reload(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         return sd_bus_reply_method_return(m, NULL);
 }
 
+static int on_reference(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+        ((Fixture *) userdata)->referenced++;
+        return sd_bus_reply_method_return(m, NULL);
+}
+
+static int on_unit_properties(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+        const Fixture *f = userdata;
+
+        return sd_bus_reply_method_return(m, "a{sv}", 4, "LoadState", "s", "loaded", "ActiveState", "s", "active",
+                                          "SubState", "s", "running", "Job", "(uo)", f->other_job_has_ended ? 0 : 6,
+                                          OTHER_JOB);
+}
+
 static const sd_bus_vtable systemd[] = {
         SD_BUS_VTABLE_START(0),
         SD_BUS_METHOD("StartUnit", "ss", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("StartTransientUnit", "ssa(sv)a(sa(sv))", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD("StopUnit", "ss", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD("RefUnit", "s", "", on_reference, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("GetJob", "u", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("Subscribe", "", "", on_subscribe, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("EnableUnitFiles", "asbb", "ba(sss)", on_enable, SD_BUS_VTABLE_UNPRIVILEGED),
@@ -168,6 +191,7 @@ static int setup(void **state) {
         assert_true(sd_bus_start(f->server) >= 0);
         assert_true(sd_bus_attach_event(f->server, f->server_event, 0) >= 0);
         assert_true(sd_bus_add_object_vtable(f->server, NULL, SYSTEMD_PATH, SYSTEMD_MANAGER, systemd, f) >= 0);
+        assert_true(sd_bus_add_fallback(f->server, NULL, SYSTEMD_PATH "/unit", on_unit_properties, f) >= 0);
         assert_int_equal(pthread_create(&f->thread, NULL, serve, f), 0);
 
         assert_true(sd_bus_new(&f->client) >= 0);
@@ -351,6 +375,24 @@ static void test_inferred_results(void **state) {
         }
 }
 
+/* The other job has started the unit. Its success says nothing about the request that was lost. */
+static void test_lost_stop(void **state) {
+        Fixture *f = *state;
+
+        f->manner = LOSE_REQUEST;
+        expect(f, "StopUnit", LONG, -ECONNRESET, /* word= */ NULL, "is unknown");
+        assert_true(f->other_job_has_ended);
+}
+
+static void test_lost_reply_for_transient_unit(void **state) {
+        const TransientUnit u = { .name = UNIT, .argv = (const char *const[]){ "/bin/true", NULL } };
+        Fixture *f = *state;
+
+        f->manner = LOSE_REQUEST;
+        assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), 0);
+        assert_int_equal(f->referenced, 1);
+}
+
 static void test_attach(void **state) {
         Fixture *f = *state;
 
@@ -397,6 +439,8 @@ int main(void) {
                 cmocka_unit_test(test_manners),
                 cmocka_unit_test(test_errors),
                 cmocka_unit_test(test_inferred_results),
+                cmocka_unit_test_setup_teardown(test_lost_stop, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_lost_reply_for_transient_unit, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_attach, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_transient, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_enable_reloads, setup, teardown),
