@@ -5,6 +5,7 @@
 #include "basic/string-util.h"
 
 #define OUT_OF_MEMORY "dh-etcd.service: Failed with result 'oom-kill'" /* of systemd */
+#define NO_MEMBER_LIST "cannot fetch cluster info from peer urls"
 #define REJECTED "rejected connection"
 #define TEXT_SIZE_MAX 300U
 #define TIME_SIZE strlen("2000-01-01 00:00:00.000000")
@@ -191,8 +192,9 @@ bool etcd_log_has_missed_peers(char *const *lines) {
         bool unanswered = false, missed = false;
 
         STRV_FOREACH (line, lines) {
-                if (is_complaint(*line)) {
-                        missed = unanswered && strstr(*line, "cannot fetch cluster info from peer urls");
+                /* If etcd 3.4 logs directly to the journal, a line has neither a time nor a level. */
+                if (is_complaint(*line) || starts_with(*line, NO_MEMBER_LIST)) {
+                        missed = unanswered && strstr(*line, NO_MEMBER_LIST);
                         unanswered = false;
                 } else if (is_unanswered_request(*line))
                         unanswered = true;
