@@ -188,7 +188,9 @@ int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetr
 int etcd_has_leader(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 int etcd_is_learner(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 
-/* Reads the IDs of the member at an endpoint, without a login or a quorum. A learner returns -EOPNOTSUPP. */
+/* Reads the IDs of the member at an endpoint, without a login or a quorum. A learner returns -EOPNOTSUPP.
+ * Call this only if the member has refused its status. Before 3.4.20 and 3.5.7, which never do that, the request would
+ * raise the NOSPACE alarm on a database that is over its quota. */
 int etcd_identify(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret_cluster_id,
                   uint64_t *ret_member_id, Error **reterr) _must_check_;
 
