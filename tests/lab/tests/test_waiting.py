@@ -9,6 +9,7 @@ from test_see import Terminal
 
 
 class Waiting(LabCase):
+    seconds = 70
     lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}}
 
     def status(self, unit):
