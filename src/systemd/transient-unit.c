@@ -274,7 +274,7 @@ int transient_unit_start(sd_bus *bus, const TransientUnit *u, uint64_t timeout, 
         return unit_call(bus, m, u->name, timeout, NULL, reterr);
 }
 
-int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result, Error **reterr) {
+static int run_unit_once(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result, Error **reterr) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         int r;
 
@@ -283,6 +283,22 @@ int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, ch
                 return r;
 
         return unit_run(bus, m, u->name, timeout, ret_result, reterr);
+}
+
+/* If dbus is restarted while a client refers to an ended unit, systemd drops the reference but does not unload the
+ * unit. Taking and releasing another reference frees its name. That has no effect on a unit that is still in use. */
+int transient_unit_run(sd_bus *bus, const TransientUnit *u, uint64_t timeout, char **ret_result, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = run_unit_once(bus, u, timeout, ret_result, &why);
+        if (r == -EEXIST && unit_hold(bus, u->name)) {
+                unit_release(bus, u->name);
+                return run_unit_once(bus, u, timeout, ret_result, reterr);
+        }
+        if (r < 0)
+                return fail_with(reterr, r, why);
+        return 0;
 }
 
 int transient_scope_run(sd_bus *bus, const char *name, const char *description, const uint32_t *pids, size_t n,

@@ -228,8 +228,7 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
                 /* The reference that keeps an ended unit loaded belonged to the lost connection. systemd counts
                  * references, so each connection takes only one. */
                 if (r == -ECONNRESET && streq(method, "StartTransientUnit"))
-                        (void) sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
-                                                  "RefUnit", NULL, NULL, "s", w->unit);
+                        (void) unit_hold(bus, w->unit);
 
                 r = unit_read_state(bus, w->unit, &state, NULL);
                 if (r < 0)
@@ -275,6 +274,11 @@ int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeo
                 return fail_with(reterr, r, why);
 
         return explain_job_result(bus, unit, w.result, begun, reterr);
+}
+
+bool unit_hold(sd_bus *bus, const char *unit) {
+        return sd_bus_call_method(bus_current(bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "RefUnit", NULL,
+                                  NULL, "s", unit) >= 0;
 }
 
 void unit_release(sd_bus *bus, const char *unit) {

@@ -26,6 +26,9 @@ int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t time
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result,
              Error **reterr) _must_check_;
 
+/* Keeps a unit loaded until unit_release(). Returns whether systemd has granted the reference. */
+bool unit_hold(sd_bus *bus, const char *unit);
+
 /* Lets systemd unload a unit that was started with AddRef. Closing the connection does the same. */
 void unit_release(sd_bus *bus, const char *unit);
 

@@ -30,7 +30,8 @@ typedef enum Manner {
         ERROR,
         HANG_UP, /* after the answer */
         HANG_UP_AT_ONCE,
-        LOSE_REQUEST, /* the bus reports that systemd has disconnected, and the unit has somebody else's job */
+        LOSE_REQUEST,  /* the bus reports that systemd has disconnected, and the unit has somebody else's job */
+        NAME_IS_STALE, /* an ended unit keeps its name until a reference to it is released */
 } Manner;
 
 typedef struct Fixture {
@@ -39,7 +40,7 @@ typedef struct Fixture {
         pthread_t thread;
         Manner manner;
         const char *result, *error_name;
-        unsigned subscribed, reloaded, referenced;
+        unsigned subscribed, reloaded, referenced, released;
         bool other_job_has_ended;
 } Fixture;
 
@@ -91,6 +92,10 @@ static int on_job_call(sd_bus_message *m, void *userdata, sd_bus_error *reterr) 
                 f->other_job_has_ended = true;
                 send_removed(f, OTHER_JOB, UNIT, "done");
                 return sd_bus_reply_method_return(m, "o", OTHER_JOB);
+        case NAME_IS_STALE:
+                if (f->released == 0)
+                        return sd_bus_error_set(reterr, "org.freedesktop.systemd1.UnitExists", "already loaded");
+                break;
         case END_THEN_ANSWER:
                 send_removed(f, OUR_JOB, UNIT, f->result);
                 return sd_bus_reply_method_return(m, "o", OUR_JOB);
@@ -142,6 +147,11 @@ static int on_reference(sd_bus_message *m, void *userdata, sd_bus_error *reterr)
         return sd_bus_reply_method_return(m, NULL);
 }
 
+static int on_release(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
+        ((Fixture *) userdata)->released++;
+        return sd_bus_reply_method_return(m, NULL);
+}
+
 static int on_unit_properties(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
         const Fixture *f = userdata;
 
@@ -156,6 +166,7 @@ static const sd_bus_vtable systemd[] = {
         SD_BUS_METHOD("StartTransientUnit", "ssa(sv)a(sa(sv))", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("StopUnit", "ss", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("RefUnit", "s", "", on_reference, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD("UnrefUnit", "s", "", on_release, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("GetJob", "u", "o", on_job_call, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("Subscribe", "", "", on_subscribe, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD("EnableUnitFiles", "asbb", "ba(sss)", on_enable, SD_BUS_VTABLE_UNPRIVILEGED),
@@ -393,6 +404,19 @@ static void test_lost_reply_for_transient_unit(void **state) {
         assert_int_equal(f->referenced, 1);
 }
 
+static void test_name_is_taken(void **state) {
+        const TransientUnit u = { .name = UNIT, .argv = (const char *const[]){ "/bin/true", NULL } };
+        Fixture *f = *state;
+
+        f->manner = NAME_IS_STALE;
+        assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), 0);
+
+        f->manner = ERROR;
+        f->error_name = "org.freedesktop.systemd1.UnitExists";
+        assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), -EEXIST);
+        assert_int_equal(f->referenced, f->released);
+}
+
 static void test_attach(void **state) {
         Fixture *f = *state;
 
@@ -441,6 +465,7 @@ int main(void) {
                 cmocka_unit_test(test_inferred_results),
                 cmocka_unit_test_setup_teardown(test_lost_stop, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_lost_reply_for_transient_unit, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_name_is_taken, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_attach, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_transient, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_enable_reloads, setup, teardown),
