@@ -219,7 +219,8 @@ const char *unit_infer_job_result(const char *method, bool accepted, const UnitS
  * the result of that job is used instead. */
 static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr) {
         const uint32_t requested = w->job;
-        int r = -ECONNRESET;
+        bool new_connection = true;
+        int r;
 
         do {
                 _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
@@ -227,7 +228,7 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
 
                 /* The reference that keeps an ended unit loaded belonged to the lost connection. systemd counts
                  * references, so each connection takes only one. */
-                if (r == -ECONNRESET && streq(method, "StartTransientUnit"))
+                if (new_connection && streq(method, "StartTransientUnit"))
                         (void) unit_hold(bus, w->unit);
 
                 r = unit_read_state(bus, w->unit, &state, NULL);
@@ -243,9 +244,10 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
                         break;
 
                 r = send_and_wait(bus, call, w, reterr);
-                if (r < 0 && r != -ECONNRESET && r != -ENXIO)
+                new_connection = r == -ECONNRESET;
+                if (r < 0 && !new_connection && r != -ENXIO) /* -ENXIO: the job has ended in the meantime */
                         return r;
-                if (r >= 0 && state.job == requested)
+                if (w->result && state.job == requested)
                         return 0;
 
                 free(TAKE_PTR(w->result));
