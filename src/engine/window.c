@@ -26,18 +26,28 @@ uint64_t window_needed(Work *w, const char *step) {
         return seconds * USEC_PER_SEC;
 }
 
+/* `dhetcd schedule` asks for a plan with only the length of a future window. The plan's own checks use none of it. */
+static uint64_t window_left(const Work *w) {
+        const JobOptions *options = &w->request->options;
+        uint64_t now = now_real();
+
+        if (w->shows_plan && options->window > 0)
+                return options->window;
+        return options->deadline > now ? options->deadline - now : 0;
+}
+
 int window_check(Work *w, const char *step, Error **reterr) {
-        uint64_t now = now_real(), needed, left;
+        uint64_t left = window_left(w), needed;
 
         if (w->request->options.deadline == 0)
                 return 0;
         needed = window_needed(w, step) / USEC_PER_SEC;
         if (needed == 0)
                 return 0;
-        if (w->request->options.deadline <= now)
+        if (left == 0)
                 return fail(reterr, -ETIME, "the maintenance window has ended",
                             advise_text("Try again with a later --until, or without it"));
-        left = (w->request->options.deadline - now) / USEC_PER_SEC;
+        left /= USEC_PER_SEC;
         if (needed > left)
                 return fail(reterr, -ETIME,
                             "the maintenance window is too short: from \"%s\" to the %spromotion takes about %" PRIu64

@@ -328,6 +328,20 @@ static void test_window(void **state) {
         assert_true(all[1] > all[0]);
 }
 
+/* The deadline in these requests has passed, as if the checks had taken longer than the window. */
+static void test_plan_for_future_window(void **state) {
+        _cleanup_(work_freep) Work *hour = planned(one_node, "{\"window\":3600000000,\"deadline\":1}");
+        _cleanup_(work_freep) Work *second = planned(one_node, "{\"window\":1000000,\"deadline\":1}");
+        _cleanup_free_ Error *why = NULL;
+
+        assert_int_equal(window_check(hour, "lock", NULL), -ETIME);
+
+        hour->shows_plan = second->shows_plan = true;
+        assert_int_equal(window_check(hour, "lock", NULL), 0);
+        assert_int_equal(window_check(second, "lock", &why), -ETIME);
+        assert_non_null(strstr(error_text(why, -ETIME), "the maintenance window is too short"));
+}
+
 static void test_forecast(void **state) {
         _cleanup_(work_freep) Work *w = planned(two_nodes, "{\"restart\":\"always\"}");
         _cleanup_(forecast_done) Forecast forecast = {};
@@ -368,7 +382,7 @@ int main(void) {
                 cmocka_unit_test(test_undo),     cmocka_unit_test(test_others_were_asked),
                 cmocka_unit_test(test_hosts),    cmocka_unit_test(test_hosts_refused),
                 cmocka_unit_test(test_seconds),  cmocka_unit_test(test_window),
-                cmocka_unit_test(test_forecast),
+                cmocka_unit_test(test_forecast), cmocka_unit_test(test_plan_for_future_window),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
