@@ -62,10 +62,16 @@ static int limit_open(Limit *limit, int cancel_fd, uint64_t deadline) {
 /* The job's window is as long as that of the date, but begins now. */
 static int add_window(JobOptions *options, const char *until, uint64_t date) {
         uint64_t end;
+        int r;
 
         tzset();
         if (date == 0 || time_of_day_after(until, date, &end) < 0)
                 return 0;
+
+        r = job_options_set(options, "window", json_integer((json_int_t) (end - date)));
+        if (r < 0)
+                return r;
+
         return job_options_set(options, "deadline", json_integer((json_int_t) (now_real() + end - date)));
 }
 

@@ -26,12 +26,12 @@ uint64_t window_needed(Work *w, const char *step) {
         return seconds * USEC_PER_SEC;
 }
 
-/* `dhetcd schedule` asks for a plan with only the length of a future window. The plan's own checks use none of it. */
+/* `dhetcd schedule` and the doctor give a probe the length of a future window. Their own checks use none of it. */
 static uint64_t window_left(const Work *w) {
         const JobOptions *options = &w->request->options;
         uint64_t now = now_real();
 
-        if (w->shows_plan && options->window > 0)
+        if (!w->transaction && options->window > 0)
                 return options->window;
         return options->deadline > now ? options->deadline - now : 0;
 }

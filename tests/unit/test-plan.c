@@ -9,6 +9,7 @@
 #include "kinds/add/add.h"
 #include "kinds/plans.h"
 #include "test-util.h"
+#include "txn/txn-internal.h"
 #include "work-fixture.h"
 
 #define GIB ((uint64_t) 1 << 30)
@@ -333,10 +334,12 @@ static void test_plan_for_future_window(void **state) {
         _cleanup_(work_freep) Work *hour = planned(one_node, "{\"window\":3600000000,\"deadline\":1}");
         _cleanup_(work_freep) Work *second = planned(one_node, "{\"window\":1000000,\"deadline\":1}");
         _cleanup_free_ Error *why = NULL;
+        Txn running = {};
 
+        hour->transaction = &running;
         assert_int_equal(window_check(hour, "lock", NULL), -ETIME);
+        hour->transaction = NULL;
 
-        hour->shows_plan = second->shows_plan = true;
         assert_int_equal(window_check(hour, "lock", NULL), 0);
         assert_int_equal(window_check(second, "lock", &why), -ETIME);
         assert_non_null(strstr(error_text(why, -ETIME), "the maintenance window is too short"));
