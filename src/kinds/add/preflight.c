@@ -147,7 +147,8 @@ static int judge_addition(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return window_check(w, "lock", reterr);
+        /* The job that follows a plan has to pass preflight itself. */
+        return window_check(w, w->transaction ? "lock" : "preflight", reterr);
 }
 
 const Examination add_examination = {

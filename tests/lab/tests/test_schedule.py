@@ -128,6 +128,16 @@ class Schedule(LabCase):
         self.assert_no_schedule()
         self.assert_unchanged(self.before, self.list_before)
 
+    def test_3_window_includes_preflight(self):
+        def window_of(seconds):
+            return "--on", "Sat 02:00:00", "--until", f"02:{seconds // 60:02}:{seconds % 60:02}"
+
+        needed = self.seconds_needed(address(2))
+        self.schedule(address(2), *window_of(needed - 1), expect=REFUSED)
+        self.assert_no_schedule()
+        self.schedule(address(2), *window_of(needed))
+        self.unschedule(address(2))
+
     def test_3_window_too_short_for_both(self):
         """One fits; with the second the last promotion would come too late."""
         seconds = (self.seconds_needed(address(2)) + self.seconds_needed(address(2), address(3))) // 2
