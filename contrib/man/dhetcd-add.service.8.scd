@@ -99,6 +99,10 @@ with *journalctl -p err -u dhetcd-add@*_ADDRESS_.
 A unit that is started or restarted while the job for its node is being canceled is refused. If that job uses
 the installer and is continuing, the unit follows it instead of requesting a new one.
 
+If you restart *dhetcd-add@* during a scheduled run, systemd stops that run and starts the unit at the same
+time. The unit's request can then arrive before the job is canceled. In that case it gets a new job for its
+own node, which starts after the rollback. To avoid this, use *systemctl stop*.
+
 ## Canceling
 
 *dhetcd cancel* _JOB_ works for any job, however it was started. The first cancel has the same effect on the

@@ -117,7 +117,15 @@ class WithoutInstaller(Stops, NightCase):
         self.said("schedule", "--no-check", "--on", clock(12), *NEW)
         self.wait_for_process("[c]onfig_generator.sh")
         self.typed("pkill -STOP -x dhetcdd", "dh2")  # The rollback has to wait for this host.
-        self.assertNotEqual(self.systemctl("restart", UNITS[0]).returncode, 0)
+        # systemd stops the scheduled run and starts this unit at the same time. A request before the cancel is queued.
+        drop_in = f"/run/systemd/system/{UNITS[0]}.service.d"
+        self.typed(f"mkdir {drop_in}")
+        self.lab.write("dh1", f"{drop_in}/later.conf",
+                       "[Service]\nExecStartPre=/bin/sh -c 'until test -e /run/canceled; do sleep 0.1; done'\n")
+        self.typed(f"systemctl daemon-reload; systemctl restart --no-block {UNITS[0]}")
+        self.wait("the job is being canceled", lambda: self.newest_job().get("cancel"), 60)
+        self.typed("touch /run/canceled")
+        self.wait("the unit has failed", lambda: self.systemctl("is-failed", UNITS[0]).returncode == 0, 60)
         self.assertIn("still being canceled", self.status(NEW[0]))
         self.typed("pkill -CONT -x dhetcdd", "dh2")
         self.assertEqual((self.ended()["state"], len(self.job_files("dh1"))), ("rolled-back", 2))
