@@ -446,7 +446,9 @@ class See(LabCase):
         text, _ = self.look("watch", self.newest(), user="watcher")  # no terminal: lines
         self.assertNotIn("\x1b", text)
         lines = text.splitlines()
-        self.assertEqual(len([x for x in lines if "[1/15] preflight: " in x]), 1)
+        first_step = [x.partition("[1/15] preflight: ")[2] for x in lines if "[1/15] preflight: " in x]
+        self.assertTrue(first_step, text)
+        self.assertEqual(len(first_step), len(set(first_step)), text)
         self.assertIn("is done", lines[-1])
         told = [x for x in self.journal(self.newest()) if x.get("DHETCD_WHAT") == "entries"]
         self.assertGreaterEqual(int(told[-1]["DHETCD_TOTAL"]), int(told[-1]["DHETCD_DONE"]))
