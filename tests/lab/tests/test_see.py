@@ -447,8 +447,7 @@ class See(LabCase):
         self.assertNotIn("\x1b", text)
         lines = text.splitlines()
         first_step = [x.partition("[1/15] preflight: ")[2] for x in lines if "[1/15] preflight: " in x]
-        self.assertTrue(first_step, text)
-        self.assertEqual(len(first_step), len(set(first_step)), text)
+        self.assertEqual([": done (" in x for x in first_step], [False, True], text)  # the test start, then the end
         self.assertIn("is done", lines[-1])
         told = [x for x in self.journal(self.newest()) if x.get("DHETCD_WHAT") == "entries"]
         self.assertGreaterEqual(int(told[-1]["DHETCD_TOTAL"]), int(told[-1]["DHETCD_DONE"]))
