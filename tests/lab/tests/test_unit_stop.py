@@ -119,13 +119,13 @@ class WithoutInstaller(Stops, NightCase):
         self.typed("pkill -STOP -x dhetcdd", "dh2")  # The rollback has to wait for this host.
         # systemd stops the scheduled run and starts this unit at the same time. A request before the cancel is queued.
         drop_in = f"/run/systemd/system/{UNITS[0]}.service.d"
+        record = f"/var/lib/dhetcd/jobs/{self.newest_job()['job']}/job.json"
+        wait_for_cancel = f"""until grep -q '"cancel": *true' {record}; do sleep 0.1; done"""
         self.typed(f"mkdir {drop_in}")
-        self.lab.write("dh1", f"{drop_in}/later.conf",
-                       "[Service]\nExecStartPre=/bin/sh -c 'until test -e /run/canceled; do sleep 0.1; done'\n")
-        self.typed(f"systemctl daemon-reload; systemctl restart --no-block {UNITS[0]}")
-        self.wait("the job is being canceled", lambda: self.newest_job().get("cancel"), 60)
-        self.typed("touch /run/canceled")
-        self.wait("the unit has failed", lambda: self.systemctl("is-failed", UNITS[0]).returncode == 0, 60)
+        self.lab.write("dh1", "/run/wait-for-cancel", wait_for_cancel)
+        self.lab.write("dh1", f"{drop_in}/later.conf", "[Service]\nExecStartPre=+/usr/bin/timeout 60 sh /run/wait-for-cancel\n")
+        self.systemctl("daemon-reload")
+        self.assertNotEqual(self.systemctl("restart", UNITS[0]).returncode, 0)
         self.assertIn("still being canceled", self.status(NEW[0]))
         self.typed("pkill -CONT -x dhetcdd", "dh2")
         self.assertEqual((self.ended()["state"], len(self.job_files("dh1"))), ("rolled-back", 2))
