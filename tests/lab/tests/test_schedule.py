@@ -15,6 +15,11 @@ def clock(seconds):
     return time.strftime("%H:%M:%S", time.gmtime(time.time() + seconds))
 
 
+def window_of(seconds):
+    """The options for a weekly window of that length."""
+    return "--on", "Sat 02:00:00", "--until", f"02:{seconds // 60:02}:{seconds % 60:02}"
+
+
 class Schedule(LabCase):
     seconds, independent = 20, True
     lab_options = {"hosts": 3, "members": 1, "switches": {"ca": "same"}}
@@ -129,9 +134,6 @@ class Schedule(LabCase):
         self.assert_unchanged(self.before, self.list_before)
 
     def test_3_window_includes_preflight(self):
-        def window_of(seconds):
-            return "--on", "Sat 02:00:00", "--until", f"02:{seconds // 60:02}:{seconds % 60:02}"
-
         needed = self.seconds_needed(address(2))
         self.schedule(address(2), *window_of(needed - 1), expect=REFUSED)
         self.assert_no_schedule()
@@ -141,7 +143,7 @@ class Schedule(LabCase):
     def test_3_window_too_short_for_both(self):
         """One fits; with the second the last promotion would come too late."""
         seconds = (self.seconds_needed(address(2)) + self.seconds_needed(address(2), address(3))) // 2
-        window = ("--on", "Sat 02:00:00", "--until", f"02:{seconds // 60:02}:{seconds % 60:02}")
+        window = window_of(seconds)
         said = self.schedule(address(2), address(3), *window, expect=REFUSED)
         self.assertIn("to the last promotion takes about", said)
         self.schedule(address(2), *window)
