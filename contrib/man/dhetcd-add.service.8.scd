@@ -100,8 +100,8 @@ A unit that is started or restarted while the job for its node is being canceled
 the installer and is continuing, the unit follows it instead of requesting a new one.
 
 If you restart *dhetcd-add@* during a scheduled run, systemd stops that run and starts the unit at the same
-time. The unit's request can then arrive before the job is canceled. In that case it gets a new job for its
-own node, which starts after the rollback. To avoid this, use *systemctl stop*.
+time. If the stop cancels the job, the unit's request can still arrive first. The unit then gets a new job for
+its own node, which starts after the rollback. To avoid this, use *systemctl stop*.
 
 ## Canceling
 
