@@ -123,7 +123,8 @@ class WithoutInstaller(Stops, NightCase):
         wait_for_cancel = f"""until grep -q '"cancel": *true' {record}; do sleep 0.1; done"""
         self.typed(f"mkdir {drop_in}")
         self.lab.write("dh1", "/run/wait-for-cancel", wait_for_cancel)
-        self.lab.write("dh1", f"{drop_in}/later.conf", "[Service]\nExecStartPre=+/usr/bin/timeout 60 sh /run/wait-for-cancel\n")
+        self.lab.write("dh1", f"{drop_in}/later.conf",
+                       "[Service]\nExecStartPre=+/usr/bin/timeout 60 sh /run/wait-for-cancel\n")
         self.systemctl("daemon-reload")
         self.assertNotEqual(self.systemctl("restart", UNITS[0]).returncode, 0)
         self.assertIn("still being canceled", self.status(NEW[0]))
