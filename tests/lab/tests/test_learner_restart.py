@@ -21,6 +21,7 @@ class LearnerRestart(LabCase):
         for count in (1, 10000):
             self.lab.exec("dh1", ["sed", "-i", f"s/^snapshot-count:.*/snapshot-count: {count}/", CONFIG])
             self.lab.exec("dh1", ["systemctl", "restart", "dh-etcd"])
+            self.lab.wait_healthy(1)  # With Type=simple, the restart returns before etcd serves.
             self.lab.etcdctl("dh1", "put", "/tick", "tock")
 
     def add_and_roll_back(self):
