@@ -29,10 +29,10 @@ job if any host has the entry. For membership changes, the etcd member list dete
 # HOSTS THAT RETURN
 
 Hosts exchange their histories over ssh at the start of a job, and whenever *dhetcd-history.service* runs.
-That service runs at boot and with *dhetcd recover --all*. While the cluster is waiting for a host that missed
-an entry, *dhetcd-recover.timer* starts it too. As long as a member or an excluded host is offline, the
-service probes its ssh port every few seconds. The exchange updates both hosts, so only one of them needs an
-ssh key.
+That service runs at boot, and with *dhetcd recover --all* unless an addition is running on the host. While the
+cluster is waiting for a host that missed an entry, *dhetcd-recover.timer* starts it too. As long as a member
+or an excluded host is offline, the service probes its ssh port every few seconds. The exchange updates both
+hosts, so only one of them needs an ssh key.
 
 Outside a job, dhetcd changes a host for only two reasons: to recover the job that has locked it, or to carry
 out an order (see ORDERS).

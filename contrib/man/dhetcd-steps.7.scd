@@ -227,7 +227,9 @@ Rejected logins
 	If sshd rejects or closes a login, the job tries again after 5, 20 and 45 seconds. This stays below
 	the five failures at which fail2ban blocks an address by default. A rollback that needs the host
 	then tries once a minute, so a rejection that lasts for minutes can still lead to a ban. dhetcd's
-	own login and the installer's login are counted separately.
+	own login and the installer's login are counted separately. The limit covers only the job's logins.
+	Those of the backup and doctor timers come on top, as do those of *dhetcd-history.service* while it
+	waits for an offline host.
 
 Membership changes
 	The job reads the member list before it repeats a request to add or promote a node.

@@ -281,7 +281,8 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 
 *recover --all*
 	Exchange the cluster history with the other hosts, briefly retry all stuck jobs, and wait until every
-	interrupted job is recovered. The exit status is 11 if a job is still stuck.
+	interrupted job is recovered. The exit status is 11 if a job is still stuck. The exchange is skipped
+	while an addition is running on this host, because that job has made its own.
 
 *restore* _BACKUP_ [_JOB_]
 	Restore a backup on every member. See *dhetcd-restore*(1).

@@ -184,6 +184,12 @@ bool job_queue_may_retry(const JobQueue *q) {
         return !job_queue_next(q);
 }
 
+bool job_queue_may_exchange_history(const JobQueue *q) {
+        const Job *j = job_queue_running(q);
+
+        return !j || !j->kind->adds || j->recover || j->revert;
+}
+
 /* ---- the end ---- */
 
 /* Caller frees; NULL on OOM. */

@@ -71,6 +71,10 @@ Job *job_displaced_by(const JobQueue *q, const Job *j, TxnState log);
 /* RecoverAll tries stuck jobs again unless another job, which may be about to end them, is open. */
 bool job_queue_may_retry(const JobQueue *q);
 
+/* RecoverAll starts no exchange of histories during an addition. The job has made one at its start, and the logins of
+ * another would add to the few rejected ones that the job allows itself (see remote/reconnect.h). */
+bool job_queue_may_exchange_history(const JobQueue *q);
+
 /* These return -EINVAL if the job cannot be rolled back, by its record and by its log. The worker checks the rest. */
 int job_check_rollback(const Job *j, Error **reterr) _must_check_;
 int job_check_rollback_log(const Job *j, TxnState log, bool committed, Error **reterr) _must_check_;

@@ -219,6 +219,29 @@ static void test_recover_all(void **state) {
         stuck->state = other->state = JOB_SUCCEEDED;
 }
 
+static void test_history_exchange(void **state) {
+        _cleanup_(job_queue_done) JobQueue q = {};
+        Job *j = make(&q, "add", JOB_QUEUED);
+
+        for (j->state = 0; j->state < _JOB_STATE_MAX; j->state++)
+                assert_int_equal(job_queue_may_exchange_history(&q), j->state != JOB_RUNNING);
+
+        j->state = JOB_RUNNING;
+        j->kind = job_kind_from_string("grow");
+        assert_false(job_queue_may_exchange_history(&q));
+
+        j->recover = true;
+        assert_true(job_queue_may_exchange_history(&q));
+
+        j->recover = false;
+        j->revert = true;
+        assert_true(job_queue_may_exchange_history(&q));
+
+        j->revert = false;
+        j->kind = job_kind_from_string("rescue");
+        assert_true(job_queue_may_exchange_history(&q));
+}
+
 static void test_rollback(void **state) {
         _cleanup_(job_queue_done) JobQueue q = {};
         Job *j = make(&q, "add", JOB_SUCCEEDED);
@@ -316,6 +339,7 @@ int main(void) {
                 cmocka_unit_test(test_result_of_removal),
                 cmocka_unit_test(test_displaced),
                 cmocka_unit_test(test_recover_all),
+                cmocka_unit_test(test_history_exchange),
                 cmocka_unit_test(test_rollback),
                 cmocka_unit_test(test_stop),
                 cmocka_unit_test(test_stop_and_cancel_with_installer),

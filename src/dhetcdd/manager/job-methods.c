@@ -312,9 +312,8 @@ int manager_method_recover_job(sd_bus_message *message, void *userdata, sd_bus_e
                                           error);
 }
 
-/* For dhetcd-recover.service: what is stuck is tried again for a short while, unless another job, a rescue perhaps, is
- * at work; and the history is exchanged with the other hosts. What is open goes on by itself. The answer is all
- * that is worth waiting for. */
+/* For dhetcd-recover.service. Briefly retries the stuck jobs and starts an exchange of histories, unless an open job
+ * rules that out. Returns the running jobs, for which the caller waits. */
 int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_handler_t self, char ***ret_running,
                         sd_bus_error *error) {
         _cleanup_strv_ char **running = NULL;
@@ -338,7 +337,8 @@ int manager_recover_all(Manager *m, sd_bus_message *message, sd_bus_message_hand
         for (size_t i = 0; i < m->store.queue.n; i++)
                 if (retry && m->store.queue.jobs[i]->state == JOB_STUCK)
                         job_request_recovery(&m->store, m->store.queue.jobs[i], /* retry= */ true, NULL);
-        history_wake(m->store.bus);
+        if (job_queue_may_exchange_history(&m->store.queue))
+                history_wake(m->store.bus);
         for (size_t i = 0; i < m->store.queue.n; i++)
                 if (m->store.queue.jobs[i]->state == JOB_RUNNING &&
                     strv_append(&running, m->store.queue.jobs[i]->id) < 0)

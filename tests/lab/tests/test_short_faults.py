@@ -145,6 +145,7 @@ class RejectedLogins(FaultCase):
         with self.rejecting("dh3", "root"):
             self.typed("pkill -f systemd-stdio-[b]ridge", "dh3")
             self.disarm()
+            self.typed("systemctl start dhetcd-recover.service")  # as its timer does every five minutes
             job = self.newest_job()["job"]
             self.wait("the rollback has tried the host",
                       lambda: any(e.get("DHETCD_PHASE") == "undo-failed" for e in self.journal(job)))
