@@ -56,5 +56,5 @@ cli_sources = files(
 )
 executable('dhetcd', cli_sources,
   c_args : path_args,
-  dependencies : [traits, remote, disk, txn],
+  dependencies : [traits, remote, guidance, txn],
   install : true)

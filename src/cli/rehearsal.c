@@ -8,7 +8,7 @@
 #include "basic/string-util.h"
 #include "cli.h"
 #include "follow.h"
-#include "protocol/job-command.h"
+#include "guidance/job-command.h"
 #include "protocol/job-kind.h"
 #include "systemd/journal.h"
 

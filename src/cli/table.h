@@ -6,7 +6,7 @@
  * are cut. */
 
 #include "cli.h"
-#include "protocol/field.h"
+#include "guidance/field.h"
 
 #define TABLE_COLUMNS_MAX 12U
 

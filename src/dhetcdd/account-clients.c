@@ -4,7 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
-#include "protocol/client-servers.h"
+#include "guidance/client-servers.h"
 
 static const char *qualify_tolerance(const JobView *view) {
         if (view->tolerance->not_checked)

@@ -3,7 +3,7 @@
 #include "account-steps.h"
 
 #include "basic/string-util.h"
-#include "disk/job-outcome.h"
+#include "guidance/job-outcome.h"
 #include "kinds/kinds.h"
 
 /* Releases up to 1.7.0 stored the commands for an unfinished installation apart from the other tasks. */

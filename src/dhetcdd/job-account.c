@@ -11,8 +11,8 @@
 #include "basic/legacy-error.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
+#include "guidance/next-command.h"
 #include "kinds/kinds.h"
-#include "protocol/next-command.h"
 #include "txn/step.h"
 
 static bool has_state(const JobView *view, JobState state) {

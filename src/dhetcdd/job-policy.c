@@ -3,7 +3,7 @@
 #include "job-policy.h"
 
 #include "basic/advice.h"
-#include "protocol/job-command.h"
+#include "guidance/job-command.h"
 
 static Error *stuck_text(const Job *j, const Error *why) {
         return error_new("%s", why,

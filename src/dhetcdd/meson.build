@@ -53,6 +53,6 @@ dhetcdd_sources = files(
 )
 executable('dhetcdd', dhetcdd_sources,
   c_args : bus_args + path_args,
-  dependencies : [traits, remote, disk, txn],
+  dependencies : [traits, remote, guidance, txn],
   install : true,
   install_dir : libexec)

@@ -6,10 +6,10 @@
 #include "basic/threads.h"
 #include "cnf-status.h"
 #include "deephaven/port-test.h"
+#include "guidance/client-servers.h"
 #include "inspect/installation.h"
 #include "notes.h"
 #include "processes/login.h"
-#include "protocol/client-servers.h"
 #include "server-endpoints.h"
 #include "systemd/host-state.h"
 

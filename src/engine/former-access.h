@@ -3,7 +3,7 @@
 
 /* The ssh key that "dhetcd setup" gave to a host which the job has taken out of the cluster. */
 
-#include "protocol/tasks.h"
+#include "guidance/tasks.h"
 #include "work.h"
 
 /* Revokes the key of a member that was removed or replaced, and adds a task for what it cannot or should not revoke.

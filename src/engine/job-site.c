@@ -6,12 +6,12 @@
 #include "basic/advice.h"
 #include "cnf-status.h"
 #include "deephaven/downgrade.h"
+#include "guidance/next-steps-text.h"
 #include "hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
 #include "judge.h"
 #include "notes.h"
-#include "protocol/next-steps-text.h"
 #include "steps/nodes.h"
 
 void job_site_done(JobSite *site) {

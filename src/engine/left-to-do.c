@@ -7,13 +7,13 @@
 #include "aftermath.h"
 #include "client-servers.h"
 #include "cluster/rolling-restart.h"
-#include "disk/job-outcome.h"
 #include "former-access.h"
+#include "guidance/job-outcome.h"
+#include "guidance/next-steps-text.h"
 #include "job-site.h"
 #include "notes.h"
 #include "outline.h"
 #include "processes/restarts.h"
-#include "protocol/next-steps-text.h"
 
 /* ---- the input ---- */
 

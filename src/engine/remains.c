@@ -5,10 +5,10 @@
 #include <inttypes.h>
 
 #include "aftermath.h"
+#include "guidance/tasks.h"
 #include "hosts.h"
 #include "notes.h"
 #include "protocol/displaced.h"
-#include "protocol/tasks.h"
 #include "steps/skeleton.h"
 
 #define REMAINS_MAX 14U

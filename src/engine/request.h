@@ -4,7 +4,7 @@
 /* What the operator asked for, with the defaults of the configuration applied. Only work_drop_members() changes it. */
 
 #include "basic/config.h"
-#include "protocol/job-command.h"
+#include "guidance/job-command.h"
 #include "protocol/job-kind.h"
 #include "protocol/job-record.h"
 

@@ -46,7 +46,7 @@ inspect_sources = files(
   'checks/vendor-files.c',
   'checks/versions.c',
 )
-inspect_needs = [remote, etcd, disk, systemd]
+inspect_needs = [remote, etcd, guidance, systemd]
 inspect = declare_dependency(
   link_with : static_library('inspect', inspect_sources, dependencies : inspect_needs),
   dependencies : inspect_needs)

@@ -8,10 +8,10 @@
 #include "call-times.h"
 #include "disk/installer-run.h"
 #include "etcd/etcd-client.h"
+#include "guidance/job-command.h"
+#include "guidance/next-steps.h"
 #include "host-role.h"
 #include "protocol/cluster-status.h"
-#include "protocol/job-command.h"
-#include "protocol/next-steps.h"
 #include "remote/host-client.h"
 
 #define VOTER_LAG_MAX 1000U /* entries a voter may be behind and still be called healthy */

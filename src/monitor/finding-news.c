@@ -3,7 +3,7 @@
 #include "finding-news.h"
 
 #include "basic/string-util.h"
-#include "protocol/next-steps-text.h"
+#include "guidance/next-steps-text.h"
 
 /* clang-format off */
 DEFINE_RECORD(Reported, reported,

@@ -3,7 +3,6 @@
 #include "job-view.h"
 
 #include "basic/string-util.h"
-#include "next-steps-text.h"
 
 DECLARE_RECORD_PART(JobView, foreign_job);
 DECLARE_RECORD_PART(JobView, unreadable_job);
@@ -162,25 +161,6 @@ int job_view_add_command(JobView *view, const char *label, const char *command, 
                 (AccountLine){ .label = label, .text = text, .command = pool_strdup(&view->pool, command) };
         view->account = lines;
         return 0;
-}
-
-char *job_view_account_text(const JobView *view) {
-        char *text = NULL;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&text, &size);
-        if (!f)
-                return NULL;
-
-        STRV_FOREACH (cause, view->causes)
-                fprintf(f, "Cause: %s\n", *cause);
-        FOREACH_ITEM (line, view, account)
-                fprintf(f, "%s%c %s\n", line->label ?: "", line->label ? ':' : ' ', line->text);
-        next_steps_print(f, view, /* width= */ 0);
-        if (fclose(f) != 0)
-                free(TAKE_PTR(text));
-        return text;
 }
 
 const char *job_view_skip_warning(const JobView *view, const char *text) {

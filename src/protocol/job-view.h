@@ -107,9 +107,6 @@ json_t *job_view_to_json(const JobView *view);
 int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...)
         _printf_(4, 5) _must_check_;
 
-/* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps; NULL on OOM. */
-char *job_view_account_text(const JobView *view);
-
 /* Returns the job's text, or that of its first cause, without the warning that the headline already shows. */
 const char *job_view_skip_warning(const JobView *view, const char *text);
 

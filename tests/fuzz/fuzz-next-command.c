@@ -5,7 +5,7 @@
 #include "fuzz.h"
 
 #include "basic/string-util.h"
-#include "protocol/next-command.h"
+#include "guidance/next-command.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_free_ char *message = strndup((const char *) data, size);

@@ -8,6 +8,7 @@
 #include "deephaven/port-test.h"
 #include "dhetcdd/account-clients.h"
 #include "engine/server-endpoints.h"
+#include "guidance/next-steps-text.h"
 
 #define OPEN "0"
 #define TIMED_OUT "124"

@@ -6,7 +6,7 @@
 #include "basic/remote-error.h"
 #include "basic/string-util.h"
 #include "cli/cli.h"
-#include "protocol/field.h"
+#include "guidance/field.h"
 
 Args args; /* of dhetcd.c */
 

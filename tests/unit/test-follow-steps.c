@@ -5,8 +5,8 @@
 
 #include "test-util.h"
 
+#include "guidance/next-steps.h"
 #include "kinds/kinds.h"
-#include "protocol/next-steps.h"
 
 #define EVENTS_MAX 3U
 #define ROUNDS_MAX 2U /* One list ends with "follow the steps in the summary of that job". */

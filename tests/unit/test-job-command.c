@@ -3,8 +3,9 @@
 #include "test-util.h"
 
 #include "basic/string-util.h"
+#include "disk/backup/scratch-file.h"
+#include "guidance/job-command.h"
 #include "kinds/kinds.h"
-#include "protocol/job-command.h"
 
 #define GROW                                                                                                           \
         "{\"installer-dir\": \"/opt/it's\", \"no-ssh-check\": true, \"restart\": \"always\", \"wait\": false, "        \

@@ -4,7 +4,7 @@
 
 #include "basic/string-util.h"
 
-#include "protocol/next-command.h"
+#include "guidance/next-command.h"
 
 static const char *to_string(const NextCommands *next, Pool **pool) {
         const char *text = "";

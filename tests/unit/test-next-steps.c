@@ -4,9 +4,9 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
+#include "guidance/next-steps-text.h"
+#include "guidance/next-steps.h"
 #include "kinds/kinds.h"
-#include "protocol/next-steps-text.h"
-#include "protocol/next-steps.h"
 
 /* clang-format off */
 #define LIST(...) ((char *const[]){ __VA_ARGS__, NULL })

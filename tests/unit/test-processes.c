@@ -9,7 +9,8 @@
 #include "engine/processes/may-start.h"
 #include "systemd/scheduled-shutdown.h"
 #include "protocol/deadlines.h"
-#include "protocol/next-steps.h"
+#include "guidance/next-steps-text.h"
+#include "guidance/next-steps.h"
 
 /* clang-format off */
 #define RUNS_AS(n, id) { .name = (n), .status = "OK", .running = true, .active = true, .dated = true, .pid = (id) }

@@ -18,6 +18,7 @@
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/v0/v0-records.h"
+#include "guidance/next-steps-text.h"
 
 #define FIXTURES SOURCE_DIR "/tests/unit/summaries"
 #define JOBS_DIR "." /* The test changes into each fixture, so that no path of this machine reaches the output. */

@@ -8,7 +8,7 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/job-text.h"
-#include "protocol/next-steps-text.h"
+#include "guidance/next-steps-text.h"
 #include "cli/table.h"
 
 static const char head[] =

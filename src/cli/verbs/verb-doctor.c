@@ -12,7 +12,7 @@
 #include "cli/table.h"
 #include "cli/waiting.h"
 #include "disk/outbox.h"
-#include "protocol/next-steps-text.h"
+#include "guidance/next-steps-text.h"
 #include "protocol/probe.h"
 #include "systemd/unit-run.h"
 

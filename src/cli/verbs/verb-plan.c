@@ -10,7 +10,7 @@
 #include "cli/pager.h"
 #include "cli/table.h"
 #include "kinds/kinds.h"
-#include "protocol/job-command.h"
+#include "guidance/job-command.h"
 #include "protocol/job-kind.h"
 #include "request-paths.h"
 #include "verb-cluster.h"

@@ -9,8 +9,8 @@
 #include "cli/job-text.h"
 #include "cli/pager.h"
 #include "cli/table.h"
+#include "guidance/next-steps-text.h"
 #include "kinds/kinds.h"
-#include "protocol/next-steps-text.h"
 
 static void print_field(void *userdata, const char *name, const char *value, const char *command) {
         FieldLayout layout = field_layout(stdout, JOB_LABEL_WIDTH);

@@ -7,7 +7,7 @@
 #include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
-#include "protocol/next-steps-text.h"
+#include "guidance/next-steps-text.h"
 #include "protocol/status-text.h"
 #include "units.h"
 

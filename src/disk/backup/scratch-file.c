@@ -10,7 +10,6 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
-#include "protocol/job-command.h"
 
 #define MARGIN ((uint64_t) 192 << 20)
 

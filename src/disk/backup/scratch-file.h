@@ -8,6 +8,9 @@
 
 #include "basic/error.h"
 
+/* Begins the name of a temporary copy of a backup, such as one that was read from a pipe. */
+#define SCRATCH_FILE_PREFIX ".scratch.dhetcd-"
+
 typedef struct ScratchFile {
         char *path; /* NULL: there is no file, and `fd` has no meaning */
         int fd;

@@ -5,8 +5,8 @@
 
 #include "compare.h"
 #include "engine/work.h"
+#include "guidance/tasks.h"
 #include "inspect/view.h"
-#include "protocol/tasks.h"
 
 #define UNPACK_CLIENT_FILES "cd " DH_SYSCONFIG_DIR " && " DH_CONFIG_PACKAGER " etcd unpackage-client"
 

@@ -9,7 +9,7 @@
 #include "engine/cnf-status.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
-#include "protocol/next-steps.h"
+#include "guidance/next-steps.h"
 #include "systemd/host-state.h"
 
 /* A member that the job has found dead, or has gone on without, is no news. */

@@ -5,9 +5,9 @@
 #include "basic/advice.h"
 #include "engine/job-site.h"
 #include "engine/retry.h"
+#include "guidance/next-steps-text.h"
 #include "install.h"
 #include "outcome.h"
-#include "protocol/next-steps-text.h"
 #include "state.h"
 
 #define CANNOT_PASS "cannot pass " INSTALLER_EXPECTED

@@ -4,8 +4,8 @@
 
 #include "engine/gather.h"
 #include "engine/notes.h"
+#include "guidance/next-steps.h"
 #include "inspect/hazards.h"
-#include "protocol/next-steps.h"
 
 #define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
 

@@ -9,7 +9,7 @@
 #include "disk/history/history.h"
 #include "engine/notes.h"
 #include "engine/steps/skeleton.h"
-#include "protocol/tasks.h"
+#include "guidance/tasks.h"
 #include "engine/work.h"
 
 typedef struct RenewNotes {

@@ -12,9 +12,9 @@
 #include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
 #include "engine/recover/lost-host.h"
+#include "guidance/job-command.h"
 #include "kinds/add/add.h"
 #include "kinds/remove/remove.h"
-#include "protocol/job-command.h"
 
 static const Step step_remove_dead_early;
 

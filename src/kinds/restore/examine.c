@@ -15,9 +15,9 @@
 #include "engine/other-job.h"
 #include "engine/recover/left-out.h"
 #include "engine/recover/lost-host.h"
+#include "guidance/job-command.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
-#include "protocol/job-command.h"
 #include "restore.h"
 
 static RestoreState *state_of(const Work *w) {

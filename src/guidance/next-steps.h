@@ -7,8 +7,8 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "job-kind.h"
-#include "job-record.h"
+#include "protocol/job-kind.h"
+#include "protocol/job-record.h"
 #include "tasks.h"
 
 #define START_ETCD_COMMAND "systemctl start " DH_ETCD_UNIT

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "field.h"
-#include "job-view.h"
+#include "protocol/job-view.h"
 #include "tasks.h"
 
 #define NEXT_STEPS_HEADING "Next steps"
@@ -14,6 +14,9 @@
 
 /* Prints nothing if the job has no steps. `width` is that of a FieldLayout. */
 void next_steps_print(FILE *f, const JobView *job, size_t width);
+
+/* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps; NULL on OOM. */
+char *job_view_account_text(const JobView *view);
 
 /* Prints the steps of a finding, or else its command. */
 void finding_print_fix(const FieldLayout *layout, const FindingRecord *f);

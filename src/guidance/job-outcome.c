@@ -4,8 +4,8 @@
 
 #include <time.h>
 
-#include "calendar.h"
 #include "deephaven/downgrade.h"
+#include "disk/calendar.h"
 
 #define DATE_SIZE 32U
 

@@ -90,3 +90,22 @@ void finding_print_fix(const FieldLayout *layout, const FindingRecord *f) {
         print_list(layout, "  " NEXT_STEPS_HEADING, f->next_steps, f->n_next_steps);
         print_list(layout, "  " GIVE_UP_HEADING, f->give_up_steps, f->n_give_up_steps);
 }
+
+char *job_view_account_text(const JobView *view) {
+        char *text = NULL;
+        size_t size;
+        FILE *f;
+
+        f = open_memstream(&text, &size);
+        if (!f)
+                return NULL;
+
+        STRV_FOREACH (cause, view->causes)
+                fprintf(f, "Cause: %s\n", *cause);
+        FOREACH_ITEM (line, view, account)
+                fprintf(f, "%s%c %s\n", line->label ?: "", line->label ? ':' : ' ', line->text);
+        next_steps_print(f, view, /* width= */ 0);
+        if (fclose(f) != 0)
+                free(TAKE_PTR(text));
+        return text;
+}

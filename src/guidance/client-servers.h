@@ -4,7 +4,7 @@
 /* Sentences about the servers that are only etcd clients. Plans, the journal and summaries share them. Servers with the
  * same result share a sentence, so that a large site gets a short report. */
 
-#include "job-notes.h"
+#include "protocol/job-notes.h"
 
 /* Lists sentences such as "A and B cannot connect to etcd at C:2379". */
 int client_servers_describe_unreachable(const ClientServer *servers, size_t n, char ***ret) _must_check_;

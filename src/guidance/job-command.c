@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "basic/string-util.h"
+#include "disk/backup/scratch-file.h"
 
 static void write_word(FILE *f, const char *word) {
         fputs(shell_word(word, NULL) || streq(word, "-") ? word : SHELL_QUOTED(word), f);

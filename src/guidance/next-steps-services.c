@@ -4,8 +4,8 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
-#include "deephaven-facts.h"
 #include "next-steps-parts.h"
+#include "protocol/deephaven-facts.h"
 
 static void restore_member(const ProcessNote *member, Tasks *tasks) {
         if (streq(member->command, START_ETCD_COMMAND))

@@ -3,7 +3,7 @@
 
 /* A list of tasks for the operator, in the order in which they are to be done. */
 
-#include "job-notes.h"
+#include "protocol/job-notes.h"
 
 #define REPAIR_COMMAND "dhetcd doctor --fix"
 

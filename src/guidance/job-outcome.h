@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "protocol/next-steps.h"
+#include "next-steps.h"
 
 /* Completes an outcome with the facts that depend on the clock and on the installed Deephaven. */
 int job_outcome_complete(JobOutcome *job, Pool **pool) _must_check_;

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "finding.h"
+#include "protocol/finding.h"
 
 #define JOB_LABEL_WIDTH 14U
 #define FINDING_LABEL_WIDTH 6U

@@ -3,10 +3,7 @@
 
 /* Turns a request into the command that an operator can type to make it again. */
 
-#include "job-options.h"
-
-/* Begins the name of a temporary copy of a backup, such as one that was read from a pipe. */
-#define SCRATCH_FILE_PREFIX ".scratch.dhetcd-"
+#include "protocol/job-options.h"
 
 typedef struct JobCommand {
         const char *verb;   /* may differ from the kind of the original job, as "install" does after "grow" */
