@@ -3,7 +3,7 @@
 #include "probe.h"
 
 #include "basic/error.h"
-#include "client-servers.h"
+#include "engine/ending/client-servers.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "engine/steps/steps.h"

@@ -28,7 +28,7 @@ if get_option('fuzz')
     'next-command' : [[], guidance, []],
     'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
-    'port-test' : [['../../src/engine/server-endpoints.c'], inspect, []],
+    'port-test' : [['../../src/engine/ending/server-endpoints.c'], inspect, []],
     'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],
   }

@@ -4,8 +4,8 @@
 /* Checks whether the nodes of cluster.cnf that are only etcd clients can reach every member. They have no dhetcd, so
  * the test needs the installer's login. The result is the note JobNotes.client_servers. It never fails a job. */
 
+#include "engine/work.h"
 #include "guidance/tasks.h"
-#include "work.h"
 
 /* Checks the members and the new nodes, once the examination of an addition has built the roster. */
 void client_servers_check_before(Work *w);

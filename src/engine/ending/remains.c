@@ -4,12 +4,12 @@
 
 #include <inttypes.h>
 
-#include "aftermath.h"
+#include "engine/aftermath.h"
+#include "engine/hosts.h"
+#include "engine/notes.h"
+#include "engine/steps/skeleton.h"
 #include "guidance/tasks.h"
-#include "hosts.h"
-#include "notes.h"
 #include "protocol/displaced.h"
-#include "steps/skeleton.h"
 
 #define REMAINS_MAX 14U
 

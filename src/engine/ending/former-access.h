@@ -3,8 +3,8 @@
 
 /* The ssh key that "dhetcd setup" gave to a host which the job has taken out of the cluster. */
 
+#include "engine/work.h"
 #include "guidance/tasks.h"
-#include "work.h"
 
 /* Revokes the key of a member that was removed or replaced, and adds a task for what it cannot or should not revoke.
  * `members` is etcd's list after the job, or NULL if that is unknown. It cannot fail the job. */

@@ -2,17 +2,17 @@
 
 #include "job-site.h"
 
-#include "aftermath.h"
 #include "basic/advice.h"
-#include "cnf-status.h"
 #include "deephaven/downgrade.h"
+#include "engine/aftermath.h"
+#include "engine/cnf-status.h"
+#include "engine/hosts.h"
+#include "engine/judge.h"
+#include "engine/notes.h"
+#include "engine/steps/nodes.h"
 #include "guidance/next-steps-text.h"
-#include "hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
-#include "judge.h"
-#include "notes.h"
-#include "steps/nodes.h"
 
 void job_site_done(JobSite *site) {
         installer_run_done(&site->run);

@@ -4,16 +4,16 @@
 
 #include "left-to-do.h"
 
-#include "aftermath.h"
 #include "client-servers.h"
-#include "cluster/rolling-restart.h"
+#include "engine/aftermath.h"
+#include "engine/cluster/rolling-restart.h"
+#include "engine/notes.h"
+#include "engine/outline.h"
+#include "engine/processes/restarts.h"
 #include "former-access.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
 #include "job-site.h"
-#include "notes.h"
-#include "outline.h"
-#include "processes/restarts.h"
 
 /* ---- the input ---- */
 

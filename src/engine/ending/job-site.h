@@ -4,8 +4,8 @@
 /* Gathers the facts about the cluster and the installation for the summary of a job, or for a refusal. */
 
 #include "disk/installer-run.h"
+#include "engine/work.h"
 #include "inspect/view.h"
-#include "work.h"
 
 typedef struct JobSite {
         Pool *pool;

@@ -2,14 +2,14 @@
 
 #include "client-servers.h"
 
-#include "aftermath.h"
 #include "basic/threads.h"
-#include "cnf-status.h"
 #include "deephaven/port-test.h"
+#include "engine/aftermath.h"
+#include "engine/cnf-status.h"
+#include "engine/notes.h"
+#include "engine/processes/login.h"
 #include "guidance/client-servers.h"
 #include "inspect/installation.h"
-#include "notes.h"
-#include "processes/login.h"
 #include "server-endpoints.h"
 #include "systemd/host-state.h"
 
