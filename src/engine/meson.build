@@ -31,6 +31,7 @@ engine_sources = files(
   'cluster/alarm.c',
   'cluster/cluster.c',
   'cluster/data-check.c',
+  'cluster/member-query.c',
   'cluster/quorum.c',
   'cluster/remove-member.c',
   'cluster/rolling-restart.c',

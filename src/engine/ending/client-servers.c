@@ -5,6 +5,7 @@
 #include "basic/threads.h"
 #include "deephaven/port-test.h"
 #include "engine/aftermath.h"
+#include "engine/cluster/member-query.h"
 #include "engine/cnf-status.h"
 #include "engine/notes.h"
 #include "engine/processes/login.h"

@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "deephaven/downgrade.h"
 #include "engine/aftermath.h"
+#include "engine/cluster/member-query.h"
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"

@@ -5,8 +5,8 @@
 #include "conclude.h"
 
 #include "engine/aftermath.h"
+#include "engine/cluster/member-query.h"
 #include "engine/cluster/rolling-restart.h"
-#include "engine/cnf-status.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "guidance/next-steps.h"

@@ -3,7 +3,7 @@
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
 #include "basic/advice.h"
-#include "engine/cnf-status.h"
+#include "engine/cluster/member-query.h"
 #include "engine/ending/client-servers.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"

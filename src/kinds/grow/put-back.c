@@ -3,7 +3,7 @@
 /* The installer cannot be undone. If the job does not succeed, it can only start the services that the installer has
  * stopped. This file gathers the facts on which that depends. */
 
-#include "engine/cnf-status.h"
+#include "engine/cluster/member-query.h"
 #include "engine/notes.h"
 #include "engine/processes/may-start.h"
 #include "engine/retry.h"

@@ -3,6 +3,7 @@
 #include "cnf-members.h"
 
 #include "basic/advice.h"
+#include "engine/cluster/member-query.h"
 #include "engine/ending/job-site.h"
 #include "engine/retry.h"
 #include "guidance/next-steps-text.h"

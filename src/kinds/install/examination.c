@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
+#include "engine/cluster/member-query.h"
 #include "folder.h"
 #include "inspect/installation.h"
 #include "install.h"

@@ -5,6 +5,7 @@
 
 #include "basic/advice.h"
 #include "basic/time-of-day.h"
+#include "engine/cluster/member-query.h"
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "examination.h"

@@ -4,6 +4,7 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
+#include "engine/cluster/member-query.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
 #include "install.h"
