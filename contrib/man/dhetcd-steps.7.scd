@@ -175,8 +175,12 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	request that passes through the leader's log.
 
 	In etcd 3.4.21 and 3.5.5, a new member can drop writes by users other than root until it is restarted,
-	so the job restarts it. If its revision then differs from the leader's, a write has already been
-	dropped, and the job is rolled back. etcd 3.4.20 is refused, because a restart does not help there.
+	so the job restarts it. etcd 3.4.20 is refused, because a restart does not help there.
+
+	With every etcd version, the job then writes a test key, and compares its revision on the leader and on
+	the learner. If they differ, one of the two has missed a write, and the job is rolled back. Other
+	clients, compaction and expiring leases do not affect the comparison. It does not detect missing changes
+	of users, roles or leases, which have no revision.
 
 *promote*
 	Makes the learner a voter, like "etcdctl.sh member promote". The last promotion is

@@ -66,8 +66,9 @@ class Cluster:
         self.leader = 1  # 0 without a quorum
         self.leader_is_news = False  # The leader was elected after the worker's last status request.
         self.outage = Outage()
-        self.defects: dict[int, str] = {}  # by host: "firewall", "bad-clients" or "cannot-restart"
+        self.defects: dict[int, str] = {}  # by host: "firewall", "bad-clients", "cannot-restart" or "lost-write"
         self.keys = dict(INITIAL_KEYS)
+        self.mod_revisions: dict[bytes, int] = {}
         self.index = 100_000
         self.revision = 500
         self.backed_up = False
@@ -159,7 +160,7 @@ class Cluster:
         if at not in self.processes:
             raise ConnectionRefusedError
         member = self.members[at]
-        if self.acts_as_learner(at) and method != "Status":
+        if self.acts_as_learner(at) and method != "Status" and not request.get("serializable"):
             raise Refusal("etcdserver: rpc not supported for learner")
         if token and int(token) < self.processes[at].started:
             raise Refusal("etcdserver: invalid auth token")
@@ -268,14 +269,16 @@ class Cluster:
         """The worker asks either for one key or for all of them."""
         if not request.get("serializable"):
             self.read_from_quorum()
-        found = [{"key": key, "value": value} for key, value in self.keys.items()
-                 if "range_end" in request or key == request["key"]]
+        lost = self.defects.get(at) == "lost-write"  # Each member numbers the writes itself.
+        found = [{"key": key, "value": value, "mod_revision": self.mod_revisions.get(key, 2) - lost}
+                 for key, value in self.keys.items() if "range_end" in request or key == request["key"]]
         return {"kvs": found[:request.get("limit")], "count": len(found)}
 
     def put(self, at: int, request: Json) -> None:
         self.commit()
         self.keys[request["key"]] = request["value"]
         self.revision += 1
+        self.mod_revisions[request["key"]] = self.revision
 
     def delete(self, at: int, request: Json) -> None:
         self.commit()
