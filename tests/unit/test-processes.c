@@ -182,6 +182,36 @@ static void test_restart_by_installer_needs_no_date(void **state) {
         }
 }
 
+static void test_restart_of_a_service_without_process_id(void **state) {
+        const DeephavenProcess program = { .name = "db_tdcp", .running = true, .other_type = true };
+        const DeephavenFacts old = HOST("a", program, RUNS("db_dis"), RUNS("sshd"), RUNS("tailer"));
+        const DeephavenFacts new = HOST("a", program, RUNS_AS("db_dis", 8), RUNS("sshd"), RUNS_AS("tailer", 9));
+        const DeephavenFacts partly = HOST("a", program, RUNS_AS("db_dis", 8), RUNS("sshd"), RUNS("tailer"));
+        const DeephavenFacts alone = HOST("a", program), bare = { .host = "a" };
+        const DeephavenFacts unreachable = { .host = "a", .silent = true };
+        const struct {
+                DeephavenFacts before[2], now[2];
+                bool is_installed, expected;
+        } cases[] = {
+                { { old, old }, { new, old }, true, true },
+                { { old, old }, { new, new }, false, false },
+                { { old, old }, { old, new }, true, false },
+                { { old, old }, { partly, new }, true, false },
+                { { alone, old }, { alone, new }, true, true },
+                { { alone, old }, { alone, old }, true, false },
+                { { alone, alone }, { alone, alone }, true, false },
+                { { bare, old }, { new, old }, true, true },
+                { { unreachable, old }, { new, new }, true, false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                const Comparison c = { cases[i].before, cases[i].now, 2, true, cases[i].is_installed };
+
+                if (process_began_with_installer(&c, 0, &program) != cases[i].expected)
+                        fail_msg("case %zu", i);
+        }
+}
+
 static void test_vendors_names(void **state) {
         assert_true(process_name_is_deephavens("tailer2") && process_name_is_deephavens("db_dis_2"));
         assert_false(process_name_is_deephavens("db_disk") || process_name_is_deephavens("sshd"));
@@ -566,6 +596,7 @@ int main(void) {
                 cmocka_unit_test(test_wanted_means_monitored),
                 cmocka_unit_test(test_waiting_is_no_news_without_installer),
                 cmocka_unit_test(test_restart_by_installer_needs_no_date),
+                cmocka_unit_test(test_restart_of_a_service_without_process_id),
                 cmocka_unit_test(test_vendors_names),
                 cmocka_unit_test(test_inheritance),
                 cmocka_unit_test(test_silence),

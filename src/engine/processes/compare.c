@@ -214,13 +214,49 @@ static int list_unchecked(const Comparison *c, size_t host, Pool **pool, Deephav
         return error && !unchecked.command ? -ENOMEM : 0;
 }
 
-/* The installer's login tells no times. A complete installation has updated the files of each process it starts. */
+typedef struct PidChanges {
+        unsigned changed, kept;
+} PidChanges;
+
+static void count_pid_changes(const Comparison *c, size_t host, PidChanges *count) {
+        FOREACH_ITEM (before, c->before + host, processes) {
+                const DeephavenProcess *now = deephaven_find_process(c->now + host, before->name);
+
+                if (!process_name_is_deephavens(before->name) || before->pid == 0 || !now || now->pid == 0)
+                        continue;
+                if (now->pid == before->pid)
+                        count->kept++;
+                else
+                        count->changed++;
+        }
+}
+
+/* The installer restarts either all services or none. The process IDs on the host show which of the two has happened,
+ * or those on the other hosts if this one has no process ID to compare. */
+static bool installer_has_restarted_services(const Comparison *c, size_t host) {
+        PidChanges count = {};
+
+        count_pid_changes(c, host, &count);
+        if (count.changed + count.kept == 0)
+                for (size_t i = 0; i < c->n; i++)
+                        count_pid_changes(c, i, &count);
+        return count.changed > 0 && count.kept == 0;
+}
+
+/* This compares process IDs, because start times are unknown on hosts that are queried through the installer's login.
+ * monit has no process ID for a service that it checks through a port or a program. */
 bool process_began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now) {
         const DeephavenProcess *before = deephaven_find_process(c->before + host, now->name);
 
-        if (!c->is_installed || !c->before[host].answered)
+        if (!c->is_installed)
                 return false;
-        return !before || !process_is_alive(before) || (before->pid > 0 && now->pid > 0 && before->pid != now->pid);
+        if (!c->before[host].answered)
+                return !may_have_deephaven(c->before + host);
+        if (!before || !process_is_alive(before))
+                return true;
+        if (before->pid > 0 && now->pid > 0)
+                return before->pid != now->pid;
+        return installer_has_restarted_services(c, host);
 }
 
 static void list_outdated(const Comparison *c, size_t host, DeephavenNote *note) {
