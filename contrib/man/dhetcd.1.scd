@@ -623,7 +623,8 @@ restarted.
 
 Only the summary mentions what dhetcd could not determine: hosts that it cannot query, processes whose start
 time is unknown, and monit services that are not among Deephaven's standard ones. After the second phase of a
-renewal, such tasks have the ID *restart-check*.
+renewal, such tasks have the ID *restart-check*. A former member that has been unreachable since it left is
+mentioned only if the restart is urgent, and either _cluster.cnf_ still lists the host or it left in this job.
 
 dhetcd compares the start of each process with the time of the job in the cluster's history, and corrects for
 the measured difference between the clocks of the two hosts. If the job's host is unreachable, or either host

@@ -193,14 +193,10 @@ static void test_restart_of_a_service_without_process_id(void **state) {
                 DeephavenFacts before[2], now[2];
                 bool is_installed, expected;
         } cases[] = {
-                { { old, old }, { new, old }, true, true },
-                { { old, old }, { new, new }, false, false },
-                { { old, old }, { old, new }, true, false },
-                { { old, old }, { partly, new }, true, false },
-                { { alone, old }, { alone, new }, true, true },
-                { { alone, old }, { alone, old }, true, false },
-                { { alone, alone }, { alone, alone }, true, false },
-                { { bare, old }, { new, old }, true, true },
+                { { old, old }, { new, old }, true, true },          { { old, old }, { new, new }, false, false },
+                { { old, old }, { old, new }, true, false },         { { old, old }, { partly, new }, true, false },
+                { { alone, old }, { alone, new }, true, true },      { { alone, old }, { alone, old }, true, false },
+                { { alone, alone }, { alone, alone }, true, false }, { { bare, old }, { new, old }, true, true },
                 { { unreachable, old }, { new, new }, true, false },
         };
 

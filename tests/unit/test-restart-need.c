@@ -256,7 +256,7 @@ static char *describe_report(const View *v, bool changed_members) {
         _cleanup_strv_ char **lines = NULL;
         _cleanup_free_ char *warning = NULL;
 
-        assert_int_equal(restart_report_build(v, changed_members, &report), 0);
+        assert_int_equal(restart_report_build(v, changed_members, /* gone= */ NULL, &report), 0);
         warning = job_describe_warning(&(JobView){
                 .deephaven = &(DeephavenNote){ .needs_restart = report.urgent, .n_needs_restart = report.n_urgent } });
         if (warning)
@@ -341,6 +341,20 @@ static void test_later_job_repeats_unchecked_hosts(void **state) {
         }
 }
 
+static void test_gone_host_is_left_out(void **state) {
+        _cleanup_(restart_report_done) RestartReport report = {};
+        _cleanup_(view_done) View v = {};
+        DeephavenFacts *nodes = make_view(&(Scenario){ { ADDITION }, A, .reinstalled = true, .job = "00000001" }, &v);
+
+        nodes[v.n_further_nodes++] = (DeephavenFacts){ .host = OUTSIDE, .silent = true };
+        assert_int_equal(restart_report_build(&v, true, (char *[]){ OUTSIDE, NULL }, &report), 0);
+        assert_int_equal(report.tasks.n, 0);
+
+        restart_report_done(&report);
+        assert_int_equal(restart_report_build(&v, true, (char *[]){ B, NULL }, &report), 0);
+        assert_true(tasks_have_id(&report.tasks, "restart"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_restore_and_rescue),
@@ -350,6 +364,7 @@ int main(void) {
                 cmocka_unit_test(test_summary),
                 cmocka_unit_test(test_unknowns_raise_no_alarm),
                 cmocka_unit_test(test_later_job_repeats_unchecked_hosts),
+                cmocka_unit_test(test_gone_host_is_left_out),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

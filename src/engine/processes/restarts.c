@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "engine/notes.h"
 #include "inspect/gather.h"
+#include "inspect/installation.h"
 #include "inspect/running-clients.h"
 
 #define MEMBER_REASONS (RESTART_ADDITION | RESTART_NO_MEMBER)
@@ -200,7 +201,7 @@ static void add_blind_restart(const DeephavenFacts *node, const char *admin, Res
                 monit_command(admin, "restart all", /* name= */ NULL));
 }
 
-static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
+static int add_unchecked_task(const View *v, char *const *gone, Responsibility own, Tasks *tasks) {
         bool is_urgent = !own.only_continued && (own.reasons & ~(unsigned) MEMBER_REASONS);
         const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
         _cleanup_free_ char *list = NULL, *text = NULL;
@@ -213,7 +214,7 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
         for (size_t i = 0; view_node(v, i); i++) {
                 const DeephavenFacts *node = view_node(v, i);
 
-                if (node->answered)
+                if (node->answered || strv_contains(gone, node->host))
                         continue;
                 some_are_silent = some_are_silent || !node->outside;
                 if (is_urgent && admin && node->outside && !view_member_at(v, node->host))
@@ -242,7 +243,7 @@ static int add_unchecked_task(const View *v, Responsibility own, Tasks *tasks) {
 
 /* ---- the report ---- */
 
-int restart_report_build(const View *v, bool changed_members, RestartReport *ret) {
+int restart_report_build(const View *v, bool changed_members, char *const *gone, RestartReport *ret) {
         const Responsibility own = find_responsibility(v, changed_members);
         /* A renewal that creates a CA has its own task for the client files of other hosts. */
         bool with_files = own.only_continued || !(own.reasons & (RESTART_COMING_CA | RESTART_NEW_CA));
@@ -259,7 +260,7 @@ int restart_report_build(const View *v, bool changed_members, RestartReport *ret
                         return r;
         }
         if (own.reasons == 0)
-                return a_restart_is_overdue(v) ? add_unchecked_task(v, own, &ret->tasks) : 0;
+                return a_restart_is_overdue(v) ? add_unchecked_task(v, gone, own, &ret->tasks) : 0;
 
         r = sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
         if (r < 0)
@@ -276,7 +277,7 @@ int restart_report_build(const View *v, bool changed_members, RestartReport *ret
                                  sorted.foreign_behind ? "those that use etcd" : "them", behind),
                           NULL);
         add_doubtful_task(&sorted.doubtful, own, &ret->tasks);
-        return add_unchecked_task(v, own, &ret->tasks);
+        return add_unchecked_task(v, gone, own, &ret->tasks);
 }
 
 /* ---- the view at the end of a job ---- */
@@ -314,17 +315,13 @@ static int add_answer(const Work *w, const Comparison *answers, size_t index, Vi
 }
 
 /* A host that has missed a job is not queried, because the summary must not wait for a machine that is off. */
-static int add_hosts_of_history(const Work *w, const HistoryEntry *last, View *v) {
-        _cleanup_(history_state_done) HistoryState state = {};
-
-        (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
-
+static int add_hosts_of_history(const Work *w, const HistoryEntry *last, const HistoryState *state, View *v) {
         FOREACH_ITEM (host, last, hosts) {
                 _cleanup_free_ char *url = address_url(host->address, DH_ETCD_CLIENT_PORT);
                 ViewMember *m;
                 int r;
 
-                if (host->member || host_is_awaited(&state, host))
+                if (host->member || host_is_awaited(state, host))
                         add_host(w, v, host->address);
                 if (!host->member)
                         continue;
@@ -338,15 +335,12 @@ static int add_hosts_of_history(const Work *w, const HistoryEntry *last, View *v
         return 0;
 }
 
-static int open_view(const Work *w, const Comparison *answers, View *v) {
-        _cleanup_(history_done) History history = {};
+static int open_view(const Work *w, const Comparison *answers, const History *history, const HistoryState *state,
+                     View *v) {
         int r;
 
-        if (history_load(HISTORY_PATH, &history, NULL) == -ENOMEM)
-                return -ENOMEM;
-
         v->job.id = w->job;
-        v->hosts = calloc(answers->n + w->roster.n_hosts + history.last.n_hosts + 1, sizeof(ViewHost));
+        v->hosts = calloc(answers->n + w->roster.n_hosts + history->last.n_hosts + 1, sizeof(ViewHost));
         if (!v->hosts)
                 return -ENOMEM;
 
@@ -358,11 +352,32 @@ static int open_view(const Work *w, const Comparison *answers, View *v) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 add_host(w, v, h->address);
 
-        r = add_hosts_of_history(w, &history.last, v);
+        r = add_hosts_of_history(w, &history->last, state, v);
         if (r < 0)
                 return r;
 
-        return view_follow_history(v, &history);
+        return view_follow_history(v, history);
+}
+
+/* Lists the former members that have been unreachable since they left, and that the report leaves out. If a restart is
+ * urgent, such a host is still reported as long as it may be in use: this job has left it out, or cluster.cnf is not
+ * known to have dropped it. */
+static int list_gone_hosts(const Work *w, const HistoryEntry *last, const HistoryState *state, bool is_urgent,
+                           char ***ret) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+
+        FOREACH_ITEM (host, last, hosts) {
+                if (host->member || !host_is_awaited(state, host))
+                        continue;
+                if (is_urgent && !nodes && installed_cnf_nodes(&nodes, NULL) < 0)
+                        return 0;
+                if (is_urgent &&
+                    (streq(host->left_by, w->job) || nodes->n == 0 || cnf_nodes_find(nodes, host->address)))
+                        continue;
+                if (strv_append(ret, host->address) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
 }
 
 static int add_further_nodes(const Work *w, const Comparison *answers, View *v) {
@@ -388,23 +403,36 @@ static int add_further_nodes(const Work *w, const Comparison *answers, View *v) 
 }
 
 int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, RestartReport *ret) {
+        _cleanup_(history_state_done) HistoryState state = {};
+        _cleanup_(history_done) History history = {};
         _cleanup_(view_done) View v = {};
+        _cleanup_strv_ char **gone = NULL;
+        unsigned reasons;
         int r;
 
         if (txn_is_back(w->transaction) && !changed_members)
                 return 0;
 
-        r = open_view(w, answers, &v);
+        if (history_load(HISTORY_PATH, &history, NULL) == -ENOMEM)
+                return -ENOMEM;
+        (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
+
+        r = open_view(w, answers, &history, &state, &v);
         if (r < 0)
                 return r;
 
-        if (find_responsibility(&v, changed_members).reasons != 0 || a_restart_is_overdue(&v)) {
+        reasons = find_responsibility(&v, changed_members).reasons;
+        if (reasons != 0 || a_restart_is_overdue(&v)) {
                 r = add_further_nodes(w, answers, &v);
                 if (r < 0)
                         return r;
         }
 
-        r = restart_report_build(&v, changed_members, ret);
+        r = list_gone_hosts(w, &history.last, &state, /* is_urgent= */ reasons != MEMBER_REASONS, &gone);
+        if (r < 0)
+                return r;
+
+        r = restart_report_build(&v, changed_members, gone, ret);
         if (r < 0)
                 return r;
 
