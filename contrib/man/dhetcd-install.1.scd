@@ -394,7 +394,8 @@ installation from the same facts and rules.
 A change is always completed in this order: repair the files, edit _cluster.cnf_, prepare the new nodes, join
 them, and run the installer. If _cluster.cnf_ lists an etcd node that is not a member, the steps add it to the
 cluster while an installation is unfinished, and otherwise remove it from the file. A former member is added
-only if an addition or a first installer run was started for it after it had left.
+only if an addition has named it after it had left. *install --expect=etcd-setup-check* names no nodes, so after
+that command the steps remove a former member from the file, or ask you if the file has no other new node.
 
 After a successful *install --expect=etcd-setup-check*, the steps that start Deephaven come after the last
 installer run, which would stop it again. Use them earlier if you have to postpone that run.
@@ -468,6 +469,10 @@ Each step has one of these IDs:
 
 *cnf-check*
 	_cluster.cnf_ could not be compared with the members, contains errors, or needs to be regenerated.
+
+*former-member*
+	After *install --expect=*, the only etcd nodes of _cluster.cnf_ that are not members are former members.
+	You have to decide whether to add them again.
 
 *grow*
 	An addition that needed no first installer run was rolled back, and can be repeated.

@@ -11,6 +11,7 @@
 
 #define UNKNOWN_DIR "INSTALLER-FOLDER"
 #define UNLESS_ADDED ", unless you add them to the cluster first"
+#define UNLESS_NAMED ". To add a former member again instead, keep it in the file, and name it with the new nodes"
 #define MAY_STOP ". This may stop Deephaven"
 
 char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
@@ -230,7 +231,7 @@ static void follow_members(const SiteFacts *site, const char *condition, Tasks *
 /* ---- new nodes ---- */
 
 /* Decides whether an etcd node of cluster.cnf that is not a member joins the cluster, or else leaves the file. A former
- * member joins only if that was requested after it had left. */
+ * member joins only if a job has named it after it had left. */
 static bool is_to_join(const SiteFacts *site, const char *address) {
         if (strv_contains(site->requested, address))
                 return true;
@@ -241,11 +242,29 @@ static bool is_to_join(const SiteFacts *site, const char *address) {
         if (strv_contains(site->left_since, address))
                 return false;
 
-        return !strv_contains(site->former, address) || strv_contains(site->new_nodes, address) || site->awaits_nodes ||
-               streq(site->options.expect, "etcd-setup-check");
+        return !strv_contains(site->former, address) || strv_contains(site->new_nodes, address);
 }
 
-/* An installation host cannot add nodes, and "grow" cannot replace one. So the first run is a step here. */
+/* "dhetcd install --expect=etcd-setup-check" names no nodes. It may have been run to add a former member again, but the
+ * file may just as well list that host because nobody has removed it yet. */
+static bool may_be_meant_to_return(const SiteFacts *site, const char *address) {
+        if (!site->unfinished || is_to_join(site, address) || strv_contains(site->left_since, address))
+                return false;
+        return site->awaits_nodes || streq(site->options.expect, "etcd-setup-check");
+}
+
+static void ask_about_former_members(char *const *nodes, Tasks *tasks) {
+        _cleanup_free_ char *hosts = strv_join_and(nodes);
+
+        tasks_add(tasks, "former-member",
+                  format("Decide whether to add %s to the cluster again. cluster.cnf lists %s as an etcd node, but "
+                         "may be outdated",
+                         hosts ?: "?", nodes[1] ? "each of these former members" : "this former member"),
+                  /* command= */ NULL);
+}
+
+/* Adds the first installer run as a separate step. That is needed where "grow" cannot make it: on an installation host,
+ * which cannot add nodes, and for a replacement. */
 static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
         if (site->replaced || (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check")))
                 add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
@@ -353,13 +372,25 @@ static void give_up_addition(const SiteFacts *site, Tasks *tasks) {
 
 static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
         _cleanup_strv_ char **joining = NULL, **leaving = NULL, **missing = NULL;
-        bool replaces;
         const CnfDifference *cnf = find_cnf(site);
+        bool has_new_node = false, asks = false, replaces;
+        const char *condition = "";
 
+        STRV_FOREACH (node, cnf->others)
+                has_new_node = has_new_node || is_to_join(site, cnf_host(cnf, *node).address);
+
+        /* If no other node explains the first installer run, only the operator knows what it was for. */
         STRV_FOREACH (node, cnf->others) {
                 const char *address = cnf_host(cnf, *node).address;
+                bool joins = is_to_join(site, address);
 
-                append(is_to_join(site, address) ? &joining : &leaving, address, next);
+                if (may_be_meant_to_return(site, address)) {
+                        if (has_new_node)
+                                condition = UNLESS_NAMED;
+                        else
+                                joins = asks = true;
+                }
+                append(joins ? &joining : &leaving, address, next);
         }
 
         replaces = joining && strv_length(site->silent) == 1;
@@ -370,7 +401,9 @@ static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *ne
         /* A rollback may already have taken the job's nodes out of the file again. */
         if (!cnf->has_errors && !has_unclear_names(cnf) && (joining || (site->edited_by_job && !site->unfinished))) {
                 add_to_cnf(site, missing, next);
-                remove_from_cnf(site, leaving, "", next);
+                remove_from_cnf(site, leaving, condition, next);
+                if (asks)
+                        ask_about_former_members(joining, next);
                 if (replaces)
                         return complete_replacement(site, joining, next);
                 join_nodes(site, job, joining, next);
@@ -413,6 +446,8 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
 static const char *find_condition(const LeftTask *task) {
         if (streq(task->id, "cnf-check"))
                 return "the etcd nodes of cluster.cnf are the members";
+        if (streq(task->id, "former-member"))
+                return "you have decided to do that";
         if (streq(task->id, "cnf-remove") && !task->command)
                 return "that is done, and every node of cluster.cnf is reachable";
         return NULL;

@@ -22,7 +22,7 @@ typedef struct Model {
         unsigned other_role;     /* the nodes of cluster.cnf that also have `role` */
         char *role;
         unsigned former, successor;
-        unsigned unwanted; /* removed, and not requested since; only the test knows this */
+        unsigned unwanted; /* removed, and not named in a job since; only the test knows this */
         struct {
                 bool unfinished, expects, awaits_nodes;
                 unsigned nodes, left_since;
@@ -52,7 +52,6 @@ static bool first_run(Model *m, bool fails) {
         if (!(m->cnf & ~m->members) || !start_installer(m, /* nodes= */ 0))
                 return false;
 
-        m->unwanted &= ~m->cnf;
         m->run.expects = fails;
         m->run.awaits_nodes = !fails;
         if (!fails)
@@ -269,18 +268,43 @@ static bool paste(Model *m, const char *command) {
         return strstr(command, "dhetcd install") && last_run(m, 0, false) && m->job.state == JOB_SUCCEEDED;
 }
 
-static unsigned n_agreements, n_questions;
+/* Pastes the command that a step only mentions in its text, as the operator does after answering a question. */
+static bool paste_from_text(Model *m, const char *text) {
+        const char *start = strstr(text, ", run \"");
+        _cleanup_free_ char *command = NULL;
+
+        assert_non_null(start);
+        start += strlen(", run \"");
+        command = strndup(start, strcspn(start, "\""));
+        return paste(m, command);
+}
+
+static unsigned n_agreements, n_questions, n_returns;
 
 static void follow(Model m, const char *events, bool as_summary, bool gives_up) {
         for (unsigned round = 0; round < ROUNDS_MAX; round++) {
                 _cleanup_(next_steps_done) NextSteps steps = {};
-                bool has_question = false;
+                bool has_question = false, adds_former = false;
 
                 find_steps(&m, as_summary, &steps);
                 if (gives_up && steps.give_up.n == 0 && round == 0)
                         return;
 
                 FOREACH_TASK (task, gives_up ? &steps.give_up : &steps.next) {
+                        /* The operator answers yes here. The other answer is the list that gives up. */
+                        if (streq(task->id, "former-member") && !has_question) {
+                                assert_true(m.former & m.cnf);
+                                m.unwanted &= ~m.cnf;
+                                adds_former = true;
+                                n_returns++;
+                                continue;
+                        }
+                        if (adds_former) {
+                                if (task->command || !paste_from_text(&m, task->text))
+                                        fail_msg("After the events%s, this step is wrong: %s", events, task->text);
+                                continue;
+                        }
+
                         has_question = has_question || !task->command;
                         if (task->command && !paste(&m, task->command))
                                 fail_msg("After the events%s, this fails: %s", events, task->command);
@@ -326,7 +350,7 @@ static void test_steps_lead_to_agreement(void **state) {
         }
 
         print_message("%u lists end in agreement, and %u at a question\n", n_agreements, n_questions);
-        assert_true(n_agreements > n_questions && n_questions > 0);
+        assert_true(n_agreements > n_questions && n_questions > 0 && n_returns > 0);
 }
 
 int main(void) {

@@ -3,9 +3,10 @@
 
 import re
 import unittest
+import unittest.mock
 
 from support import REFUSED, address
-from dhlab import by_hand
+from dhlab import by_hand, services
 from test_install import CNF, DIR, INSTALLED
 from test_next_steps import FAILED, StepsCase
 from test_whole_night import AT
@@ -63,7 +64,32 @@ class RemovedMember(StepsCase):
         self.repair()
         job = self.ends("install", AT, "--expect=etcd-setup-check")
         self.assert_everyone_advises(job, ["add", "installer"])
-        self.follow(job, voters=2)
+
+        # Nobody has named the former member, so the steps ask, and have no command that adds it.
+        steps = {step["id"]: step["command"] for step in job["next_steps"]}
+        self.assertEqual([steps[name] for name in ("former-member", "add", "installer")], [None] * 3)
+        self.assertEqual(self.ids(job, "give_up_steps"), ["cnf-remove", "installer"])
+        self.follow(self.ends("add", address(2)), voters=2)
+
+
+class EarlierReplacement(StepsCase):
+    seconds = 300
+    lab_options = {**StepsCase.lab_options, "hosts": 6, "members": 3}
+
+    def setUp(self):
+        self.enterContext(unittest.mock.patch.object(services, "LAST_QUERY_NODE", 6))
+        super().setUp()
+
+    def test_later_addition_leaves_nothing_to_do(self):
+        self.lab.make_ready()
+        self.off = {"dh3"}
+        self.lab.cut_power("dh3")
+        job = self.ends("replace", "--yes", address(3), address(4))
+        self.assertEqual([step for step in job["next_steps"] if step["id"] == "restart" and address(3) in step["text"]],
+                         [])
+        self.follow(job, voters=3)
+
+        self.assertEqual(self.ends("grow", AT, address(5), address(6))["next_steps"], [])
 
 
 if __name__ == "__main__":
