@@ -38,6 +38,19 @@ setup again if a host's addresses or sshd port change.
 If *User=* in *dhetcd.conf*(5) is set to a user other than root, the keys are authorized for that user, who is
 added to the group *dhetcd-ssh*. The doctor cannot read that user's authorized keys.
 
+## Earlier logins
+
+A host uses one login for all other hosts. If you have set up that login manually and it reaches all hosts of the
+setup, the host keeps it in these cases:
+
+- The command names no _NODE_. To switch to the keys of setup without adding a node, name a member.
+- dhetcd answers through that login on a host that is not part of the setup. Name that host too. Setup tries the
+  nodes of the installed _cluster.cnf_, scheduled nodes, hosts accepted with *dhetcd trust*, and those with a
+  *HostName=*. It cannot find any others, or those that are switched off.
+
+If only the manual login reaches such a host, and only the new key reaches a _NODE_, setup fails and keeps the
+manual login.
+
 ## Copied settings
 
 Settings that a host has in its own files are preserved. *IdentityFile=* and *KnownHostsFile=* are never

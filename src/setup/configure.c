@@ -6,54 +6,30 @@
 #include "basic/advice.h"
 #include "basic/error.h"
 #include "basic/event.h"
-#include "basic/process.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/login-keys.h"
 #include "disk/outbox.h"
-#include "remote/known-hosts.h"
-#include "remote/ssh-command.h"
+#include "earlier-login.h"
 #include "site-text.h"
 
 #define INSTALLER_DROPIN "90-installer.conf"
 #define INSTALLER_DROPIN_PATH CONFIG_DIR "/" CONFIG_DROPIN_DIR "/" INSTALLER_DROPIN
 
-static bool is_pinned(const char *name, const char *file) {
-        const char *const argv[] = { "ssh-keygen", "-F", name, "-f", file, NULL };
-        _cleanup_free_ char *output = NULL;
-
-        return program_read(argv, PROGRAM_SECONDS, &output) == 0;
-}
-
-/* Returns whether this host was prepared by hand to log in there: it has a key, and knows the host's. */
-static bool has_earlier_login(const Config *c, const char *address) {
-        _cleanup_free_ char *name = pinned_name(c, address);
-        const SshOptions ssh = { .user = c->ssh_user, .identity_file = c->ssh_identity_file };
-        _cleanup_strv_ char **command = NULL;
-
-        if (!name || ssh_command(address, &ssh, &command, NULL) < 0)
-                return false;
-
-        return ssh_command_has_key(command) &&
-               (is_pinned(name, c->ssh_known_hosts_file) || is_pinned(name, GLOBAL_KNOWN_HOSTS));
-}
-
-/* Returns 1 if the host is to log in with its new key from now on. A member that is left out does not accept it,
- * but the node that replaces a dead member may accept no other. */
-static int uses_new_key(Action *a, const char *dropin) {
+/* Returns 1 if the host is to log in with its new key from now on. */
+static int uses_new_key(Action *a, const char *dropin, Error **reterr) {
         _cleanup_free_ char *login = format("\nUser=%s\nIdentityFile=" LOGIN_IDENTITY_FILE "\n", a->request.account);
+        int r;
 
         if (!login)
                 return -ENOMEM;
         if (strstr(dropin, login))
                 return 1;
 
-        FOREACH_ITEM (peer, &a->request, peers)
-                if (peer->absent && !peer->dead && peer->new_after < 0 && has_earlier_login(a->own, peer->address))
-                        return action_note(
-                                a, "It keeps its earlier login until %s is set up too, or is no longer a member",
-                                peer->address);
-        return 1;
+        r = earlier_login_is_needed(a, reterr);
+        if (r < 0)
+                return r;
+        return r == 0;
 }
 
 static int store_settings(Action *a, Error **reterr) {
@@ -69,7 +45,7 @@ static int store_settings(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = uses_new_key(a, present);
+        r = uses_new_key(a, present, reterr);
         if (r < 0)
                 return r;
 

@@ -2,37 +2,24 @@
 
 /* Logs in to the other hosts as a job would after the setup, and finds out why a login to this host was refused. */
 
-#include "action.h"
+#include "try-peers.h"
+
 #include "basic/error.h"
 #include "basic/process.h"
 #include "basic/threads.h"
 #include "protocol/deadlines.h"
-#include "remote/host-client.h"
 
-typedef struct Trial {
-        const SshOptions *ssh;
-        const char *address;
-        int error;
-        bool connect_failed;
-        Error *why;
-} Trial;
-
-static void try_peer(void *item) {
-        _cleanup_(host_client_freep) HostClient *client = NULL;
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        Trial *t = item;
-
-        t->error = host_client_new(t->address, /* local= */ false, t->ssh, /* cancel_fd= */ -1, &client);
-        if (t->error < 0)
-                return;
-
-        t->error = host_describe(client, CALL_TIMEOUT, &facts, &t->why);
-        t->connect_failed = host_client_connect_failed(client);
+void login_trials_done(LoginTrials *trials) {
+        FOREACH_ITEM (trial, trials, items) {
+                free(trial->why);
+                host_facts_done(&trial->facts);
+        }
+        free(trials->items);
+        *trials = (LoginTrials){};
 }
 
-int action_try(Action *a, Error **reterr) {
-        const Config *c = a->future;
-        const SshOptions ssh = {
+SshOptions login_options(const Config *c) {
+        return (SshOptions){
                 .user = c->ssh_user,
                 .identity_file = c->ssh_identity_file,
                 .known_hosts = c->ssh_known_hosts_file,
@@ -42,26 +29,63 @@ int action_try(Action *a, Error **reterr) {
                 .host_ports = c->ssh_host_ports,
                 .without_hints = true,
         };
-        Trial *trials = pool_calloc(&a->answer.pool, a->request.n_peers, sizeof(Trial));
-        SetupAnswer *answer = &a->answer;
-        size_t n = 0;
+}
 
-        answer->refusals = pool_calloc(&answer->pool, a->request.n_peers, sizeof(SetupRefusal));
-        if (!trials || !answer->refusals)
+static void try_login(void *item) {
+        _cleanup_(host_client_freep) HostClient *client = NULL;
+        LoginTrial *t = item;
+
+        t->error = host_client_new(t->address, /* local= */ false, t->ssh, /* cancel_fd= */ -1, &client);
+        if (t->error < 0)
+                return;
+
+        t->error = host_describe(client, CALL_TIMEOUT, &t->facts, &t->why);
+        t->connect_failed = host_client_connect_failed(client);
+}
+
+int logins_try(const SshOptions *ssh, char *const *addresses, LoginTrials *ret) {
+        *ret = (LoginTrials){ .items = calloc(strv_length(addresses) + 1, sizeof(LoginTrial)) };
+        if (!ret->items)
                 return -ENOMEM;
 
-        FOREACH_ITEM (peer, &a->request, peers)
-                if (!peer->absent)
-                        trials[n++] = (Trial){ &ssh, peer->address };
-        run_in_parallel(try_peer, trials, n, sizeof(Trial));
+        STRV_FOREACH (address, addresses)
+                ret->items[ret->n_items++] = (LoginTrial){ ssh, *address };
+        run_in_parallel(try_login, ret->items, ret->n_items, sizeof(LoginTrial));
+        return 0;
+}
 
-        for (Trial *t = trials; t < trials + n; t++) {
+int logins_try_peers(const SshOptions *ssh, const SetupRequest *request, LoginTrials *ret) {
+        _cleanup_free_ char **addresses = calloc(request->n_peers + 1, sizeof(char *));
+        size_t n = 0;
+
+        if (!addresses)
+                return -ENOMEM;
+
+        FOREACH_ITEM (peer, request, peers)
+                if (!peer->absent)
+                        addresses[n++] = (char *) peer->address;
+        return logins_try(ssh, addresses, ret);
+}
+
+int action_try(Action *a, Error **reterr) {
+        _cleanup_(login_trials_done) LoginTrials trials = {};
+        const SshOptions ssh = login_options(a->future);
+        SetupAnswer *answer = &a->answer;
+        int r;
+
+        answer->refusals = pool_calloc(&answer->pool, a->request.n_peers, sizeof(SetupRefusal));
+        if (!answer->refusals)
+                return -ENOMEM;
+
+        r = logins_try_peers(&ssh, &a->request, &trials);
+        if (r < 0)
+                return r;
+
+        FOREACH_ITEM (t, &trials, items)
                 if (t->error < 0)
                         answer->refusals[answer->n_refusals++] =
                                 (SetupRefusal){ t->address, pool_text(&answer->pool, error_text(t->why, t->error)),
                                                 t->connect_failed };
-                free(t->why);
-        }
         return 0;
 }
 

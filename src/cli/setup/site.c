@@ -240,7 +240,7 @@ static int add_named(Site *site, const char *word, const char *address) {
         if (!h)
                 return EXIT_FAILED;
 
-        h->named = true;
+        h->named = site->common.has_named_hosts = true;
         if (!address_canonical(word, canonical))
                 h->destination = word;
         return EXIT_DONE;

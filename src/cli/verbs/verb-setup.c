@@ -434,6 +434,27 @@ static int examine_hosts(Site *site) {
         return identify_hosts(site, PASS_PLAN);
 }
 
+/* Names only the hosts whose logins were tested. */
+static int report_complete(Site *site, bool changes) {
+        const char *result = changes ? "Setup is complete" : "The hosts are already set up";
+        _cleanup_strv_ char **tested = NULL;
+        _cleanup_free_ char *hosts = NULL;
+
+        FOREACH_SITE_HOST (h, site)
+                if (h->session && strv_append(&tested, h->address) < 0)
+                        return client_fail(-ENOMEM);
+
+        hosts = strv_join_and(tested);
+        if (!hosts)
+                return client_fail(-ENOMEM);
+
+        if (strv_length(tested) > 1)
+                fprintf(stderr, "%s. %s can log in to each other.\n", result, hosts);
+        else
+                fprintf(stderr, "%s. No login was tested, because no other host took part.\n", result);
+        return EXIT_DONE;
+}
+
 static int set_up(Site *site) {
         bool changes;
         int k;
@@ -454,10 +475,9 @@ static int set_up(Site *site) {
         if (k != EXIT_DONE)
                 return k;
 
-        if (!args.quiet)
-                fputs(changes ? "Setup is complete. The hosts can log in to each other.\n"
-                              : "The hosts are already set up, and can log in to each other.\n",
-                      stderr);
+        k = args.quiet ? EXIT_DONE : report_complete(site, changes);
+        if (k != EXIT_DONE)
+                return k;
 
         terminal_on_interrupt(INTERRUPTED "The setup is complete.\n");
         return verdict_print(site);
