@@ -3,6 +3,7 @@
 #include "data-path.h"
 
 #include <libgen.h>
+#include <mntent.h>
 #include <stdbool.h>
 #include <string.h>
 
@@ -55,8 +56,49 @@ int data_path_find_configured(const char *path, char **ret, Error **reterr) {
         return r < 0 ? r : data_path_find(path, config->data_directory, ret, reterr);
 }
 
+int mount_is_read_only(const char *mount_table, const char *path) {
+        FILE *f = setmntent(mount_table, "re");
+        char buffer[2 * PATH_MAX];
+        struct mntent mount;
+        size_t longest = 0;
+        int result = -ENODATA;
+
+        if (!f)
+                return -errno;
+
+        /* A later mount hides an earlier one at the same place. */
+        while (getmntent_r(f, &mount, buffer, sizeof(buffer))) {
+                if (strlen(mount.mnt_dir) < longest || (!streq(path, mount.mnt_dir) && !is_below(path, mount.mnt_dir)))
+                        continue;
+
+                longest = strlen(mount.mnt_dir);
+                result = hasmntopt(&mount, MNTOPT_RO) != NULL;
+        }
+        endmntent(f);
+        return result;
+}
+
+/* The sandbox of dhetcdd makes most directories read-only. The mounts of PID 1 show the host without that sandbox. */
+static Advice *advise_on_read_only(const char *dir) {
+        bool is_allowed = streq(dir, DH_ETCD_DATA_ROOT) || is_below(dir, DH_ETCD_DATA_ROOT);
+        int r;
+
+        r = mount_is_read_only("/proc/1/mounts", dir);
+        if (r > 0)
+                return advise("A disk error can make a file system read-only. To check for one, run",
+                              "journalctl -k -p warning");
+        if (r < 0 && is_allowed)
+                return advise("To see how it is mounted, run", "findmnt --target %s", SHELL_QUOTED(dir));
+        if (is_allowed)
+                return advise("It was mounted read-only when dhetcdd started. To use the current mount, run",
+                              "systemctl restart dhetcdd");
+        return advise(PURPOSE("To allow it, add ReadWritePaths=%s to [Service] with this command", dir),
+                      "systemctl edit dhetcdd");
+}
+
 int data_path_check_writable(const char *path, Error **reterr) {
         char copy[PATH_MAX], *above = copy;
+        int r;
 
         if (strlen(path) >= sizeof(copy))
                 return -ENAMETOOLONG;
@@ -67,9 +109,10 @@ int data_path_check_writable(const char *path, Error **reterr) {
 
         if (access(above, W_OK) >= 0)
                 return 0;
-        return fail(reterr, -errno, "%s cannot be written: %s", above, strerror(errno),
-                    advise(PURPOSE("To allow it, add ReadWritePaths=%s to [Service] with this command", above),
-                           "systemctl edit dhetcdd"));
+
+        r = -errno;
+        return fail(reterr, r, "%s cannot be written: %s", above, strerror(-r),
+                    r == -EROFS ? advise_on_read_only(above) : NULL);
 }
 
 int data_place_find_own(DataPlace *ret, Error **reterr) {

@@ -14,6 +14,10 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, Error **
 /* The same, with what dhetcd.conf says. */
 int data_path_find_configured(const char *path, char **ret, Error **reterr) _must_check_;
 
+/* Returns 1 if a table in the format of /proc/self/mounts has the path on a read-only mount, and 0 if on a writable
+ * one. `path` is without symlinks. */
+int mount_is_read_only(const char *mount_table, const char *path) _must_check_;
+
 /* Whether it could be made and filled here: -EROFS on a read-only file system, as systemd makes for us what root has
  * not set aside. `path` is without symlinks. */
 int data_path_check_writable(const char *path, Error **reterr) _must_check_;

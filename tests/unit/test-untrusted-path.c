@@ -216,7 +216,22 @@ static void test_writable(void **state) {
         assert_int_equal(data_path_check_writable(at("a/b/c"), &why), 0);
         assert_int_equal(write_file_durable(at("file"), "", 0, 0600, (uid_t) -1, (gid_t) -1), 0);
         assert_int_equal(data_path_check_writable(at("file/a/b"), &why), -ENOTDIR);
-        assert_non_null(strstr(text_of(why), "ReadWritePaths="));
+        assert_int_equal(why->n_hints, 0);
+}
+
+static void test_read_only_mount(void **state) {
+        static const char table[] = "/dev/a / ext4 rw,errors=remount-ro 0 0\n"
+                                    "/dev/b /srv/etcd\\040data xfs ro,noatime 0 0\n"
+                                    "/dev/c /srv xfs rw 0 0\n"
+                                    "/dev/d /data xfs rw 0 0\n"
+                                    "/dev/e /data xfs ro 0 0\n";
+
+        assert_int_equal(mount_is_read_only(at("mounts"), "/"), -ENOENT);
+        assert_int_equal(write_file_durable(at("mounts"), table, strlen(table), 0600, (uid_t) -1, (gid_t) -1), 0);
+        assert_int_equal(mount_is_read_only(at("mounts"), "/var/lib/etcd"), 0);
+        assert_int_equal(mount_is_read_only(at("mounts"), "/srv/etcd data/dh"), 1);
+        assert_int_equal(mount_is_read_only(at("mounts"), "/data"), 1);
+        assert_int_equal(mount_is_read_only(at("mounts"), "/database"), 0);
 }
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, make_dir, drop_dir)
@@ -326,10 +341,9 @@ static void test_roots_alone(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                TEST(test_resolve),   TEST(test_make_and_remove), TEST(test_others_link),
-                TEST(test_open),      TEST(test_write_at),        TEST(test_odd_names_beside),
-                TEST(test_data_path), TEST(test_data_directory),  TEST(test_writable),
-                TEST(test_read),      TEST(test_roots_alone),
+                TEST(test_resolve),  TEST(test_make_and_remove),  TEST(test_others_link), TEST(test_open),
+                TEST(test_write_at), TEST(test_odd_names_beside), TEST(test_data_path),   TEST(test_data_directory),
+                TEST(test_writable), TEST(test_read_only_mount),  TEST(test_read),        TEST(test_roots_alone),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
