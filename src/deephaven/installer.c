@@ -5,6 +5,7 @@
 #include <limits.h>
 #include <pwd.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <sys/xattr.h>
 
 #include "basic/advice.h"
@@ -436,6 +437,14 @@ static int find_owner(Installer *i, Error **reterr) {
         return i->user ? 0 : -ENOMEM;
 }
 
+static Advice *advise_on_script(const Installer *i) {
+        struct statvfs fs;
+
+        if (statvfs(i->script, &fs) >= 0 && fs.f_flag & ST_NOEXEC)
+                return advise_text("Its file system is mounted with noexec. Move the installer to another one");
+        return advise("Run", "sudo -u '#%u' chmod +x %s", (unsigned) i->uid, SHELL_QUOTED(i->script));
+}
+
 int installer_find(const char *dir, Installer *ret, Error **reterr) {
         _cleanup_(installer_done) Installer i = { .dir = strdup(dir), .script = format("%s/" INSTALLER_SCRIPT, dir) };
         _cleanup_free_ char *cnf = format("%s/" CNF_FILE, dir);
@@ -460,7 +469,7 @@ int installer_find(const char *dir, Installer *ret, Error **reterr) {
         i.has_script = path_exists(i.script) > 0;
         if (i.has_script && access(i.script, X_OK) < 0)
                 return fail(reterr, geteuid() == i.uid ? -EINVAL : -EACCES, "%s is not executable", i.script,
-                            advise("Run", "sudo -u '#%u' chmod +x %s", (unsigned) i.uid, SHELL_QUOTED(i.script)));
+                            advise_on_script(&i));
 
         is_current = i.has_script && cluster_cnf_generated_check(i.cnf) > 0;
         i.outdated = !is_current && cluster_cnf_has_generated(i.cnf);

@@ -35,6 +35,8 @@ int vendor_scripts_check(Error **reterr) {
                 return r;
 
         r = vendor_scripts_check_owners(&why);
+        if (r < 0 && r != -EPERM)
+                return fail(reterr, r, "the owners of the Deephaven scripts cannot be checked: %s", CAUSE(why, r));
         if (r < 0)
                 return fail(
                         reterr, r, "%s, and the Deephaven scripts run as root", CAUSE(why, r),

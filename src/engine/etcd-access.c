@@ -206,9 +206,12 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
                 return -ENOMEM;
         r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
         if (r < 0)
-                return fail(reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
-                            advise_text("Start the job on a host that has %s, usually a node with an etcd member",
-                                        DH_ROOT_CLIENT_DIR));
+                return fail(
+                        reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
+                        r == -ENOENT
+                                ? advise_text("Start the job on a host that has %s, usually a node with an etcd member",
+                                              DH_ROOT_CLIENT_DIR)
+                                : NULL);
         text[strcspn(text, "\r\n")] = '\0';
         if (*text == '\0')
                 return fail(reterr, -EBADMSG, "%s is empty", path);

@@ -76,7 +76,7 @@ static int load_settings(Action *a, Error **reterr) {
 
 /* The lock is that of "dhetcd trust", which edits known_hosts too. */
 static int run_action(Action *a, Error **reterr) {
-        _cleanup_close_ int lock = open(CONFIG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        _cleanup_close_ int lock = -EBADF;
         int r;
 
         r = read_request(&a->request, reterr);
@@ -85,11 +85,15 @@ static int run_action(Action *a, Error **reterr) {
         if (streq(a->request.action, SETUP_SURVEY))
                 return action_survey(a, reterr);
 
-        if (lock < 0)
-                return fail(reterr, -ENOENT, CONFIG_DIR " cannot be opened", advise_text("Reinstall dhetcd there"));
-        if (flock(lock, LOCK_EX | LOCK_NB) < 0)
+        lock = open(CONFIG_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        r = lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0 ? -errno : 0;
+        if (r == -ENOENT)
+                return fail(reterr, r, CONFIG_DIR " does not exist", advise_text("Reinstall dhetcd there"));
+        if (r == -EWOULDBLOCK)
                 return fail(reterr, -EBUSY, "another \"dhetcd setup\" or \"dhetcd trust\" is running",
                             advise_text("Try again"));
+        if (r < 0)
+                return fail(reterr, r, CONFIG_DIR " cannot be locked: %s", strerror(-r));
 
         /* No setting may stand in the way of a revocation. */
         if (!streq(a->request.action, SETUP_REVOKE) && !streq(a->request.action, SETUP_REVOKE_ALL)) {

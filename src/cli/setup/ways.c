@@ -188,6 +188,8 @@ static int check_direct(const Site *site, const SiteHost *h, Error **reterr) {
                             "this host cannot connect to its sshd at %s, port %u: %s. Your own login goes through a "
                             "jump host, but the nodes have to reach each other's sshd without a bastion",
                             name, port, strerror(-r));
+        if (r == -ENETUNREACH)
+                return fail(reterr, r, "this host has no route to its sshd at %s", name);
         if (r < 0)
                 return fail(reterr, r, "this host cannot connect to its sshd at %s, port %u: %s", name, port,
                             strerror(-r), advise_text("That port has to be open to every other node"),

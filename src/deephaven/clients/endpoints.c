@@ -163,8 +163,11 @@ int root_client_endpoints(char ***ret, Error **reterr) {
 
         r = untrusted_path_read(path, ENDPOINTS_SIZE_MAX, &text, NULL, &why);
         if (r < 0)
-                return fail(reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
-                            advise_text("Start the job on a host that has it, usually a node with an etcd member"));
+                return fail(
+                        reterr, r, "this host has no usable etcd root client: %s", CAUSE(why, r),
+                        r == -ENOENT
+                                ? advise_text("Start the job on a host that has it, usually a node with an etcd member")
+                                : NULL);
         r = endpoints_split(text, &endpoints);
         if (r < 0)
                 return r;

@@ -96,7 +96,7 @@ int prepare_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
                 r = -ENOENT;
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", p.parent, strerror(-r),
-                            advise_text("Create it by hand"));
+                            r == -ENOENT ? advise_text("Create it by hand") : NULL);
         r = data_directory_move_aside(p.path, tag, reterr);
         CALL_FAILPOINT(c, "moved");
         if (r < 0)

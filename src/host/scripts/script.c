@@ -540,7 +540,8 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
                 int error = -errno;
 
                 return fail(reterr, error, "%s cannot be run: %s", s->argv[0], strerror(-error),
-                            advise_text("Install Deephaven on this host first"));
+                            error == -ENOENT ? advise_text("Install Deephaven on this host first")
+                                             : advise("For details, run", "namei -l %s", SHELL_QUOTED(s->argv[0])));
         }
 
         r = vendor_scripts_check(reterr);
