@@ -210,6 +210,8 @@ this host.
 *org.dhetcd1.inspect*
 	Allows *cluster*, *plan*, *doctor*, *history* and *backup --list*. It is also needed to resolve node
 	names, to see the changed files and script output of a job, and for a worker to query a host.
+	The plan of an addition or replacement starts a trial etcd in a private network on each member. This
+	does not affect the running member. A plan with *--installer-dir=* also needs *org.dhetcd1.install*.
 
 *org.dhetcd1.host-manage*
 	Allows a worker to change this host. Preflight tests this permission on every host. Details: _method_.

@@ -120,7 +120,7 @@ int preflight_try_members(Work *w, Error **reterr) {
                 .advice = advise_on_failed_trial,
         };
 
-        /* The doctor previews schedules regularly, and for callers who may only inspect. */
+        /* The doctor previews schedules regularly, and should not start a trial each time. */
         if (!w->transaction && !w->shows_plan)
                 return 0;
 
