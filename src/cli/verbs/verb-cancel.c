@@ -68,8 +68,9 @@ static const char *describe_cancellation(const JobRecord *job) {
         if (!kind->adds)
                 return "The installer will not be started. If it has already run, the job still waits for Deephaven, "
                        "unless you cancel it again.";
-        return "It will be rolled back, unless all nodes have already joined. In that case, the last installer run "
-               "starts only if Deephaven is waiting for it. Changes made by the Deephaven installer are not undone. "
+        return "It will be rolled back, unless all nodes have already joined. If they have, they stay, and the "
+               "installer runs only if an earlier run may have left Deephaven stopped. "
+               "Changes made by the Deephaven installer are not undone. "
                "Canceling the job a second time may leave Deephaven down.";
 }
 

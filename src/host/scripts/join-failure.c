@@ -19,10 +19,11 @@ static Advice *way_out(const char *complaints) {
         /* With TLS 1.3, the member may have closed the connection before its alert is read. */
         if (strstr(complaints, "bad certificate") || strstr(complaints, "certificate authentication failed") ||
             strstr(complaints, "connection reset") || strstr(complaints, "broken pipe"))
-                return advise_text(
-                        "A peer certificate seems to be refused, and the members' journals say why. If their "
-                        "config.yaml has allowed-cn or allowed-hostname, make the generator issue that name, or remove "
-                        "the key and restart each member");
+                return advice_join(
+                        advise_text("The members seem to reject a peer certificate. Their journals show the reason"),
+                        advise_text("If their config.yaml sets allowed-cn or allowed-hostname, the generator has to "
+                                    "put that name in the certificate. Alternatively, remove that setting and restart "
+                                    "each member"));
         if (strstr(complaints, "address already in use"))
                 return advise_text("Stop the program that has this port on that host");
         if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))

@@ -150,7 +150,7 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
                 return fail(reterr, -EPERM,
                             "%s: the issuer of its %s certificate is '%s', and that of the new one is '%s'", h->address,
                             port, issuer_of(old, present), issuer_of(new, generated),
-                            advise_text("If the present one comes from your own CA, get its successor there"),
+                            advise_text("If your own CA issued the current certificate, have it issue the new one"),
                             advise_option(w->request, NULL, "force",
                                           "If config_generator.sh names each CA anew, or to replace it anyway"));
         if (X509_cmp(old->items[0], new->items[0]) == 0 || (after <= before && after < now_real() + NOTICE_USEC))
