@@ -81,8 +81,8 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
                             answer.hint ? advise_hint(&(Hint){ .text = answer.hint, .verbatim = true }) : NULL);
         }
         if (answer.uid != i->uid)
-                return fail(reterr, -EINVAL, "the folder belongs to user %u, and root cannot confirm that", answer.uid,
-                            advise_text("Move it to a folder that root can enter"));
+                return fail(reterr, -EINVAL, "the directory belongs to user %u, and root cannot confirm that",
+                            answer.uid, advise_text("Move it to a directory that root can enter"));
 
         i->outdated = answer.outdated;
         i->has_script = answer.has_script;

@@ -235,7 +235,7 @@ static int walk_path(const char *path, mode_t type, Faults *faults, Error **rete
         }
 
         if ((st.st_mode & S_IFMT) != type)
-                return fail(reterr, -EINVAL, "%s is not a %s", path, type == S_IFDIR ? "folder" : "regular file",
+                return fail(reterr, -EINVAL, "%s is not a %s", path, type == S_IFDIR ? "directory" : "regular file",
                             advise("For details, run", "namei -l %s", SHELL_QUOTED(path)));
         return 0;
 }
@@ -331,7 +331,7 @@ static int check_cnf_is_owners(const Installer *i, Error **reterr) {
         if (i->uid == 0 || lstat(path, &st) < 0 || S_ISLNK(st.st_mode) || st.st_uid == i->uid)
                 return 0;
 
-        return fail(reterr, -EPERM, "%s belongs to root, but has to be changed by %s, who owns the folder", path,
+        return fail(reterr, -EPERM, "%s belongs to root, but has to be changed by %s, who owns the directory", path,
                     i->user, advise("Run", "chown -h %u %s", (unsigned) i->uid, SHELL_QUOTED(path)));
 }
 
@@ -421,7 +421,7 @@ static int find_owner(Installer *i, Error **reterr) {
         if (stat(i->dir, &st) < 0)
                 return fail(reterr, errno == EACCES ? -EACCES : -EINVAL, "%s: %s", i->dir, strerror(errno));
         if (!S_ISDIR(st.st_mode))
-                return fail(reterr, -EINVAL, "%s is not a folder", i->dir);
+                return fail(reterr, -EINVAL, "%s is not a directory", i->dir);
 
         p = getpwuid(st.st_uid);
         if (!p)

@@ -78,7 +78,7 @@ static int resolve_data_paths(const char *path, const char *tag, Paths *ret, Err
         ret->inner = !streq(ret->data, real);
         if (ret->inner && lstat(ret->data, &st) >= 0 && S_ISLNK(st.st_mode))
                 return fail(reterr, -EPERM, "%s is a symbolic link", ret->data,
-                            advise_text("Replace the link with the folder itself"));
+                            advise_text("Replace the link with the directory itself"));
 
         ret->aside = data_directory_aside(ret->data, tag ?: "");
         return ret->aside ? 0 : -ENOMEM;

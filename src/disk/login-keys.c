@@ -327,7 +327,7 @@ int login_file_open(const char *account, bool create, LoginFile *ret, Error **re
 
         r = open_folder(ret, folder, create && path_exists(home) > 0 && path_exists(folder) == 0);
         if (r < 0 && (create || r != -ENOENT))
-                return fail(reterr, r, "the folder of %s cannot be opened: %s", ret->path, strerror(-r));
+                return fail(reterr, r, "the directory of %s cannot be opened: %s", ret->path, strerror(-r));
 
         r = ret->dir_fd >= 0 ? read_keys(ret) : -ENOENT;
         if (r == -ENOENT) {
@@ -354,7 +354,7 @@ int login_file_open_path(const char *path, LoginFile *ret, Error **reterr) {
 
         r = open_folder(ret, dirname(folder), /* missing= */ false);
         if (r < 0)
-                return fail(reterr, r, "the folder of %s cannot be opened: %s", ret->path, strerror(-r));
+                return fail(reterr, r, "the directory of %s cannot be opened: %s", ret->path, strerror(-r));
 
         r = read_keys(ret);
         if (r < 0)

@@ -71,7 +71,7 @@ int monit_find_admin(const Call *c, AdminUser *ret, Error **reterr) {
         if (unsafe)
                 return fail(reterr, -EPERM,
                             "dh_monit is not run as %s, because another account than that one and root can change %s "
-                            "or a folder above it",
+                            "or a directory above it",
                             ret->name, SHORT(unsafe));
         return 0;
 }

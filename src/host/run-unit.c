@@ -144,7 +144,7 @@ static int make_folder(const Call *c, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" CALLS_FOLDER, c->dir);
         int r = folder ? mkdir_durable(folder, 0700) : -ENOMEM;
 
-        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a folder", strerror(-r)) : 0;
+        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a directory", strerror(-r)) : 0;
 }
 
 int call_run_unit(const Call *c, json_t **ret, Error **reterr) {

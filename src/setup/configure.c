@@ -106,7 +106,7 @@ static int store_installer_dir(Action *a, Error **reterr) {
         if (r == -EACCES)
                 r = action_note(a, "Root cannot enter %s, so only a rehearsal can check that directory", dir);
         if (r < 0)
-                return fail(reterr, r, "the installer's folder cannot be used: %s", CAUSE(why, r));
+                return fail(reterr, r, "the installer's directory cannot be used: %s", CAUSE(why, r));
 
         r = warn_of_installer_dir(a, dir);
         if (r < 0)

@@ -32,11 +32,11 @@ int request_installer(const JobKind *kind) {
                 request_set("downgrade", json_false());
         }
         if (!args.installer_dir) {
-                fprintf(stderr, "dhetcd: Name the folder of the installer with --installer-dir=\n");
+                fprintf(stderr, "dhetcd: Name the directory of the installer with --installer-dir=\n");
                 return EXIT_USAGE;
         }
         if (args.host) {
-                fprintf(stderr, "dhetcd: --installer-dir= names a folder of this host, and excludes --host\n");
+                fprintf(stderr, "dhetcd: --installer-dir= names a directory of this host, and excludes --host\n");
                 return EXIT_USAGE;
         }
 

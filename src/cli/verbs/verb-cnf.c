@@ -380,7 +380,7 @@ int verb_cnf(int argc, char **argv) {
         if (k != EXIT_DONE)
                 return k;
         if ((add || removes) && !args.file && !args.installer_dir && !args.quiet)
-                fprintf(stderr, "This is the installed file. The installer reads the one in its own folder; to edit "
+                fprintf(stderr, "This is the installed file. The installer reads the one in its own directory; to edit "
                                 "that, use --installer-dir=.\n");
         if (add)
                 return add_hosts(&f, argv + 2);

@@ -186,7 +186,7 @@ static int check_options(const JobKind *kind, const JobOptions *options, Error *
                 return -EINVAL;
         if (dir && (*dir != '/' || strlen(dir) >= PATH_MAX || strstr(dir, "/../") || strstr(dir, "//") ||
                     strchr(dir, '\n') || (dir[1] != '\0' && dir[strlen(dir) - 1] == '/')))
-                return fail(reterr, -EINVAL, "'%s' is not the absolute path of a folder", SHORT(dir));
+                return fail(reterr, -EINVAL, "'%s' is not the absolute path of a directory", SHORT(dir));
         if (job && !job_id_is_valid(job))
                 return fail(reterr, -EINVAL, "'%s' is not a valid job ID", SHORT(job),
                             advise("To list the jobs, run", "dhetcd list"));

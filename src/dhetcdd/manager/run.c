@@ -61,7 +61,7 @@ static void remove_unfinished_of(const JobRun *t) {
 
         if (r < 0)
                 log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = t->job->id, .error = r },
-                          "%s cannot be cleaned up: %s", dir ?: "its folder", strerror(-r));
+                          "%s cannot be cleaned up: %s", dir ?: "its directory", strerror(-r));
 }
 
 /* Frees `t`: the job is over, as far as this daemon can take it. */

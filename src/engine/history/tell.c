@@ -87,7 +87,8 @@ void tell_of_update(const History *h, const char *job, const char *address, cons
 
         if (name && files)
                 tell(EVENT_HOST_RESTORED, job, address,
-                     format("%s returned, and its config.yaml and client folders were updated to the present members.\n"
+                     format("%s returned, and its config.yaml and client directories were updated to the present "
+                            "members.\n"
                             "This was ordered by %s.%s",
                             address, name, files));
 }

@@ -158,7 +158,7 @@ static int write_edited(const Call *c, const Update *u, const ClientFile *f, con
         if (u->check)
                 return fail(reterr, -EXDEV, "%s, so its client would not learn of the new node",
                             f->why ?: PLAIN(f->path), advise_text("Replace the link with a copy of the file"));
-        call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client folder is left unchanged: %s",
+        call_event(c, EVENT_FILE_KEPT, LOG_WARNING, "A client directory is left unchanged: %s",
                    f->why ? f->why->text : f->path);
         return 0;
 }

@@ -266,7 +266,7 @@ static int read_with_rights(sd_bus *bus, const Reading *first, AdminUser *ret, E
                             "that directory may contain secrets",
                             SHORT(second.closed),
                             advise_text("Move the file to /etc/sysconfig/deephaven, or let every account read it "
-                                        "(chmod o+r, and o+x for its folders)"));
+                                        "(chmod o+r, and o+x for its directories)"));
         if (!is_conclusive(&second))
                 return take_reading(first, ret, reterr);
         if (has_ids(&second))

@@ -301,7 +301,7 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         /* ProtectHome= keeps these read-only, for the script and for the undo. */
         if (strv_contains(around->writable, "/root") || strv_contains(around->writable, "/home"))
                 return fail(reterr, -EPERM, "WritePaths= would make all of /root or /home writable",
-                            advise_text("Name an existing folder below it, or use CopyPaths="));
+                            advise_text("Name an existing directory below it, or use CopyPaths="));
         return 0;
 }
 

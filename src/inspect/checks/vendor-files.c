@@ -24,7 +24,8 @@ static bool is_host_of_member(const View *v, const ViewHost *h) {
 /* ---- the package ---- */
 
 static void report_package(Examiner *e, const ViewHost *h, const char *what, const char *address) {
-        Finding *f = finding_add(e, h->address, address, "the client folders in %s %s %s", DH_PACKAGE, what, address);
+        Finding *f =
+                finding_add(e, h->address, address, "the client directories in %s %s %s", DH_PACKAGE, what, address);
 
         finding_command(f, h->address, "tar -tzf %s", DH_PACKAGE,
                         advise_text("do not unpack clients from it until the installer has generated a new one"));

@@ -67,7 +67,7 @@ static int check_java(Work *w, const Installer *i, Error **reterr) {
                 return 0;
 
         return fail(reterr, -ENOENT, "the installer's jar needs java, which a login of %s does not find", i->user,
-                    advise_text("Install it, or name its folder as Environment=PATH=FOLDER:$PATH in the section "
+                    advise_text("Install it, or name its directory as Environment=PATH=DIR:$PATH in the section "
                                 "[scripts] of dhetcd.conf"));
 }
 

@@ -137,11 +137,12 @@ static int inspect_closed_folder(const char *dir, bool need_jar, const Error *de
         uid_t owner = find_likely_owner(dir);
 
         if (owner == 0)
-                return fail(reterr, -EACCES,
-                            "%s. Root is denied access, as on NFS with root_squash, so the folder's owner is unknown",
-                            denial,
-                            advise_text("Let every user search the directories above it (chmod o+x), or copy it to a "
-                                        "local disk"));
+                return fail(
+                        reterr, -EACCES,
+                        "%s. Root is denied access, as on NFS with root_squash, so the directory's owner is unknown",
+                        denial,
+                        advise_text("Let every user search the directories above it (chmod o+x), or copy it to a "
+                                    "local disk"));
 
         installer_done(ret);
         return look_as_owner(dir, need_jar, owner, ret, reterr);

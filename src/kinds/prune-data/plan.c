@@ -111,14 +111,14 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
 
         if (x->view.cluster.source != LIST_OF_QUORUM)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
-                           "The cluster does not serve, so one of these folders may hold the last usable data");
+                           "The cluster does not serve, so one of these directories may hold the last usable data");
 
         r = NOTE(w, prune_notes, paths, paths, reterr);
         if (r < 0)
                 return r;
 
-        return note_summary(w, reterr, "deleted %" PRIu64 " MiB of old data in %zu folder%s", bytes >> 20,
-                            strv_length(paths), paths[1] ? "s" : "");
+        return note_summary(w, reterr, "deleted %" PRIu64 " MiB of old data in %zu %s", bytes >> 20, strv_length(paths),
+                            paths[1] ? "directories" : "directory");
 }
 
 static int name_cluster(Work *w, Examined *x, Error **reterr) {

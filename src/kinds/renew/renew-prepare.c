@@ -64,10 +64,11 @@ static void warn_of_kept(Work *w, const Host *h, char *const *folders) {
         _cleanup_free_ char *names = strv_length(folders) > 0 ? strv_join(folders, ", ") : NULL;
 
         if (names)
-                work_event(w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
-                           "%s: the certificates of these client folders are not renewed, because the package has no "
-                           "certificate with a matching user and issuer: %s",
-                           h->address, names);
+                work_event(
+                        w, EVENT_CERTIFICATE_NOTE, LOG_WARNING, h,
+                        "%s: the certificates of these client directories are not renewed, because the package has no "
+                        "certificate with a matching user and issuer: %s",
+                        h->address, names);
 }
 
 static int add_losses(const Host *h, char *const *losses, char ***all) {

@@ -50,7 +50,7 @@ static int summarize(Work *w, const Backup *b, Error **reterr) {
                 return -ENOMEM;
         if (b->locked_out)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "These client folders have no known password that the backup's data accepts: %s",
+                           "These client directories have no known password that the backup's data accepts: %s",
                            locked_out);
 
         return note_summary(w, reterr,

@@ -110,7 +110,7 @@ class OneMember(BadDayCase):
         self.assertEqual(len(self.findings("data-set-aside")), 2)
         self.assertRegex(self.run_dhetcd("plan", "prune-data"), rf"restore-stage: \d\d+ MiB, of job {job}, 2\d\d\d-")
         self.assertIn("--yes", self.run_dhetcd("prune-data", expect=REFUSED))
-        self.assertIn("in 1 folder", self.run_dhetcd("prune-data", "--yes", "--of-job=0badcafe"))
+        self.assertIn("in 1 directory", self.run_dhetcd("prune-data", "--yes", "--of-job=0badcafe"))
 
         self.sh("systemctl stop dh-etcd")
         self.clients_work = False
