@@ -10,6 +10,7 @@
 #include "systemd/host-state.h"
 
 #define PAUSE USEC_PER_SEC
+#define LOSSES_MAX 5U /* Within one call, so many lost connections count as separate outages. */
 
 /* By default, fail2ban blocks an address after five failed logins, which would also block the rollback. A rejected
  * login is therefore repeated only this many seconds after the first rejection, and from then on once a minute. */
@@ -50,7 +51,7 @@ typedef struct Reconnection {
         const ReconnectPolicy *policy;
         const LoginTarget *target;
         LoginState *login;
-        uint64_t lost_at; /* when this call first lost an established connection, or 0 */
+        uint64_t lost_at; /* when this call last lost an established connection, or 0 */
         unsigned losses;
 } Reconnection;
 
@@ -127,7 +128,13 @@ static void note_answer(const Reconnection *x) {
 /* Takes ownership of `why`, and determines when the next attempt is due. */
 static void note_fault(Reconnection *x, LoginFault fault, int error, Error *why) {
         Outage *o = &x->login->outage;
+        bool is_new_outage = fault == LOGIN_FAULT_LOST && x->losses++ < LOSSES_MAX;
         uint64_t now = now_boot();
+
+        /* The connection was working before it was lost, so any earlier outage is over, and must not shorten the wait
+         * for this one. */
+        if (is_new_outage)
+                forget_outage(o);
 
         if (fault == LOGIN_FAULT_DENIED && x->login->has_worked && x->policy->limits_rejections)
                 fault = LOGIN_FAULT_REJECTED;
@@ -141,7 +148,7 @@ static void note_fault(Reconnection *x, LoginFault fault, int error, Error *why)
         o->since = o->since ?: now;
         o->due = now + PAUSE;
 
-        if (fault == LOGIN_FAULT_LOST && x->losses++ == 0)
+        if (is_new_outage)
                 x->lost_at = o->due = now;
         if (fault != LOGIN_FAULT_REJECTED && fault != LOGIN_FAULT_DENIED)
                 return;
@@ -158,7 +165,7 @@ static void note_fault(Reconnection *x, LoginFault fault, int error, Error *why)
 static uint64_t retry_deadline(const Reconnection *x, uint64_t patience) {
         if (patience > 0)
                 return x->login->outage.since + patience;
-        if (x->losses == 1)
+        if (x->losses > 0 && x->losses <= LOSSES_MAX)
                 return x->lost_at + HOST_UNREACHABLE_USEC;
         return 0;
 }

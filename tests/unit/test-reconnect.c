@@ -151,6 +151,51 @@ static void test_without_patience(void **state) {
         assert_int_equal(world.now, 15);
 }
 
+typedef struct LongCall {
+        unsigned losses;  /* how often the connection will still be lost */
+        unsigned seconds; /* for which the connection works before each loss */
+        unsigned outage;  /* the seconds for which the host is unreachable after each loss */
+} LongCall;
+
+static int attempt_long_call(void *userdata, LoginFault *ret_fault, Error **reterr) {
+        LongCall *call = userdata;
+
+        *ret_fault = LOGIN_FAULT_UNAVAILABLE;
+        if (world.now < world.fault_ends)
+                return fail(reterr, -EHOSTUNREACH, "no route");
+
+        *ret_fault = LOGIN_FAULT_NONE;
+        if (call->losses == 0)
+                return 0;
+
+        call->losses--;
+        world.now += call->seconds;
+        world.fault_ends = world.now + call->outage;
+        *ret_fault = LOGIN_FAULT_LOST;
+        return fail(reterr, -EHOSTUNREACH, "the connection was lost");
+}
+
+static int make_long_call(LongCall call) {
+        return reconnector_run(world.reconnector, &(LoginTarget){ "10.0.0.2", .cancel_fd = CANCEL_FD },
+                               attempt_long_call, &call, NULL);
+}
+
+static void test_each_loss_in_a_long_call_is_waited_for(void **state) {
+        assert_int_equal(make_long_call((LongCall){ .losses = 3, .seconds = 300, .outage = 30 }), 0);
+        assert_int_equal(world.n_waits, 3);
+
+        world.patience = 0;
+        assert_int_equal(make_long_call((LongCall){ .losses = 3, .seconds = 300, .outage = 10 }), 0);
+}
+
+static void test_endless_losses_end_the_call(void **state) {
+        assert_int_equal(make_long_call((LongCall){ .losses = FOREVER, .seconds = 20 }), -EHOSTUNREACH);
+        assert_in_range(world.now, 60, 300);
+
+        assert_int_equal(world.patience, 0);
+        assert_int_equal(make_long_call((LongCall){ .losses = FOREVER }), -EHOSTUNREACH);
+}
+
 static void test_cancellation_ends_the_wait(void **state) {
         world.canceled_at = 7;
         begin_fault(LOGIN_FAULT_REJECTED, FOREVER);
@@ -184,6 +229,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_rejections_are_limited_across_calls, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_wrong_keys_are_not_repeated, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_without_patience, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_each_loss_in_a_long_call_is_waited_for, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_endless_losses_end_the_call, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_cancellation_ends_the_wait, setup, teardown),
                 cmocka_unit_test(test_classification),
         };
