@@ -11,6 +11,7 @@
 #include "unit-failure.h"
 
 #define TIMEOUT_MAX (7 * 24 * 3600 * USEC_PER_SEC)
+#define QUERY_PAUSE (250 * USEC_PER_MSEC) /* after a query that systemd has not answered */
 
 /* ---- systemd's words ---- */
 
@@ -215,11 +216,37 @@ const char *unit_infer_job_result(const char *method, bool accepted, const UnitS
         return streq(state->type, "oneshot") && state->exec_main_code == CLD_EXITED ? "done" : "canceled";
 }
 
+/* Pauses before a failed query is repeated. The event loop keeps running, because it may be reading the unit's output.
+ * Returns false if the time is up, or if the bus has not come back. */
+static bool pause_before_query(sd_bus *bus, uint64_t end) {
+        sd_bus *connection = bus_current(bus);
+
+        if (now_boot() + QUERY_PAUSE >= end || sd_bus_is_open(connection) <= 0)
+                return false;
+
+        (void) wait_for(connection, &(Wait){}, now_boot() + QUERY_PAUSE);
+        return true;
+}
+
+int unit_await_state(sd_bus *bus, const char *unit, uint64_t end, UnitState *ret, Error **reterr) {
+        for (;;) {
+                _cleanup_free_ Error *why = NULL;
+                int r;
+
+                r = unit_read_state(bus, unit, ret, &why);
+                if (r >= 0)
+                        return 0;
+                if (!pause_before_query(bus, end))
+                        return fail_with(reterr, r, why);
+        }
+}
+
 /* Waits until the unit has no job, and then infers the result from its state. If the unit still has the requested job,
- * the result of that job is used instead. */
+ * the result of that job is used instead. A failed query says nothing about the unit, and is repeated. */
 static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr) {
+        const bool needs_reference = streq(method, "StartTransientUnit");
         const uint32_t requested = w->job;
-        bool new_connection = true;
+        bool is_held = false;
         int r;
 
         do {
@@ -228,10 +255,12 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
 
                 /* The reference that keeps an ended unit loaded belonged to the lost connection. systemd counts
                  * references, so each connection takes only one. */
-                if (new_connection && streq(method, "StartTransientUnit"))
-                        (void) unit_hold(bus, w->unit);
+                if (needs_reference && !is_held)
+                        is_held = unit_hold(bus, w->unit);
 
                 r = unit_read_state(bus, w->unit, &state, NULL);
+                if (r < 0 && pause_before_query(bus, w->end))
+                        continue;
                 if (r < 0)
                         break;
                 if (state.job == 0) {
@@ -244,11 +273,12 @@ static int resume_wait(sd_bus *bus, const char *method, Wait *w, Error **reterr)
                         break;
 
                 r = send_and_wait(bus, call, w, reterr);
-                new_connection = r == -ECONNRESET;
-                if (r < 0 && !new_connection && r != -ENXIO) /* -ENXIO: the job has ended in the meantime */
-                        return r;
                 if (w->result && state.job == requested)
                         return 0;
+                if (r == -ECONNRESET)
+                        is_held = false;
+                else if (r < 0 && r != -ENXIO && !pause_before_query(bus, w->end)) /* -ENXIO: the job has ended */
+                        return r;
 
                 free(TAKE_PTR(w->result));
         } while (now_boot() < w->end);

@@ -26,6 +26,10 @@ int unit_call(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t time
 int unit_run(sd_bus *bus, sd_bus_message *call, const char *unit, uint64_t timeout, char **ret_result,
              Error **reterr) _must_check_;
 
+/* Like unit_read_state(), but repeats a failed query until `end` (CLOCK_BOOTTIME), as long as the bus is connected.
+ * systemd may not answer while it reloads, or just after a restart of the bus. */
+int unit_await_state(sd_bus *bus, const char *unit, uint64_t end, UnitState *ret, Error **reterr) _must_check_;
+
 /* Keeps a unit loaded until unit_release(). Returns whether systemd has granted the reference. */
 bool unit_hold(sd_bus *bus, const char *unit);
 

@@ -41,6 +41,7 @@ typedef struct Fixture {
         Manner manner;
         const char *result, *error_name;
         unsigned subscribed, reloaded, referenced, released;
+        unsigned failing_queries, failing_attachments; /* so many of the next calls get an error */
         bool other_job_has_ended;
 } Fixture;
 
@@ -89,6 +90,10 @@ static int on_job_call(sd_bus_message *m, void *userdata, sd_bus_error *reterr) 
         case LOSE_REQUEST:
                 if (!sd_bus_message_is_method_call(m, NULL, "GetJob"))
                         return sd_bus_error_set(reterr, SD_BUS_ERROR_NO_REPLY, "Remote peer disconnected");
+                if (f->failing_attachments > 0) {
+                        f->failing_attachments--;
+                        return sd_bus_error_set(reterr, SD_BUS_ERROR_SERVICE_UNKNOWN, "systemd is not on the bus yet");
+                }
                 f->other_job_has_ended = true;
                 send_removed(f, OTHER_JOB, UNIT, "done");
                 return sd_bus_reply_method_return(m, "o", OTHER_JOB);
@@ -153,7 +158,12 @@ static int on_release(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
 }
 
 static int on_unit_properties(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
-        const Fixture *f = userdata;
+        Fixture *f = userdata;
+
+        if (f->failing_queries > 0) {
+                f->failing_queries--;
+                return sd_bus_error_set(reterr, SD_BUS_ERROR_SERVICE_UNKNOWN, "systemd is not on the bus yet");
+        }
 
         return sd_bus_reply_method_return(m, "a{sv}", 4, "LoadState", "s", "loaded", "ActiveState", "s", "active",
                                           "SubState", "s", "running", "Job", "(uo)", f->other_job_has_ended ? 0 : 6,
@@ -404,6 +414,26 @@ static void test_lost_reply_for_transient_unit(void **state) {
         assert_int_equal(f->referenced, 1);
 }
 
+static void test_failed_queries_are_repeated(void **state) {
+        const TransientUnit u = { .name = UNIT, .argv = (const char *const[]){ "/bin/true", NULL } };
+        Fixture *f = *state;
+
+        f->manner = LOSE_REQUEST;
+        f->failing_queries = 2;
+        f->failing_attachments = 1;
+        assert_int_equal(transient_unit_run(f->client, &u, LONG, NULL, NULL), 0);
+        assert_int_equal(f->failing_queries + f->failing_attachments, 0);
+        assert_int_equal(f->referenced, 1);
+}
+
+static void test_failed_queries_have_a_deadline(void **state) {
+        Fixture *f = *state;
+
+        f->manner = LOSE_REQUEST;
+        f->failing_queries = UINT_MAX;
+        expect(f, "StartUnit", USEC_PER_SEC, -ECONNRESET, /* word= */ NULL, "is unknown");
+}
+
 static void test_name_is_taken(void **state) {
         const TransientUnit u = { .name = UNIT, .argv = (const char *const[]){ "/bin/true", NULL } };
         Fixture *f = *state;
@@ -465,6 +495,8 @@ int main(void) {
                 cmocka_unit_test(test_inferred_results),
                 cmocka_unit_test_setup_teardown(test_lost_stop, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_lost_reply_for_transient_unit, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_failed_queries_are_repeated, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_failed_queries_have_a_deadline, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_name_is_taken, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_attach, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_transient, setup, teardown),

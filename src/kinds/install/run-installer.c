@@ -297,7 +297,7 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
 static int read_end(const Run *r, UnitState *ret, Error **reterr) {
         int k;
 
-        k = unit_read_state(r->bus, r->unit, ret, reterr);
+        k = unit_await_state(r->bus, r->unit, now_boot() + FAULT_PATIENCE, ret, reterr);
         if (k < 0)
                 return k;
 
