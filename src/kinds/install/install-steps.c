@@ -9,40 +9,21 @@
 #include "basic/advice.h"
 #include "basic/digest.h"
 #include "basic/names.h"
-#include "deephaven/vendor-scripts.h"
 #include "disk/installer-run.h"
 #include "engine/aftermath.h"
 #include "engine/cnf-status.h"
-#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/retry.h"
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
-#include "installer-ssh.h"
-#include "may-run.h"
-#include "members.h"
-#include "outcome.h"
+#include "run-installer.h"
+#include "run-script.h"
 #include "state.h"
 
 #define CNF_TIMEOUT (60 * USEC_PER_SEC)
 
 /* ---- cluster.cnf ---- */
-
-static bool ended_at_question(const ProgramEnd *end) {
-        STRV_FOREACH (line, end->lines)
-                if (strncmp(*line, DIALOG_UNANSWERED, strlen(DIALOG_UNANSWERED)) == 0)
-                        return true;
-        return false;
-}
-
-static int fail_at_question(const Work *w, const Error *failure, Error **reterr) {
-        return fail(reterr, -EREMOTEIO, "%s after an unanswered question", failure,
-                    advise_text("Add the line \"Answer=QUESTION => ANSWER\" to the section [scripts] of "
-                                "/etc/dhetcd/dhetcd.conf"),
-                    advise("To see the question, run", "dhetcd show %s", w->job));
-}
 
 /* Runs a program that may change the folder, and so inspects that again. */
 static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr) {
@@ -53,8 +34,8 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
         r = program_run(w, p, &end, &why);
         if (r < 0) {
                 error_attach(&why, &(Quotation){ .source = p->argv[0], .lines = end.lines, .restricted = true });
-                if (end.status > 0 && ended_at_question(&end))
-                        return fail_at_question(w, CAUSE(why, r), reterr);
+                if (end.status > 0 && program_ended_at_question(&end))
+                        return program_fail_at_question(w->job, CAUSE(why, r), reterr);
                 return fail_with(reterr, r, why);
         }
 
@@ -121,190 +102,6 @@ static int run_jar(Work *w, Installer *i, uint64_t deadline, Error **reterr) {
         return 0;
 }
 
-/* Neither a cancellation nor the end of the window fails an installer that has already exited. The next step notices
- * them, and rolls the job back. */
-static bool is_left_to_next_step(Work *w, int error) {
-        return error == -ECANCELED && !work_is_interrupted(w);
-}
-
-/* Tells dhetcdd and the doctor that master_install.sh is no longer running. */
-static void note_script_ended(Work *w) {
-        if (NOTES(w, job_notes).installer_running)
-                (void) (NOTE(w, job_notes, installer_running, false, NULL) < 0);
-        if (NOTES(w, job_notes).installer_overdue)
-                (void) (NOTE(w, job_notes, installer_overdue, false, NULL) < 0);
-}
-
-/* A shell reports a signal as a status above 127, whereas 255 comes from ssh. */
-static bool was_terminated(const ProgramEnd *end) {
-        return end->status < 0 || (end->status > PROGRAM_NOT_FOUND && end->status != UINT8_MAX);
-}
-
-/* Returns 1 if the installation is complete. */
-static int run_and_judge_script(Work *w, const Program *script, MembersBefore *members, bool expects, ProgramEnd *end,
-                                Error **reterr) {
-        _cleanup_free_ Error *failure = NULL;
-        int r;
-
-        r = program_run(w, script, end, &failure);
-        note_script_ended(w);
-        members_put_back(w, members, end);
-        if (r < 0 && end->status <= 0)
-                return fail_with(reterr, r, failure);
-
-        /* If the nodes had Deephaven before, a failure at an unanswered question would look like the expected
-         * failure. */
-        if (r < 0 && ended_at_question(end))
-                return fail_at_question(w, CAUSE(failure, r), reterr);
-
-        /* The shell exits with 126 or 127 if it cannot run a program, and with a higher status if a signal has killed
-         * one. Neither is the installer's check of etcd. */
-        if (end->status >= PROGRAM_NOT_EXECUTABLE && end->status != UINT8_MAX)
-                return fail(reterr, -EREMOTEIO, "%s, because a program that it runs %s", CAUSE(failure, r),
-                            was_terminated(end) ? "was killed" : "was not found, or is not executable",
-                            advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job));
-
-        r = installer_judge(w, script->installer, failure, expects, reterr);
-        if (is_left_to_next_step(w, r))
-                r = installer_judge(w, script->installer, failure, expects, reterr);
-        return r;
-}
-
-static InstallerRun describe_run(const Work *w) {
-        return (InstallerRun){
-                .job = w->job,
-                .dir = installer_dir(w),
-                .nodes = w->request->kind->adds ? w->request->named : NULL,
-                .options = w->request->options,
-        };
-}
-
-static int note_preparation(const Work *w, Error **reterr) {
-        InstallerRun run = describe_run(w);
-
-        run.only_prepared = true;
-        return installer_run_note(&run, reterr);
-}
-
-/* Once the expected failure has occurred, the next run is the last one, and must not expect it again. */
-static int note_run(const Work *w, const char *upgrade, bool failed_as_expected, Error **reterr) {
-        _cleanup_(job_options_done) JobOptions options = {};
-        InstallerRun run = describe_run(w);
-        int r;
-
-        r = job_options_copy(&run.options, &options);
-        if (r < 0)
-                return r;
-        if (failed_as_expected)
-                job_options_remove(&options, "expect");
-
-        run.options = options;
-        run.upgrade = upgrade;
-        run.awaits_nodes = failed_as_expected && install_expects_setup_check(w);
-        return installer_run_note(&run, reterr);
-}
-
-static int note_complete(Work *w, Error **reterr) {
-        int r;
-
-        r = installer_run_forget(reterr);
-        if (r < 0)
-                return r;
-
-        return NOTE(w, install_notes, complete, true, reterr);
-}
-
-static bool last_run_is_awaited(const Work *w) {
-        const EngineNotes notes = NOTES(w, engine_notes);
-        _cleanup_(installer_run_done) InstallerRun earlier = {};
-
-        return deephaven_awaits_last_run(NOTES(w, job_notes).installer_began_usec > 0,
-                                         installation_is_unfinished(&earlier), notes.deephaven_before,
-                                         notes.n_deephaven_before);
-}
-
-/* Returns why master_install.sh must not start now, or NULL. A worker that recovers the job never starts it, since that
- * worker may run on another host, or as a part of stopping the first worker. */
-static const char *find_run_obstacle(Work *w) {
-        RunFacts facts = { .awaited = w->step == &step_install_again && last_run_is_awaited(w) };
-
-        facts.interrupted = w->stop_fd < 0 || work_is_interrupted(w);
-        facts.canceled_outright = work_is_stopped(w);
-        facts.canceled = facts.canceled_outright || work_is_canceled(w);
-        facts.window_ended = w->request->options.deadline > 0 && now_real() >= w->request->options.deadline;
-        return installer_run_obstacle(&facts);
-}
-
-/* Returns STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
-static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) {
-        const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL }, deadline,
-                                 .on_overdue = install_report_overdue };
-        _cleanup_free_ char *upgrade = installer_upgrade(i), *before = realpath(DH_LATEST, NULL), *after = NULL;
-        _cleanup_(members_before_done) MembersBefore members = {};
-        _cleanup_(program_end_done) ProgramEnd end = {};
-        const char *obstacle;
-        int r;
-
-        r = members_inspect(w, &members);
-        if (r < 0)
-                return r;
-
-        /* This is the last moment at which the job can end without stopping Deephaven. The note comes first, so that a
-         * cancel request is either seen here, or finds the installer running. */
-        r = NOTE(w, job_notes, installer_running, true, reterr);
-        if (r < 0)
-                return r;
-
-        obstacle = find_run_obstacle(w);
-        if (obstacle) {
-                note_script_ended(w);
-                (void) skip_step(reterr, obstacle);
-                return STEP_RESULT_SKIPPED;
-        }
-
-        if (expects)
-                work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
-                                 " while the new nodes are not yet members");
-        if (w->step == &step_install_again && work_is_canceled(w))
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
-                           "The last installer run starts although the job was canceled, because Deephaven is waiting "
-                           "for that run");
-
-        r = note_run(w, upgrade, /* failed_as_expected= */ false, reterr);
-        if (r < 0)
-                return r;
-
-        r = NOTE(w, job_notes, installer_began_usec, NOTES(w, job_notes).installer_began_usec ?: now_real(), reterr);
-        if (r < 0)
-                return r;
-
-        r = NOTE(w, install_notes, exit_unconfirmed, true, reterr);
-        if (r < 0)
-                return r;
-
-        r = run_and_judge_script(w, &script, &members, expects, &end, reterr);
-        if (end.not_started || !was_terminated(&end))
-                (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
-        if (r > 0)
-                return note_complete(w, reterr);
-
-        /* The record has to know a cluster.cnf that this run has installed, and a version that it has brought. */
-        after = realpath(DH_LATEST, NULL);
-        (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
-                         /* failed_as_expected= */ r == 0, NULL) < 0);
-        if (r < 0) {
-                error_attach(reterr,
-                             &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
-                return r;
-        }
-
-        /* The preflight may still find that the run has not prepared a node. */
-        strv_free(w->installer_output);
-        w->installer_output = TAKE_PTR(end.lines);
-        work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven", end.status);
-        return 0;
-}
-
 /* The jar only appends. Whoever else has changed the file while it ran keeps that change. */
 static bool has_only_own_edit(const ClusterCnf *own, const ClusterCnf *now) {
         size_t settings = 0;
@@ -351,7 +148,7 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
                 return r;
 
         if (missing && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
-                r = note_preparation(w, reterr);
+                r = install_note_preparation(w, reterr);
                 if (r < 0)
                         return r;
         }
@@ -381,7 +178,7 @@ static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **re
         if (r < 0 || was_unfinished)
                 return r;
 
-        return note_preparation(w, reterr);
+        return install_note_preparation(w, reterr);
 }
 
 /* Returns whether this error comes from a cancellation that has terminated no program. */
@@ -389,41 +186,7 @@ static bool is_canceled_cleanly(Work *w, int error) {
         return error == -ECANCELED && work_is_canceled(w) && !work_is_stopped(w);
 }
 
-static int ask_members(Work *w, void *userdata, Error **reterr) {
-        _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_(view_done) View v = {};
-        int r;
-
-        r = view_open(w, &own, reterr);
-        if (r < 0)
-                return r;
-
-        r = view_gather_cluster(w, &own, &v, reterr);
-        if (r < 0)
-                return r;
-        if (v.cluster.source != LIST_OF_QUORUM)
-                return fail_with(reterr, v.cluster.error_code, v.cluster.error);
-
-        FOREACH_VIEW_MEMBER (m, &v)
-                if (!member_works(m))
-                        return fail(reterr, -EHOSTDOWN, "etcd on %s is not serving", m->address);
-        return 0;
-}
-
-/* A failed installer run is never repeated, so it must not start during a fault that is about to pass. The installer
- * needs its logins, and checks the members. */
-static int await_site(Work *w, const Installer *i, Error **reterr) {
-        int r;
-
-        r = installer_ssh_await(w, i, reterr);
-        if (r < 0 || work_patience(w) == 0)
-                return r;
-
-        r = work_wait_out(w, ask_members, /* userdata= */ NULL, reterr);
-        return etcd_error_is_transient(r) ? r : 0;
-}
-
-/* Returns as run_script() does. */
+/* Returns as install_run_script() does. */
 static int run_all(Work *w, bool expects, Error **reterr) {
         uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
@@ -438,15 +201,7 @@ static int run_all(Work *w, bool expects, Error **reterr) {
         if (r < 0)
                 return fail_with(reterr, r, why);
 
-        /* A lasting fault is no reason to stop Deephaven, or to withhold the run that would start it again. After a
-         * cancellation, run_script() gives the reason. */
-        r = await_site(w, &i, &why);
-        if (r < 0 && !last_run_is_awaited(w) && !find_run_obstacle(w)) {
-                r = fail_with(reterr, r, why);
-                return w->step == &step_install_again ? STEP_RESULT_SKIPPED : r;
-        }
-
-        return run_script(w, &i, deadline, expects, reterr);
+        return install_run_script(w, &i, deadline, expects, reterr);
 }
 
 /* ---- the steps ---- */
@@ -460,7 +215,7 @@ static int abandon(void *world, Error **reterr) {
                 return r;
 
         (void) (installer_run_renew(w->job, NULL) < 0);
-        note_script_ended(w);
+        install_note_script_ended(w);
         return 0;
 }
 
@@ -606,11 +361,11 @@ static int install_again_check(void *world, Error **reterr) {
         if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
 
-        /* run_script() asks again, because the checks below take time. */
-        obstacle = find_run_obstacle(w);
+        /* install_run_script() asks again, because the checks below take time. */
+        obstacle = install_find_run_obstacle(w);
         if (obstacle)
                 return left(w, -ECANCELED, PLAIN(obstacle), reterr);
-        if (last_run_is_awaited(w))
+        if (install_last_run_is_awaited(w))
                 return 1;
 
         r = install_examine_again(w, &why);

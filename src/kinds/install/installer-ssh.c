@@ -14,7 +14,6 @@
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
 #define FAILURES_MAX 3U
-#define SSH_FAILED 255
 
 typedef struct Login {
         Work *work;
@@ -71,7 +70,7 @@ static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
         *ret_fault = LOGIN_FAULT_NONE;
         if (end->status < 0)
                 *ret_fault = r == -ECONNRESET ? LOGIN_FAULT_LOST : LOGIN_FAULT_FINAL;
-        if (end->status != SSH_FAILED)
+        if (end->status != PROGRAM_SSH_FAILED)
                 return r;
 
         output = strv_join(end->lines, "\n");
@@ -85,11 +84,11 @@ static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
                               SSHD_LOG_COMMAND));
 }
 
-/* If the status is SSH_FAILED, the error is the reason that ssh has given. */
+/* If the status is PROGRAM_SSH_FAILED, the error is the reason that ssh has given. */
 static int run_ssh(const Login *l, const char *command, ProgramEnd *ret, Error **reterr) {
         const LoginTarget target = { l->host, l->user, l->required, l->is_query ? -1 : l->work->cancel_fd };
 
-        *ret = (ProgramEnd){ .status = SSH_FAILED }; /* A rejected login may fail without a new attempt. */
+        *ret = (ProgramEnd){ .status = PROGRAM_SSH_FAILED }; /* A rejected login may fail without a new attempt. */
         return reconnector_run(l->work->reconnector, &target, attempt_ssh, &(SshAttempt){ l, command, ret }, reterr);
 }
 
@@ -202,7 +201,7 @@ static int try_login(const Login *l, Error **reterr) {
         r = run_ssh(l, command, &end, &why);
         if (r >= 0 || r == -ECANCELED)
                 return r;
-        if (end.status == SSH_FAILED)
+        if (end.status == PROGRAM_SSH_FAILED)
                 return explain_login(l, &end, CAUSE(why, r), reterr);
         if (end.status > 0)
                 return explain_command(l, command, &end, reterr);
@@ -292,7 +291,7 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
                         continue;
 
                 r = run_ssh(&login, "true", &end, &why);
-                if (r != -ECANCELED && end.status == SSH_FAILED && !cnf_node_is_this_host(node))
+                if (r != -ECANCELED && end.status == PROGRAM_SSH_FAILED && !cnf_node_is_this_host(node))
                         return explain_login(&login, &end, CAUSE(why, r), reterr);
         }
         return 0;
@@ -314,7 +313,7 @@ int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const 
                 return 1;
         if (end.status == 1)
                 return 0;
-        if (end.status == SSH_FAILED)
+        if (end.status == PROGRAM_SSH_FAILED)
                 return fail_prefix(reterr, r, "ssh fails");
         return r;
 }
@@ -356,7 +355,7 @@ int install_run_on_node(Work *w, const char *name, const char *command, char **r
 
         login.is_query = true;
         r = run_ssh(&login, command, &end, reterr);
-        if (end.status == SSH_FAILED)
+        if (end.status == PROGRAM_SSH_FAILED)
                 return fail_prefix(reterr, r, "the installer's ssh fails");
         if (end.status < 0)
                 return r;

@@ -22,7 +22,6 @@
 #include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 
-#define LAST_LINES 8U
 #define OUTPUT_SIZE_MAX ((size_t) 2 * 1024 * 1024)
 #define STOP_USEC (10 * USEC_PER_SEC)    /* from SIGTERM to SIGKILL */
 #define STOP_TIMEOUT (60 * USEC_PER_SEC) /* the wait for systemd to report the stop */
@@ -55,11 +54,6 @@ static void run_done(Run *r) {
         secrets_done(&r->secrets);
 }
 
-void program_end_done(ProgramEnd *end) {
-        strv_free(TAKE_PTR(end->lines));
-        free(TAKE_PTR(end->output));
-}
-
 /* A check may also run in a probe, which has no job, so its name has none. */
 static char *unit_name(const Work *w, const char *program) {
         static _Atomic unsigned checks;
@@ -81,15 +75,6 @@ const char *program_ssh_agent(const Work *w, const Installer *i) {
 }
 
 /* ---- its lines ---- */
-
-static void keep_line(ProgramEnd *end, const char *line) {
-        if (line[strspn(line, " ")] == '\0' || strv_append(&end->lines, line) < 0 ||
-            strv_length(end->lines) <= LAST_LINES)
-                return;
-
-        free(end->lines[0]);
-        memmove(end->lines, end->lines + 1, (LAST_LINES + 1) * sizeof(char *));
-}
 
 static void keep_output(ProgramEnd *end, const char *line) {
         size_t size = end->output_size + strlen(line) + 1;
@@ -126,7 +111,7 @@ static void end_line(Stream *s) {
         if (!line)
                 return;
 
-        keep_line(r->end, line);
+        program_end_add_line(r->end, line);
         if (r->program->is_query)
                 keep_output(r->end, line);
 

@@ -3,6 +3,7 @@
 
 #include "deephaven/installer.h"
 #include "engine/work.h"
+#include "program-end.h"
 
 /* One program of the installer, as the owner of its folder. Nobody here knows what it does: it changes this host and
  * others, by ssh and sudo, and so runs in no sandbox. It ends with its worker, and with all that it has started,
@@ -23,19 +24,6 @@ typedef struct Program {
 #define PROGRAM_CNF "cluster-cnf"
 #define PROGRAM_JAR "installer-jar"
 #define PROGRAM_SCRIPT "master-install"
-
-#define PROGRAM_NOT_EXECUTABLE 126
-#define PROGRAM_NOT_FOUND 127
-
-typedef struct ProgramEnd {
-        char **lines; /* the last ones that are not empty */
-        char *output; /* of a query: all lines, as far as they fit */
-        size_t output_size;
-        int status;       /* -1: it has not exited by itself */
-        bool not_started; /* the program has certainly not run */
-} ProgramEnd;
-
-void program_end_done(ProgramEnd *end);
 
 /* Runs the program to its end, and sends each line to the journal. Returns -EREMOTEIO if it failed, -ECANCELED, or
  * -ETIME if it timed out and was stopped; other errors mean that it was not run. */

@@ -7,11 +7,6 @@
 #include "basic/json-util.h"
 #include "model.h"
 
-void program_end_done(ProgramEnd *end) {
-        strv_free(TAKE_PTR(end->lines));
-        free(TAKE_PTR(end->output));
-}
-
 const char *program_ssh_agent(const Work *w, const Installer *i) {
         return NULL;
 }
@@ -51,10 +46,11 @@ static int time_out(Work *w, const Program *p, Error **reterr) {
 }
 
 static int read_exit(const Program *p, const json_t *reply, ProgramEnd *ret, Error **reterr) {
-        const char *line = json_get_string(reply, "text"), *output = json_get_string(reply, "output");
+        _cleanup_free_ char *text = copy_or_null(json_get_string(reply, "text"));
+        const char *output = json_get_string(reply, "output");
 
-        if (line)
-                REQUIRE(strv_append(&ret->lines, line) >= 0);
+        for (char *rest = text; rest;)
+                program_end_add_line(ret, strsep(&rest, "\n"));
         if (output && p->is_query) {
                 ret->output = strdup(output);
                 ret->output_size = strlen(output);

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "program-end.h"
+
+#include "basic/advice.h"
+#include "basic/string-util.h"
+#include "deephaven/vendor-scripts.h"
+
+#define LAST_LINES 8U
+
+void program_end_done(ProgramEnd *end) {
+        strv_free(TAKE_PTR(end->lines));
+        free(TAKE_PTR(end->output));
+}
+
+void program_end_add_line(ProgramEnd *end, const char *line) {
+        if (line[strspn(line, " ")] == '\0' || strv_append(&end->lines, line) < 0 ||
+            strv_length(end->lines) <= LAST_LINES)
+                return;
+
+        free(end->lines[0]);
+        memmove(end->lines, end->lines + 1, (LAST_LINES + 1) * sizeof(char *));
+}
+
+/* A shell reports a signal as an exit status above 127. */
+bool program_was_terminated(const ProgramEnd *end) {
+        return end->status < 0 || (end->status > PROGRAM_NOT_FOUND && end->status != PROGRAM_SSH_FAILED);
+}
+
+bool program_ended_at_question(const ProgramEnd *end) {
+        STRV_FOREACH (line, end->lines)
+                if (strncmp(*line, DIALOG_UNANSWERED, strlen(DIALOG_UNANSWERED)) == 0)
+                        return true;
+        return false;
+}
+
+int program_fail_at_question(const char *job, const Error *failure, Error **reterr) {
+        return fail(reterr, -EREMOTEIO, "%s after an unanswered question", failure,
+                    advise_text("Add the line \"Answer=QUESTION => ANSWER\" to the section [scripts] of "
+                                "/etc/dhetcd/dhetcd.conf"),
+                    advise("To see the question, run", "dhetcd show %s", job));
+}
