@@ -5,6 +5,7 @@
 #include <pthread.h>
 
 #include "basic/advice.h"
+#include "basic/threads.h"
 #include "engine/retry.h"
 #include "folder.h"
 #include "inspect/checks/check.h"
@@ -271,30 +272,59 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
         return 0;
 }
 
-int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
-        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+typedef struct AwaitedLogin {
+        Login login;
+        int result;
+        Error *why;
+} AwaitedLogin;
+
+static void await_login(void *item) {
+        _cleanup_(program_end_done) ProgramEnd end = {};
+        _cleanup_free_ Error *why = NULL;
+        AwaitedLogin *awaited = item;
+        const Login *l = &awaited->login;
         int r;
 
-        if (w->request->options.no_ssh_check)
+        r = run_ssh(l, "true", &end, &why);
+        if (end.status == PROGRAM_SSH_FAILED)
+                awaited->result = explain_login(l, &end, CAUSE(why, r), &awaited->why);
+}
+
+int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_free_ AwaitedLogin *logins = NULL;
+        size_t n = 0;
+        int r;
+
+        if (w->request->options.no_ssh_check || work_patience(w) == 0)
                 return 0;
 
         r = cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes);
         if (r < 0)
                 return r;
 
-        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n && work_patience(w) > 0; node++) {
-                _cleanup_(program_end_done) ProgramEnd end = {};
-                _cleanup_free_ Error *why = NULL;
-                Login login;
+        logins = calloc(nodes->n + 1, sizeof(AwaitedLogin));
+        if (!logins)
+                return -ENOMEM;
 
-                if (!find_login(w, i, node, &login))
+        /* It is unknown whether the installer logs in to its own host, so that login is not waited for. */
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
+                if (cnf_node_is_this_host(node) || !find_login(w, i, node, &logins[n].login))
                         continue;
 
-                r = run_ssh(&login, "true", &end, &why);
-                if (r != -ECANCELED && end.status == PROGRAM_SSH_FAILED && !cnf_node_is_this_host(node))
-                        return explain_login(&login, &end, CAUSE(why, r), reterr);
+                /* Only a query may run in a thread, because any other program reads the worker's signals. */
+                logins[n++].login.is_query = true;
         }
-        return 0;
+
+        /* Deephaven may be down, so the wait must not grow with the number of nodes. */
+        run_in_parallel(await_login, logins, n, sizeof(AwaitedLogin));
+
+        r = 0;
+        for (AwaitedLogin *awaited = logins; awaited < logins + n; awaited++) {
+                r = fail_also(reterr, r, awaited->result, awaited->why);
+                free(awaited->why);
+        }
+        return r;
 }
 
 int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path, Error **reterr) {
