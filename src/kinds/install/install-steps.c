@@ -188,12 +188,11 @@ static bool is_canceled_cleanly(Work *w, int error) {
 
 /* Returns as install_run_script() does. */
 static int run_all(Work *w, bool expects, Error **reterr) {
-        uint64_t deadline = now_boot() + w->config->install_timeout_usec;
         _cleanup_(installer_done) Installer i = {};
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = prepare_and_note(w, deadline, &i, &why);
+        r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, &why);
         if (is_canceled_cleanly(w, r)) {
                 (void) skip_step(reterr, "the job was canceled");
                 return STEP_RESULT_SKIPPED;
@@ -201,7 +200,7 @@ static int run_all(Work *w, bool expects, Error **reterr) {
         if (r < 0)
                 return fail_with(reterr, r, why);
 
-        return install_run_script(w, &i, deadline, expects, reterr);
+        return install_run_script(w, &i, expects, reterr);
 }
 
 /* ---- the steps ---- */

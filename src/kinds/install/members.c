@@ -4,6 +4,7 @@
 
 #include "engine/gather.h"
 #include "engine/notes.h"
+#include "engine/retry.h"
 #include "guidance/next-steps.h"
 #include "inspect/hazards.h"
 
@@ -85,13 +86,49 @@ void members_before_done(MembersBefore *before) {
         view_done(&before->view);
         host_facts_done(&before->own);
         process_hosts_done(&before->hosts);
+        *before = (MembersBefore){};
 }
 
-int members_inspect(Work *w, MembersBefore *ret) {
-        const EngineNotes notes = NOTES(w, engine_notes);
-        ProcessHosts *hosts = &ret->hosts;
+/* Fills in the view as far as etcd answers. Fails unless a quorum answers, and every member serves. */
+static int query_members(Work *w, HostFacts *own, View *v, Error **reterr) {
+        int r;
+
+        r = view_open(w, own, reterr);
+        if (r < 0)
+                return r;
+
+        r = view_gather_cluster(w, own, v, reterr);
+        if (r < 0)
+                return r;
+        if (v->cluster.source != LIST_OF_QUORUM)
+                return fail_with(reterr, v->cluster.error_code, v->cluster.error);
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!member_works(m))
+                        return fail(reterr, -EHOSTDOWN, "etcd on %s is not serving", m->address);
+        return 0;
+}
+
+/* A stop that does not prevent the run must not cancel the query, because no member could be started again without its
+ * answer. The etcd client is not kept, because the installer may change the root client's files. */
+static int query_members_to_the_end(Work *w, HostFacts *own, View *v, Error **reterr) {
         int cancel_fd = w->cancel_fd, r;
 
+        w->etcd = etcd_client_free(w->etcd);
+        w->cancel_fd = -1;
+        r = query_members(w, own, v, reterr);
+        w->etcd = etcd_client_free(w->etcd);
+        w->cancel_fd = cancel_fd;
+        return r;
+}
+
+static int inspect_once(Work *w, void *userdata, Error **reterr) {
+        const EngineNotes notes = NOTES(w, engine_notes);
+        MembersBefore *ret = userdata;
+        ProcessHosts *hosts = &ret->hosts;
+        int r;
+
+        members_before_done(ret);
         r = process_hosts_open_noted(w, hosts);
         if (r < 0)
                 return r;
@@ -106,11 +143,20 @@ int members_inspect(Work *w, MembersBefore *ret) {
                         (void) (host_describe(hosts->items[i].client, CALL_TIMEOUT, ret->facts + i, NULL) < 0);
         }
 
-        /* The installer's host may have no root client, and the installer may change that. A stop that does not prevent
-         * the run must not cancel this query, because no member could be started again without its answer. */
-        w->cancel_fd = -1;
-        (void) (view_open(w, &ret->own, NULL) >= 0 && view_gather_cluster(w, &ret->own, &ret->view, NULL) >= 0);
-        w->etcd = etcd_client_free(w->etcd);
-        w->cancel_fd = cancel_fd;
-        return 0;
+        return query_members_to_the_end(w, &ret->own, &ret->view, reterr);
+}
+
+int members_await(Work *w, MembersBefore *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = work_wait_out(w, inspect_once, ret, &why);
+        if (r >= 0 || r == -ENOMEM)
+                return r;
+
+        /* "install" has its own checks of the cluster, which the operator can override, and its host may have no root
+         * client. */
+        if (!w->request->kind->adds || !etcd_error_is_transient(r))
+                return 0;
+        return fail_with(reterr, r, why);
 }

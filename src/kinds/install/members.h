@@ -16,8 +16,9 @@ typedef struct MembersBefore {
 
 void members_before_done(MembersBefore *before);
 
-/* Records the state of the members before an installer run. Call members_before_done() even after a failure. */
-int members_inspect(Work *w, MembersBefore *ret) _must_check_;
+/* Records the state of the members before an installer run. An addition waits for all of them to serve, and gets an
+ * error if they do not. Unless that error is -ENOMEM, *ret is valid all the same. Always call members_before_done(). */
+int members_await(Work *w, MembersBefore *ret, Error **reterr) _must_check_;
 
 /* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes. */
 void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);

@@ -4,7 +4,6 @@
 
 #include "basic/advice.h"
 #include "disk/installer-run.h"
-#include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/retry.h"
 #include "examination.h"
@@ -123,18 +122,13 @@ const char *install_find_run_obstacle(Work *w) {
 }
 
 /* Returns STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
-static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) {
-        const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL }, deadline,
-                                 .on_overdue = install_report_overdue };
+static int run_script(Work *w, const Installer *i, MembersBefore *members, bool expects, Error **reterr) {
+        const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL },
+                                 now_boot() + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
         _cleanup_free_ char *upgrade = installer_upgrade(i), *before = realpath(DH_LATEST, NULL), *after = NULL;
-        _cleanup_(members_before_done) MembersBefore members = {};
         _cleanup_(program_end_done) ProgramEnd end = {};
         const char *obstacle;
         int r;
-
-        r = members_inspect(w, &members);
-        if (r < 0)
-                return r;
 
         /* This is the last moment at which the job can end without stopping Deephaven. The note comes first, so that a
          * cancel request is either seen here, or finds the installer running. */
@@ -169,7 +163,7 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         if (r < 0)
                 return r;
 
-        r = run_and_judge_script(w, &script, &members, expects, &end, reterr);
+        r = run_and_judge_script(w, &script, members, expects, &end, reterr);
         if (end.not_started || !program_was_terminated(&end))
                 (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
         if (r > 0)
@@ -192,51 +186,38 @@ static int run_script(Work *w, const Installer *i, uint64_t deadline, bool expec
         return 0;
 }
 
-static int ask_members(Work *w, void *userdata, Error **reterr) {
-        _cleanup_(host_facts_done) HostFacts own = {};
-        _cleanup_(view_done) View v = {};
-        int r;
+/* The installer must not start during a fault that is about to pass, since it needs its logins and checks the members.
+ * Nothing else is asked between this wait and the run, so the job cannot have seen an outage that it has ignored. */
+static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int logins, r;
 
-        r = view_open(w, &own, reterr);
-        if (r < 0)
+        logins = installer_ssh_await(w, i, reterr);
+        r = members_await(w, ret, &why);
+        if (r == -ENOMEM)
                 return r;
-
-        r = view_gather_cluster(w, &own, &v, reterr);
+        if (logins < 0)
+                return logins;
         if (r < 0)
-                return r;
-        if (v.cluster.source != LIST_OF_QUORUM)
-                return fail_with(reterr, v.cluster.error_code, v.cluster.error);
-
-        FOREACH_VIEW_MEMBER (m, &v)
-                if (!member_works(m))
-                        return fail(reterr, -EHOSTDOWN, "etcd on %s is not serving", m->address);
+                return fail_with(reterr, r, why);
         return 0;
 }
 
-/* A failed installer run is never repeated, so it must not start during a fault that is about to pass. The installer
- * needs its logins, and checks the members. */
-static int await_site(Work *w, const Installer *i, Error **reterr) {
-        int r;
-
-        r = installer_ssh_await(w, i, reterr);
-        if (r < 0 || work_patience(w) == 0)
-                return r;
-
-        r = work_wait_out(w, ask_members, /* userdata= */ NULL, reterr);
-        return etcd_error_is_transient(r) ? r : 0;
-}
-
-int install_run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) {
+int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr) {
+        _cleanup_(members_before_done) MembersBefore members = {};
         _cleanup_free_ Error *why = NULL;
         int r;
 
+        r = await_site(w, i, &members, &why);
+        if (r == -ENOMEM)
+                return r;
+
         /* A lasting fault is no reason to stop Deephaven, or to withhold the run that would start it again. After a
          * cancellation, run_script() gives the reason. */
-        r = await_site(w, i, &why);
         if (r < 0 && !install_last_run_is_awaited(w) && !install_find_run_obstacle(w)) {
                 r = fail_with(reterr, r, why);
                 return w->step == &step_install_again ? STEP_RESULT_SKIPPED : r;
         }
 
-        return run_script(w, i, deadline, expects, reterr);
+        return run_script(w, i, &members, expects, reterr);
 }

@@ -8,7 +8,7 @@
 
 /* Waits for the site, and runs the script. With `expects`, the script may fail at its check of the etcd members. Returns
  * STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
-int install_run_script(Work *w, const Installer *i, uint64_t deadline, bool expects, Error **reterr) _must_check_;
+int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr) _must_check_;
 
 /* Returns why master_install.sh must not start now, or NULL. A worker that recovers the job never starts it, since that
  * worker may run on another host, or as a part of stopping the first worker. */
