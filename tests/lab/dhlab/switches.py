@@ -36,6 +36,8 @@ SWITCHES = {
     "monit": (("none", "unit"), "none", "Debian's monit supervises stand-ins of Deephaven's processes; only with `up`"),
     "installer": (("keeps", "stops", "upgrades"), "keeps", "master_install.sh leaves the processes alone, stops them "
                                                            "until its successful end, or also brings another version"),
+    "installer_takes": (("seconds", "minutes"), "seconds", "how long master_install.sh works on the servers after it "
+                                                           "has stopped Deephaven"),
 }
 SCRIPTS = ("config_generator", "config_packager.unpackage-server",
            "config_packager.unpackage-client", "enable_dh_etcd_systemd", "etcdctl",
