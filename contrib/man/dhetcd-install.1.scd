@@ -234,7 +234,8 @@ changed the file. The summary and the doctor then show the commands to run.
 After a failed first run of *grow*, the preflight checks that the new nodes have Deephaven and etcd. If one does
 not, the job is rolled back, and the summary quotes the end of the installer's output to root and to operators.
 
-If _master_install.sh_ fails unexpectedly, the job fails, and any nodes that have joined remain members.
+If _master_install.sh_ fails unexpectedly, and the run is not repeated, the job fails. Any nodes that have joined
+remain members.
 
 Deephaven does not document what the last run does to the client files. After that run, *grow* therefore
 repeats the checks of the step *verify* on its hosts, and reads the endpoints on the other servers; see SERVERS
@@ -245,6 +246,21 @@ Only the job's host records the result of the last run. On other hosts, *list*, 
 show the state as "added" instead of "succeeded". In JSON, the state remains "succeeded", and *history*
 sets *installer_unknown*.
 
+## Repeating a run after an outage
+
+*grow* repeats a run of _master_install.sh_ that an outage has ended, once for the first run and once for the
+last. Any other failure would only recur. A run is repeated if all of these conditions hold:
+
+- The script has exited by itself with an error, and not at an unanswered prompt.
+- There is evidence of an outage: the exit status is 255, the output of the run contains one of OpenSSH's
+  messages for a failed or lost connection, or a node or an etcd member does not answer directly afterwards.
+- Every node accepts the installer's login and every member serves within 60 seconds.
+- The job was not canceled, and the maintenance window has as much time left as the failed run took.
+- After a first run, a new node still lacks Deephaven, etcd or the etcd user.
+
+The journal and the summary report the outage, and whether the run was repeated. To turn the repetition off,
+set *RepeatAfterOutage=no* in *dhetcd.conf*(5). *install* and the recovery of a job never repeat a run.
+
 ## If the installer does not finish
 
 The installer is not terminated when the maintenance window closes. If it is still running then, the job
@@ -252,7 +268,7 @@ immediately sends a notification that lists the services that are down, and the 
 installer is terminated by *dhetcd cancel*, or after *TimeoutSec=* in the [install] section
 of *dhetcd.conf*(5).
 
-dhetcd never reruns a failed or terminated installer on its own, so the installation remains unfinished. The
+After a run that was terminated, or has failed and was not repeated, the installation remains unfinished. The
 job summary and the finding *installation-unfinished* offer two sets of commands: one finishes the
 installation, and the other drops the new nodes and their schedule. Both run the installer, so both complete
 any upgrade that it had started. The backup taken before the installer is kept as long as the job record.

@@ -246,6 +246,8 @@ The first start of a learner
 The installer
 	Before each run, *grow* waits until the nodes accept the installer's login and the members are
 	serving. If the fault lasts, the installer runs only if Deephaven is already waiting for that run.
+	A run that fails during a fault is repeated once; see "Repeating a run after an outage" in
+	*dhetcd-install*(1).
 
 The system bus
 	After a restart of dbus, jobs of all types continue to wait for the installer, a script or any other
@@ -255,7 +257,6 @@ The job does not wait in the following cases:
 
 - The opening checks of a job that no schedule or timer has started report a fault at once, and so do
   *dhetcd plan*, *dhetcd rehearse*, *dhetcd schedule* and *dhetcd doctor*.
-- A failed installer run is never repeated, even if a short fault has caused the failure.
 - A wrong password, certificate or host key, and a denial by sudo, are not expected to pass. Neither is
   "Permission denied" for a login that has not worked in this job.
 - A dead member that is being replaced is not waited for.
@@ -273,8 +274,10 @@ _opening-checks_
 	applies to *dhetcd rollback*. Nothing has been changed, so run the command again.
 
 _installer-failed_
-	An installer run has failed or was terminated, possibly because of a short fault. The run is not
-	repeated. The job fails or is rolled back, and nodes that have all become voters remain members.
+	An installer run was terminated, or has failed and was not repeated. A single short fault has this
+	result only if the rest of the maintenance window is too short for another run, or with
+	*RepeatAfterOutage=no*. The job fails or is rolled back, and nodes that have all become voters remain
+	members.
 
 _installer-step_
 	An error, a lasting fault, a crash or a cancellation has ended a step that prepares or runs the

@@ -258,6 +258,10 @@ your site need more than the sandbox provides.
 *TimeoutSec=*
 	How long one installer run may take before it is terminated. Default: 10800.
 
+*RepeatAfterOutage=*
+	Whether *dhetcd grow* repeats an installer run that an outage has ended. *dhetcd-install*(1) lists the
+	conditions. Default: yes.
+
 # [METRICS]
 
 *TextfileDirectory=*

@@ -80,6 +80,7 @@ static const Key keys[] = {
         { "scripts", "Answer", KEY_LIST, offsetof(Config, script_answers), .add = answers_add },
         { "install", "Directory", KEY_PATH, offsetof(Config, install_directory), NULL },
         { "install", "TimeoutSec", KEY_SECONDS, offsetof(Config, install_timeout_usec), "10800", 1, SECONDS_MAX },
+        { "install", "RepeatAfterOutage", KEY_BOOLEAN, offsetof(Config, install_repeats), "yes" },
         { "metrics", "TextfileDirectory", KEY_PATH, offsetof(Config, textfile_directory), CONFIG_TEXTFILE_DIRECTORY },
 };
 

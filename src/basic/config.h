@@ -47,6 +47,7 @@ typedef struct Config {
         uint64_t retry_budget_usec;    /* the same, each time dhetcd-recover.timer tries again */
         char *install_directory;       /* the installer's folder; NULL: the units run no installer */
         uint64_t install_timeout_usec; /* of the vendor's installer */
+        bool install_repeats;          /* an installer run that an outage has ended is repeated */
         unsigned keep_jobs;
         unsigned keep_days;
         unsigned keep_backups;

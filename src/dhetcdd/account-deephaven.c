@@ -280,6 +280,17 @@ static int add_unchecked_hosts(JobView *view) {
         return r;
 }
 
+static int add_outage(JobView *view, const InstallerOutage *outage) {
+        const char *run = streq(outage->step, "install") ? "first" : "last";
+
+        if (outage->not_repeated)
+                return job_view_add_line(view, "Installer",
+                                         "%sthe %s run failed during an outage (%s). It was not repeated, because %s",
+                                         account_period(view), run, outage->evidence, outage->not_repeated);
+        return job_view_add_line(view, "Installer", "%sthe %s run failed during an outage (%s), and was repeated",
+                                 account_period(view), run, outage->evidence);
+}
+
 int account_add_installation(JobView *view) {
         int r;
 
@@ -302,5 +313,7 @@ int account_add_deephaven(JobView *view) {
                 RET_GATHER(r, add_downtime(view));
                 RET_GATHER(r, add_unchecked_hosts(view));
         }
+        FOREACH_ITEM (outage, view, installer_outages)
+                RET_GATHER(r, add_outage(view, outage));
         return r;
 }

@@ -103,6 +103,8 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->installer_ran = notes.installer_began_usec > 0;
         ret->older_installer = notes.older_installer;
         ret->installer_overdue = notes.installer_overdue;
+        ret->installer_outages = notes.installer_outages;
+        ret->n_installer_outages = notes.n_installer_outages;
         ret->unfinished_installation = notes.unfinished_installation;
         if (notes.steps) {
                 ret->has_stored_steps = true;

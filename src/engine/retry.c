@@ -73,10 +73,12 @@ static uint64_t patience_for_login(void *world, const LoginTarget *target, bool 
 
 static void announce_outage(void *world, const LoginTarget *target, uint64_t until, const Error *why) {
         _cleanup_free_ Error *of_installer = NULL;
+        Work *w = world;
 
+        w->login_waits++;
         if (target->user)
                 of_installer = error_new("the installer's login to %s@%s fails: %s", target->user, target->host, why);
-        announce_wait(world, work_find_host(world, target->host), until, of_installer ?: why);
+        announce_wait(w, work_find_host(w, target->host), until, of_installer ?: why);
 }
 
 static void announce_return(void *world, const char *host, uint64_t waited) {

@@ -27,7 +27,7 @@ uint64_t window_needed(Work *w, const char *step) {
 }
 
 /* `dhetcd schedule` and the doctor give a probe the length of a future window. Their own checks use none of it. */
-static uint64_t window_left(const Work *w) {
+uint64_t window_left(const Work *w) {
         const JobOptions *options = &w->request->options;
         uint64_t now = now_real();
 

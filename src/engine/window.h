@@ -11,6 +11,9 @@
  * Microseconds. */
 uint64_t window_needed(Work *w, const char *step);
 
+/* Returns the microseconds until the end of the window, or 0 if it has ended or the job has none. */
+uint64_t window_left(const Work *w);
+
 /* Returns -ETIME if the time needed exceeds the rest of the window. */
 int window_check(Work *w, const char *step, Error **reterr) _must_check_;
 

@@ -47,8 +47,9 @@ struct Work {
         bool stopped;          /* see work_is_stopped() */
         bool shows_plan;       /* the probe is for a caller who may start this job, and not for the doctor */
 
-        Reconnector *reconnector;    /* NULL for a probe */
-        _Atomic bool waited_in_vain; /* see work_stop_waiting() */
+        Reconnector *reconnector;     /* NULL for a probe */
+        _Atomic bool waited_in_vain;  /* see work_stop_waiting() */
+        _Atomic unsigned login_waits; /* how often the job has started to wait for a login that fails */
 
         Pool *cnf_pool;         /* has the results of work_match_cnf() */
         json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */

@@ -81,6 +81,11 @@ DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,
         FIELD(give_up),
         FIELD(host));
 
+DEFINE_RECORD(InstallerOutage, installer_outage,
+        FIELD(step, .required = true),
+        FIELD(evidence, .required = true),
+        FIELD(not_repeated));
+
 DEFINE_RECORD(EstimateNote, estimate_note,
         FIELD(usec),
         FIELD(pause_usec),
@@ -125,6 +130,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD(installer_running, .key = "installer-running"),
         FIELD(installer_overdue, .key = "installer-overdue"),
         FIELD_RECORD(unfinished_installation, unfinished_installation, .key = "unfinished-installation"),
+        FIELD_LIST(installer_outages, installer_outage, .key = "installer-outages"),
         FIELD(ended_by, .key = "ended-by"),
         FIELD(members),
         FIELD_RECORD(steps, steps_note, .key = "next-steps"),

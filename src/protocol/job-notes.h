@@ -142,6 +142,14 @@ typedef struct UnfinishedInstallation {
 } UnfinishedInstallation;
 DECLARE_RECORD_PART(UnfinishedInstallation, unfinished_installation);
 
+/* A run of the installer that an outage has ended. The texts are clauses. */
+typedef struct InstallerOutage {
+        const char *step;
+        const char *evidence;
+        const char *not_repeated; /* why the run was not repeated; NULL if it was */
+} InstallerOutage;
+DECLARE_RECORD_PART(InstallerOutage, installer_outage);
+
 /* What a successful rehearsal expects of the addition. */
 typedef struct EstimateNote {
         uint64_t usec;       /* without the installer */
@@ -199,6 +207,8 @@ typedef struct JobNotes {
         uint64_t installer_began_usec; /* CLOCK_REALTIME: when the job first started master_install.sh */
         const char *undone_step;       /* one of JobKind.lasting_steps that the job has undone after all */
         const UnfinishedInstallation *unfinished_installation;
+        const InstallerOutage *installer_outages;
+        size_t n_installer_outages;
         char *const *members;   /* their addresses after the job */
         const StepsNote *steps; /* never set up to release 1.7.0 */
         const LeftTask *left;   /* for the operator, in order */

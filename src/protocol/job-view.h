@@ -74,6 +74,8 @@ typedef struct JobView {
         bool cnf_edited, cnf_restored; /* the installer's cluster.cnf: by the job, and by its rollback */
         bool installer_ran, older_installer;
         bool installer_overdue;
+        const InstallerOutage *installer_outages;
+        size_t n_installer_outages;
         bool canceled; /* no field: the request to cancel, rather than a failure, has ended a step */
         const UnfinishedInstallation *unfinished_installation;
         const char *cluster_id;

@@ -94,6 +94,34 @@ bool ssh_output_is_refusal(const char *output) {
         return strstr(output, "systemd-stdio-bridge") && !strstr(output, "connect to host");
 }
 
+/* A script may put a time or a host name around the message. "Connection to HOST closed." is the normal end of a
+ * session with a terminal, and "Connection reset by peer" alone may come from any program. */
+bool ssh_line_reports_outage(const char *line) {
+        static const char *const patterns[] = {
+                "*ssh: connect to host *",
+                "*ssh: Could not resolve hostname *",
+                "*_exchange_identification: *",
+                "*Connection timed out during banner exchange*",
+                "*Connection to * port * timed out*",
+                "*Connection closed by * port [0-9]*",
+                "*Connection reset by * port [0-9]*",
+                "*Connection to * closed by remote host*",
+                "*Read from remote host *: *",
+                "*Timeout, server * not responding*",
+                "*client_loop: send disconnect: *",
+                "*packet_write_wait: Connection to *",
+                "*ssh_dispatch_run_fatal: Connection to *",
+                "*mux_client_request_session: read from master failed*",
+                "*scp: Connection closed*",
+                "lost connection",
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(patterns); i++)
+                if (fnmatch(patterns[i], line, 0) == 0)
+                        return true;
+        return false;
+}
+
 LoginFault ssh_login_fault(const char *output) {
         const SshReport report = ssh_report_from_output(output);
 

@@ -30,6 +30,9 @@ SshReport ssh_report_from_output(const char *output);
 /* Returns true if the host has answered, and another attempt would fail in the same way. */
 bool ssh_output_is_refusal(const char *output);
 
+/* Returns whether a line of a script's output contains one of OpenSSH's messages for a failed or lost connection. */
+bool ssh_line_reports_outage(const char *line);
+
 /* Classifies a login that has failed with this output. */
 LoginFault ssh_login_fault(const char *output);
 

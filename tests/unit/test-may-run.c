@@ -26,6 +26,34 @@ static void test_obstacle(void **state) {
                 assert_string_equal(installer_run_obstacle(&cases[i].facts) ?: "none", cases[i].obstacle ?: "none");
 }
 
+static void test_outage_evidence(void **state) {
+        assert_null(installer_outage_evidence(&(OutageFacts){}));
+        assert_non_null(strstr(installer_outage_evidence(&(OutageFacts){ .ssh_status = true }), "255"));
+        assert_non_null(strstr(installer_outage_evidence(&(OutageFacts){ .ssh_message = true }), "ssh connection"));
+        assert_non_null(strstr(installer_outage_evidence(&(OutageFacts){ .node_missing = true }), "a node"));
+        assert_non_null(strstr(installer_outage_evidence(&(OutageFacts){ .etcd_missing = true }), "etcd member"));
+}
+
+static void test_repeat_obstacle(void **state) {
+#define BACK .site_is_back = true, .duration = 600
+        static const struct {
+                RepeatFacts facts;
+                const char *obstacle;
+        } cases[] = {
+                { { BACK, .time_left = UINT64_MAX }, NULL },
+                { { BACK, .time_left = 600 }, NULL },
+                { { BACK, .time_left = 599 }, "the rest of the maintenance window is shorter than the failed run" },
+                { { BACK, .run.window_ended = true }, "the maintenance window has ended" },
+                { { BACK, .time_left = 600, .turned_off = true }, "RepeatAfterOutage=no is set" },
+                { { BACK, .time_left = 600, .run = { .canceled = true, .awaited = true } }, "the job was canceled" },
+                { { BACK, .time_left = 600, .run.interrupted = true }, "the job was interrupted" },
+                { { .duration = 600, .time_left = 600 }, "the outage did not end in time" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++)
+                assert_string_equal(installer_repeat_obstacle(&cases[i].facts) ?: "none", cases[i].obstacle ?: "none");
+}
+
 static void test_awaits_last_run(void **state) {
         DeephavenProcess running = { .name = "configuration_server", .running = true, .pid = 10 };
         DeephavenProcess stopped = { .name = "configuration_server", .stopped = true };
@@ -88,6 +116,8 @@ static void test_shutdown_within_job(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_obstacle),
+                cmocka_unit_test(test_outage_evidence),
+                cmocka_unit_test(test_repeat_obstacle),
                 cmocka_unit_test(test_deephaven_is_running),
                 cmocka_unit_test(test_shutdown_within_job),
                 cmocka_unit_test(test_awaits_last_run),

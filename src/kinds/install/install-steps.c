@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* Steps 1, 2 and 8 of the vendor's page: edit cluster.cnf, run the installer's jar if the generated part is missing,
- * and run master_install.sh. Their changes can neither be undone nor be repeated unattended, so a failure of any of
- * them fails the job. */
+ * and run master_install.sh. Their changes cannot be undone, and a recovery does not repeat them, so a failure of any
+ * of them fails the job. */
 
 #include "install.h"
 

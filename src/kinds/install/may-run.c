@@ -19,6 +19,35 @@ const char *installer_run_obstacle(const RunFacts *facts) {
         return NULL;
 }
 
+const char *installer_outage_evidence(const OutageFacts *facts) {
+        if (facts->ssh_message)
+                return "its output reports a failed ssh connection";
+        if (facts->node_missing)
+                return "a node was unreachable directly afterwards";
+        if (facts->etcd_missing)
+                return "an etcd member was not serving directly afterwards";
+        if (facts->ssh_status)
+                return "it exited with status 255, as ssh does when a connection fails";
+        return NULL;
+}
+
+const char *installer_repeat_obstacle(const RepeatFacts *facts) {
+        RunFacts run = facts->run;
+
+        if (facts->turned_off)
+                return "RepeatAfterOutage=no is set";
+
+        /* Deephaven does not depend on the repetition, because the job can start the services instead. */
+        run.awaited = false;
+        if (installer_run_obstacle(&run))
+                return installer_run_obstacle(&run);
+        if (facts->time_left < facts->duration)
+                return "the rest of the maintenance window is shorter than the failed run";
+        if (!facts->site_is_back)
+                return "the outage did not end in time";
+        return NULL;
+}
+
 bool deephaven_awaits_last_run(bool first_run_started, bool installation_unfinished, const DeephavenFacts *before,
                                size_t n_before) {
         if (first_run_started)

@@ -30,7 +30,7 @@ typedef struct Obstacle {
 
 /* Returns an empty Obstacle if there is none. `member` has its status from before the installer, or is NULL. */
 static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFacts *before, const ViewMember *member,
-                                const ProgramEnd *end) {
+                                const ProgramEnd *end, bool *was_stopped) {
         const SurveyRequest request = { .peers = &(SurveyPeer){}, .etcd = host_facts_etcd(before) };
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts now = {};
@@ -40,6 +40,7 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
         if (now.unit.job || (!streq(now.unit.active_state, "inactive") && !streq(now.unit.active_state, "failed")))
                 return (Obstacle){};
 
+        *was_stopped = true;
         if (now.lock.job || now.unit.blocked)
                 return (Obstacle){ NOT_STARTED "another job has locked its host", "dhetcd doctor" };
         if (!is_as_before(before, &now))
@@ -63,14 +64,16 @@ static Obstacle put_back_member(Work *w, const ProcessHost *host, const HostFact
         return (Obstacle){};
 }
 
-void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end) {
+bool members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end) {
         ProcessHosts *hosts = &before->hosts;
         EtcdTrouble trouble = { ETCD_DEGRADED, pool_calloc(&hosts->pool, hosts->n, sizeof(ProcessNote)) };
+        bool was_stopped = false;
 
         for (size_t i = 0; i < hosts->n; i++) {
                 const HostFacts *facts = before->facts + i;
-                const Obstacle obstacle = put_back_member(
-                        w, hosts->items + i, facts, view_member_by_id(&before->view, facts->identity.member_id), end);
+                const Obstacle obstacle =
+                        put_back_member(w, hosts->items + i, facts,
+                                        view_member_by_id(&before->view, facts->identity.member_id), end, &was_stopped);
 
                 if (obstacle.why && trouble.members)
                         trouble.members[trouble.n_members++] =
@@ -78,6 +81,7 @@ void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end) {
         }
         if (trouble.n_members > 0)
                 (void) (NOTE(w, job_notes, etcd_trouble, &trouble, NULL) < 0);
+        return was_stopped;
 }
 
 void members_before_done(MembersBefore *before) {
@@ -120,6 +124,13 @@ static int query_members_to_the_end(Work *w, HostFacts *own, View *v, Error **re
         w->etcd = etcd_client_free(w->etcd);
         w->cancel_fd = cancel_fd;
         return r;
+}
+
+bool members_are_missing(Work *w) {
+        _cleanup_(host_facts_done) HostFacts own = {};
+        _cleanup_(view_done) View v = {};
+
+        return etcd_error_is_transient(query_members_to_the_end(w, &own, &v, /* reterr= */ NULL));
 }
 
 static int inspect_once(Work *w, void *userdata, Error **reterr) {

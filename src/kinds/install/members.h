@@ -20,5 +20,9 @@ void members_before_done(MembersBefore *before);
  * error if they do not. Unless that error is -ENOMEM, *ret is valid all the same. Always call members_before_done(). */
 int members_await(Work *w, MembersBefore *ret, Error **reterr) _must_check_;
 
-/* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes. */
-void members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);
+/* Queries etcd once, and returns whether it lacks a quorum or a member at this moment. */
+bool members_are_missing(Work *w);
+
+/* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes.
+ * Returns whether any member was found stopped. */
+bool members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);

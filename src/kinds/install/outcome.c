@@ -77,6 +77,42 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
         return result;
 }
 
+static const HostFacts *find_member_facts(const MembersBefore *before) {
+        for (size_t i = 0; i < before->hosts.n; i++)
+                if (before->facts[i].has_config && before->facts[i].unit.program)
+                        return before->facts + i;
+        return &before->own;
+}
+
+/* These are the conditions of the preflight that follows the run; see view_node_lacks(). */
+static bool node_is_prepared(const Work *w, HostClient *node, const HostFacts *member) {
+        const SurveyRequest request = { .peers = &(SurveyPeer){},
+                                        .etcd = host_facts_etcd(member),
+                                        .account = member->unit.user };
+        _cleanup_(survey_answer_done) SurveyAnswer installed = {};
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        if (host_describe(node, CALL_TIMEOUT, &facts, NULL) < 0 || !host_has_deephaven(&facts))
+                return false;
+        if (!w->may_upgrade && facts.deephaven_version && member->deephaven_version &&
+            !streq(facts.deephaven_version, member->deephaven_version))
+                return false;
+        if (host_survey(node, /* job= */ NULL, &request, &installed, NULL) < 0)
+                return false;
+        return !installed.etcd.no_program && !installed.etcd.no_account;
+}
+
+bool installer_has_prepared_nodes(const Work *w, const MembersBefore *before) {
+        for (size_t i = 0; i < before->hosts.n; i++) {
+                const ProcessHost *host = before->hosts.items + i;
+
+                if (strv_contains(w->request->nodes, host->address) &&
+                    !node_is_prepared(w, host->client, find_member_facts(before)))
+                        return false;
+        }
+        return true;
+}
+
 /* ---- a failure ---- */
 
 static Advice *advise_output(const Work *w) {

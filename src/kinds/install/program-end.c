@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "deephaven/vendor-scripts.h"
+#include "remote/ssh-failure.h"
 
 #define LAST_LINES 8U
 
@@ -14,6 +15,9 @@ void program_end_done(ProgramEnd *end) {
 }
 
 void program_end_add_line(ProgramEnd *end, const char *line) {
+        if (ssh_line_reports_outage(line))
+                end->ssh_outage = true;
+
         if (line[strspn(line, " ")] == '\0' || strv_append(&end->lines, line) < 0 ||
             strv_length(end->lines) <= LAST_LINES)
                 return;
@@ -32,6 +36,10 @@ bool program_ended_at_question(const ProgramEnd *end) {
                 if (strncmp(*line, DIALOG_UNANSWERED, strlen(DIALOG_UNANSWERED)) == 0)
                         return true;
         return false;
+}
+
+bool program_has_given_up(const ProgramEnd *end) {
+        return end->status > 0 && !program_was_terminated(end) && !program_ended_at_question(end);
 }
 
 int program_fail_at_question(const char *job, const Error *failure, Error **reterr) {

@@ -16,6 +16,7 @@ typedef struct ProgramEnd {
         char **lines; /* the last ones that are not empty */
         char *output; /* of a query: all lines, as far as they fit */
         size_t output_size;
+        bool ssh_outage;  /* some line reports a failed or lost ssh connection */
         int status;       /* -1: it has not exited by itself */
         bool not_started; /* the program has certainly not run */
 } ProgramEnd;
@@ -31,5 +32,8 @@ bool program_was_terminated(const ProgramEnd *end);
 /* Returns whether the last lines show a prompt for which dhetcd.conf has no answer. */
 bool program_ended_at_question(const ProgramEnd *end);
 
-/* Explains such a failure, and how to configure the answer. */
+/* Returns whether the program has exited by itself with an error, and not at such a prompt. */
+bool program_has_given_up(const ProgramEnd *end);
+
+/* Explains a failure at a prompt, and how to configure the answer. */
 int program_fail_at_question(const char *job, const Error *failure, Error **reterr);

@@ -6,6 +6,7 @@
 #include "disk/installer-run.h"
 #include "engine/hosts.h"
 #include "engine/retry.h"
+#include "engine/window.h"
 #include "examination.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -14,6 +15,33 @@
 #include "members.h"
 #include "outcome.h"
 #include "state.h"
+
+/* One run of master_install.sh. */
+typedef struct ScriptRun {
+        const Installer *installer;
+        bool expects; /* as for install_run_script() */
+        MembersBefore members;
+        const char
+                *repeats; /* the evidence of the outage that has ended the previous run; NULL in a step's first run */
+
+        /* These are set when the script has ended. */
+        ProgramEnd end;
+        uint64_t duration;
+        unsigned login_waits; /* Work.login_waits at that moment */
+        bool etcd_missing;    /* as in OutageFacts */
+} ScriptRun;
+
+static void script_run_done(ScriptRun *run) {
+        members_before_done(&run->members);
+        program_end_done(&run->end);
+}
+
+/* ---- one run ---- */
+
+/* "install" never repeats a run, and so does not look for an outage. */
+static bool may_have_met_outage(const Work *w, const ScriptRun *run) {
+        return w->request->kind->adds && program_has_given_up(&run->end);
+}
 
 /* Neither a cancellation nor the end of the window fails an installer that has already exited. The next step notices
  * them, and rolls the job back. */
@@ -29,14 +57,26 @@ void install_note_script_ended(Work *w) {
 }
 
 /* Returns 1 if the installation is complete. */
-static int run_and_judge_script(Work *w, const Program *script, MembersBefore *members, bool expects, ProgramEnd *end,
-                                Error **reterr) {
+static int run_and_judge_script(Work *w, ScriptRun *run, Error **reterr) {
+        const Installer *i = run->installer;
+        const uint64_t began = now_boot();
+        const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL },
+                                 began + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
         _cleanup_free_ Error *failure = NULL;
+        const ProgramEnd *end = &run->end;
         int r;
 
-        r = program_run(w, script, end, &failure);
+        r = program_run(w, &script, &run->end, &failure);
+        run->duration = now_boot() - began;
+        run->login_waits = w->login_waits;
         install_note_script_ended(w);
-        members_put_back(w, members, end);
+
+        /* etcd is asked first, because an election is over within seconds. A member that the installer itself has
+         * stopped is no sign of an outage. */
+        run->etcd_missing = may_have_met_outage(w, run) && members_are_missing(w);
+        if (members_put_back(w, &run->members, end))
+                run->etcd_missing = false;
+
         if (r < 0 && end->status <= 0)
                 return fail_with(reterr, r, failure);
 
@@ -52,9 +92,9 @@ static int run_and_judge_script(Work *w, const Program *script, MembersBefore *m
                             program_was_terminated(end) ? "was killed" : "was not found, or is not executable",
                             advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job));
 
-        r = installer_judge(w, script->installer, failure, expects, reterr);
+        r = installer_judge(w, i, failure, run->expects, reterr);
         if (is_left_to_next_step(w, r))
-                r = installer_judge(w, script->installer, failure, expects, reterr);
+                r = installer_judge(w, i, failure, run->expects, reterr);
         return r;
 }
 
@@ -111,22 +151,47 @@ bool install_last_run_is_awaited(const Work *w) {
                                          notes.n_deephaven_before);
 }
 
-const char *install_find_run_obstacle(Work *w) {
-        RunFacts facts = { .awaited = w->step == &step_install_again && install_last_run_is_awaited(w) };
+static RunFacts gather_run_facts(Work *w) {
+        RunFacts facts = {};
 
         facts.interrupted = w->stop_fd < 0 || work_is_interrupted(w);
         facts.canceled_outright = work_is_stopped(w);
         facts.canceled = facts.canceled_outright || work_is_canceled(w);
         facts.window_ended = w->request->options.deadline > 0 && now_real() >= w->request->options.deadline;
+        return facts;
+}
+
+static const char *find_run_obstacle(Work *w, bool is_repetition) {
+        RunFacts facts = gather_run_facts(w);
+
+        facts.awaited = !is_repetition && w->step == &step_install_again && install_last_run_is_awaited(w);
         return installer_run_obstacle(&facts);
 }
 
+const char *install_find_run_obstacle(Work *w) {
+        return find_run_obstacle(w, /* is_repetition= */ false);
+}
+
+/* Writes to the journal and the summary that an outage has ended a run. `obstacle` is NULL if the run is repeated. */
+static void report_outage(Work *w, const char *evidence, const char *obstacle) {
+        const InstallerOutage outage = { w->step->name, evidence, obstacle };
+
+        if (obstacle)
+                work_event(w, EVENT_INSTALLER_OUTAGE, LOG_WARNING, NULL,
+                           "The installer failed during an outage: %s. The run is not repeated, because %s", evidence,
+                           obstacle);
+        else
+                work_event(w, EVENT_INSTALLER_OUTAGE, LOG_WARNING, NULL,
+                           "The installer failed during an outage: %s. The site answers again, so the run is repeated",
+                           evidence);
+        (void) (NOTE_APPEND(w, job_notes, installer_outages, &outage, /* error= */ NULL, NULL) < 0);
+}
+
 /* Returns STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
-static int run_script(Work *w, const Installer *i, MembersBefore *members, bool expects, Error **reterr) {
-        const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL },
-                                 now_boot() + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
-        _cleanup_free_ char *upgrade = installer_upgrade(i), *before = realpath(DH_LATEST, NULL), *after = NULL;
-        _cleanup_(program_end_done) ProgramEnd end = {};
+static int run_script(Work *w, ScriptRun *run, Error **reterr) {
+        _cleanup_free_ char *upgrade = installer_upgrade(run->installer), *before = realpath(DH_LATEST, NULL),
+                            *after = NULL;
+        const ProgramEnd *end = &run->end;
         const char *obstacle;
         int r;
 
@@ -136,14 +201,16 @@ static int run_script(Work *w, const Installer *i, MembersBefore *members, bool 
         if (r < 0)
                 return r;
 
-        obstacle = install_find_run_obstacle(w);
+        obstacle = find_run_obstacle(w, /* is_repetition= */ run->repeats);
+        if (run->repeats)
+                report_outage(w, run->repeats, obstacle);
         if (obstacle) {
                 install_note_script_ended(w);
                 (void) skip_step(reterr, obstacle);
                 return STEP_RESULT_SKIPPED;
         }
 
-        if (expects)
+        if (run->expects)
                 work_progress(w, "the installer is expected to fail in " INSTALLER_EXPECTED
                                  " while the new nodes are not yet members");
         if (w->step == &step_install_again && work_is_canceled(w))
@@ -163,8 +230,8 @@ static int run_script(Work *w, const Installer *i, MembersBefore *members, bool 
         if (r < 0)
                 return r;
 
-        r = run_and_judge_script(w, &script, members, expects, &end, reterr);
-        if (end.not_started || !program_was_terminated(&end))
+        r = run_and_judge_script(w, run, reterr);
+        if (end->not_started || !program_was_terminated(end))
                 (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
         if (r > 0)
                 return note_complete(w, reterr);
@@ -173,18 +240,13 @@ static int run_script(Work *w, const Installer *i, MembersBefore *members, bool 
         after = realpath(DH_LATEST, NULL);
         (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
                          /* failed_as_expected= */ r == 0, NULL) < 0);
-        if (r < 0) {
+        if (r < 0)
                 error_attach(reterr,
-                             &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end.lines, .restricted = true });
-                return r;
-        }
-
-        /* The preflight may still find that the run has not prepared a node. */
-        strv_free(w->installer_output);
-        w->installer_output = TAKE_PTR(end.lines);
-        work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven", end.status);
-        return 0;
+                             &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end->lines, .restricted = true });
+        return r;
 }
+
+/* ---- waiting, and repeating ---- */
 
 /* The installer must not start during a fault that is about to pass, since it needs its logins and checks the members.
  * Nothing else is asked between this wait and the run, so the job cannot have seen an outage that it has ignored. */
@@ -203,12 +265,96 @@ static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **r
         return 0;
 }
 
+static const char *find_repeat_obstacle(Work *w, const ScriptRun *failed, bool site_is_back) {
+        const RepeatFacts facts = {
+                .turned_off = !w->config->install_repeats,
+                .site_is_back = site_is_back,
+                .run = gather_run_facts(w),
+                .duration = failed->duration,
+                .time_left = w->request->options.deadline > 0 ? window_left(w) : UINT64_MAX,
+        };
+
+        return installer_repeat_obstacle(&facts);
+}
+
+/* Decides whether a run is repeated, and waits for the site if it may be. If the result is true, `next` is ready to be
+ * run. `result` is what run_script() has returned for the run. */
+static bool prepare_repetition(Work *w, const ScriptRun *run, int result, ScriptRun *next) {
+        const char *obstacle, *evidence;
+        bool site_is_back;
+
+        if (!may_have_met_outage(w, run))
+                return false;
+
+        /* A first run has served its purpose once the new nodes are prepared, wherever it has failed. */
+        if (result == 0 && installer_has_prepared_nodes(w, &run->members))
+                return false;
+
+        /* The wait prolongs the downtime, so it is left out if the run could not be repeated anyway. */
+        obstacle = find_repeat_obstacle(w, run, /* site_is_back= */ true);
+        if (!obstacle) {
+                site_is_back = await_site(w, run->installer, &next->members, NULL) >= 0 && work_patience(w) > 0;
+                obstacle = find_repeat_obstacle(w, run, site_is_back);
+        }
+
+        evidence = installer_outage_evidence(&(OutageFacts){
+                .ssh_status = run->end.status == PROGRAM_SSH_FAILED,
+                .ssh_message = run->end.ssh_outage,
+                .node_missing = w->login_waits > run->login_waits,
+                .etcd_missing = run->etcd_missing,
+        });
+        if (!evidence)
+                return false;
+        if (obstacle) {
+                report_outage(w, evidence, obstacle);
+                return false;
+        }
+
+        next->repeats = evidence;
+        return true;
+}
+
+/* Returns what the step is to return for its last run. */
+static int finish_run(Work *w, ScriptRun *run, int result, const Error *why, Error **reterr) {
+        if (result < 0)
+                return fail_with(reterr, result, why);
+        if (NOTES(w, install_notes).complete)
+                return 0;
+
+        /* The preflight may still find that the run has not prepared a node. */
+        strv_free(w->installer_output);
+        w->installer_output = TAKE_PTR(run->end.lines);
+        work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven",
+                      run->end.status);
+        return 0;
+}
+
+static int run_and_repeat(Work *w, ScriptRun *first, Error **reterr) {
+        _cleanup_(script_run_done) ScriptRun second = { first->installer, first->expects };
+        _cleanup_free_ Error *why = NULL, *why_again = NULL;
+        int r, again;
+
+        r = run_script(w, first, &why);
+        if (r == STEP_RESULT_SKIPPED) {
+                (void) fail_with(reterr, -ECANCELED, why);
+                return r;
+        }
+        if (!prepare_repetition(w, first, r, &second))
+                return finish_run(w, first, r, why, reterr);
+
+        again = run_script(w, &second, &why_again);
+        if (again == STEP_RESULT_SKIPPED)
+                return finish_run(w, first, r, why, reterr);
+
+        return finish_run(w, &second, again, why_again, reterr);
+}
+
 int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr) {
-        _cleanup_(members_before_done) MembersBefore members = {};
+        _cleanup_(script_run_done) ScriptRun run = { i, expects };
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = await_site(w, i, &members, &why);
+        r = await_site(w, i, &run.members, &why);
         if (r == -ENOMEM)
                 return r;
 
@@ -219,5 +365,5 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
                 return w->step == &step_install_again ? STEP_RESULT_SKIPPED : r;
         }
 
-        return run_script(w, i, &members, expects, reterr);
+        return run_and_repeat(w, &run, reterr);
 }

@@ -6,8 +6,9 @@
 #include "deephaven/installer.h"
 #include "engine/work.h"
 
-/* Waits for the site, and runs the script. With `expects`, the script may fail at its check of the etcd members. Returns
- * STEP_RESULT_SKIPPED, with the reason in *reterr, if the script must not start. */
+/* Waits for the site, and runs the script. An addition repeats the run once if an outage has ended it. With `expects`,
+ * the script may fail at its check of the etcd members. Returns STEP_RESULT_SKIPPED, with the reason in *reterr, if the
+ * script must not start. */
 int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr) _must_check_;
 
 /* Returns why master_install.sh must not start now, or NULL. A worker that recovers the job never starts it, since that
