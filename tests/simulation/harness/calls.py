@@ -32,6 +32,9 @@ class Call(NamedTuple):
     def is_installer_phase(self) -> bool:
         return self.service == "installer" and self.method in PHASES
 
+    def starts_services(self) -> bool:
+        return self.method == "monit-start" or (self.method == "StartProcesses" and not self.request().get("member"))
+
     def logs_in(self) -> bool:
         return self.service == "ssh" or (self.host != local.HOST and self.message.get("connected") is False)
 

@@ -9,7 +9,7 @@ from typing import Literal, NamedTuple
 from model import FOREVER, SECOND, Json, address_of
 from model.deephaven import NEXT_VERSION
 from model.etcd import MEMBERSHIP_CHANGES, Outage
-from model.site import SCENARIOS, Site
+from model.site import SCENARIOS, WINDOW, Site
 
 from .calls import Call
 from .network import Network, error_reply, failed_login
@@ -59,6 +59,34 @@ def upgrade_midway(network: Network, call: Call) -> Json:
     """The installer copies a version that cluster.cnf has not announced."""
     network.site.installer.version = NEXT_VERSION
     return fail_midway(network, call)
+
+
+def end_window(network: Network, call: Call) -> Json:
+    """The timer of the maintenance window expires during this call."""
+    network.pass_time(WINDOW)
+    return {**network.deliver(call), "timer": True}
+
+
+def awaits_last_run(site: Site, call: Call) -> bool:
+    """Deephaven is down and the nodes vote, so the last run has to start and to finish even after the window."""
+    relevant = call.service == "disk" or call.is_installer_phase()
+    return relevant and site.scenario.scheduled and bool(site.installer.runs) and site.nodes_vote()
+
+
+def fail_ssh_silently(network: Network, call: Call) -> Json:
+    """A connection breaks for a moment, and the script passes on nothing but the exit status of ssh."""
+    return network.site.installer.end_in_outage(255, "")
+
+
+def break_connection(network: Network, call: Call) -> Json:
+    """A connection breaks for a moment, and only the script's output shows that."""
+    return network.site.installer.end_in_outage(1, "client_loop: send disconnect: Broken pipe")
+
+
+def ask_question(network: Network, call: Call) -> Json:
+    """The script has lost a connection, and asks how to go on."""
+    return network.site.installer.end("failed", 1, "client_loop: send disconnect: Broken pipe\n"
+                                      "dhetcd: Unanswered question: Try again?")
 
 
 # ---- faults of a member ----
@@ -136,6 +164,18 @@ def outage(host: int, duration: int) -> Fault:
     return Fault("lasting" if duration == FOREVER else "short", applies, inject)
 
 
+def recover_slowly(network: Network, call: Call) -> Json:
+    """After an outage, a check keeps failing for a few seconds with an error that does not indicate one."""
+    until = network.etcd.now + DURATIONS["30"]
+    network.etcd.outage = Outage(0, network.etcd.now, until, aftermath_until=until + DELAY)
+    network.etcd.elect()
+    return network.deliver(call)
+
+
+def is_query_of_gate(site: Site, call: Call) -> bool:
+    return call.stage.startswith("promote") and call.method == "MemberList" and not site.etcd.outage.since
+
+
 SERVERS = max(scenario.hosts for scenario in SCENARIOS.values()) + 1
 VICTIMS = {"no-leader": 0, **{f"dh{number}": number for number in range(2, SERVERS + 1)}}
 NO_FAULT = Fault("short", lambda site, call: False)
@@ -153,6 +193,7 @@ FAULTS = {
     "voter-stops": Fault("short", other_voter, stop_voter),
     "slow": Fault("short", lambda site, call: call.method in STARTS_ETCD, catch_up_slowly),
     "slow-promotion": Fault("short", lambda site, call: call.method == "MemberPromote", apply_promotion_late),
+    "slow-recovery": Fault("short", is_query_of_gate, recover_slowly),
     "learner-dies": Fault("defect", running_learner, kill_learner),
     "cannot-restart": defect("cannot-restart", "TryStart"),
     "firewall": defect("firewall", "Enable"),
@@ -165,6 +206,10 @@ FAULTS = {
                     lambda network, call: network.site.installer.terminate()),
     "not-found": Fault("error", lambda site, call: call.is_installer_phase(),
                        lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
+    "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
+    "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
+    "question": Fault("error", lambda site, call: call.is_installer_phase(), ask_question),
+    "window-ends": Fault("short", awaits_last_run, end_window),
     "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"),
                   lambda network, call: {"errno": errno.ETIME}),
 

@@ -11,7 +11,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from model import SECOND, Json, Violation, local, require
-from model.site import Scenario, Site
+from model.site import WINDOW, Scenario, Site
 
 from .calls import Call, identify
 from .faults import FAULTS, NO_FAULT, Kind
@@ -21,7 +21,7 @@ from .worker import Worker
 CALLS_MAX = 20_000
 RECOVERIES_MAX = 3  # ExecStopPost=, and then both commands of a second unit
 EXIT_STATUSES = (0, 1, 10, 11)
-WINDOW = 7200 * SECOND
+INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
 
 
 class Hit(NamedTuple):
@@ -133,6 +133,14 @@ class Job:
         self.counts[prefix] += 1
         return Call(f"{prefix}/{self.counts[prefix]}", self.stage, host, service, method, message)
 
+    def check_repetition(self) -> None:
+        """A cancellation that arrives with the last notes before the launch is too late to prevent it."""
+        if any(call.stage == self.stage and call.is_installer_phase() for call in self.calls[:-1]):
+            decided = max(n for n, call in enumerate(self.calls) if call.method == "log-note-installer-running")
+            for hit in self.hits:
+                require(hit.fault not in ("cancel", "stop", "window-ends") or hit.position > decided,
+                        f"the installer was run again in spite of the fault {hit.fault}")
+
     def answer(self, worker: Worker, call: Call) -> None:
         name = self.faults.get(call.name)
         fault = FAULTS[name] if name else NO_FAULT
@@ -142,6 +150,7 @@ class Job:
             self.network.pass_time(CALL_DURATION)
             if call.is_installer_phase() and not self.site.installer.is_running():
                 require(not self.recoveries, "a recovery has run the installer")
+                self.check_repetition()
                 self.site.installer.launch()
             reply = fault.inject(self.network, call)
             if fault.signal:
@@ -152,11 +161,13 @@ class Job:
 
         if name:
             kind = "short" if (name, call.service) == ("fail", "etcd") else fault.kind  # etcd reports "unavailable".
+            if kind == "short" and call.stage in INSTALLER_STEPS and not self.site.installer.is_running():
+                self.site.installer.met_outage = True  # The worker cannot tell that this has not ended the last run.
             self.hits.append(Hit(name, kind, call, len(self.calls) - 1, self.site.nodes_vote()))
         if fault.signal in (signal.SIGTERM, signal.SIGINT):
             local.cancel_job(spare_installer=fault.signal == signal.SIGINT)
 
         result = reply.get("text") or reply.get("ssh") or errno.errorcode.get(reply.get("errno"), "")
-        self.trace(f"{call.name}{':' + name if name else ''}  {result}".rstrip())
+        self.trace(f"{call.name}{':' + name if name else ''}  {result}".partition("\n")[0].rstrip())
         self.killed = reply.get("signal") == signal.SIGKILL
         worker.send({**reply, "usec": self.site.etcd.now})

@@ -107,8 +107,7 @@ class Network:
                 return {"answer": base64.b64encode(self.ask_etcd(call)).decode()}
             if call.service == "installer":
                 return site.installer.serve(call.method, call.message["argv"])
-            command = call.message["argv"][-1]
-            return {"status": 0, "output": logins.serve(site.deephaven, call.host, call.method, command)}
+            return logins.serve(site.deephaven, call.host, call.method, call.message["argv"][-1])
         except Refusal as refusal:
             return error_reply(call, str(refusal))
         except ConnectionRefusedError:

@@ -9,13 +9,13 @@ from model import SECOND, Violation, require
 from model.host import CHANGING
 
 from .calls import Call
-from .job import Hit, Job
+from .job import INSTALLER_STEPS, Hit, Job
 
 UNCHANGED = {"refused", "rolled-back"}
-INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
 
 PATIENCE = 60 * SECOND
-DURATION_MAX = 1200 * SECOND  # from the start of an outage; the default time limits of a job add up to less
+# From the start of an outage, and without the installer. The default time limits of a job add up to less.
+DURATION_MAX = 1200 * SECOND
 
 # These only serve the job's report, so an error must not end the job.
 REPORTING = ("DescribeDeephaven", "ScriptOutput", "log-note-relayed", "log-note-voter-history", "monit-status", "ports",
@@ -61,9 +61,8 @@ def promised(job: Job) -> set[str]:
 
 
 def has_installer_failed(job: Job) -> bool:
-    """A run does not count if the job has started it during a short fault that it should have waited out."""
-    unavoidable = any(hit.kind != "short" or (hit.call.stage in INSTALLER_STEPS and
-                                              hit.call.service not in ("ssh", "disk")) for hit in job.hits)
+    """One short fault is no excuse, because the run is repeated."""
+    unavoidable = len(job.hits) > 1 or any(hit.kind != "short" for hit in job.hits)
     return unavoidable and job.site.installer.runs[-1:] in (["failed"], ["terminated"])
 
 
@@ -101,11 +100,11 @@ def find_exception(job: Job, outcome: str | None) -> str | None:
 def check_duration(job: Job, outcome: str) -> None:
     """An outage must end the job in time. An operator who names an unreachable host must not be kept waiting."""
     etcd, scenario = job.site.etcd, job.site.scenario
-    if not etcd.outage.since:
+    if not etcd.outage.since or any(hit.fault == "window-ends" for hit in job.hits):
         return
     call = job.hits[0].call
     at_once = outcome == "refused" and not scenario.scheduled and is_opening(job, call) and call.logs_in()
-    duration = etcd.now - etcd.outage.since
+    duration = etcd.now - etcd.outage.since - job.site.installer.busy
     require(duration < (PATIENCE if at_once else DURATION_MAX), f"the job has taken {duration // SECOND} s to end")
 
 

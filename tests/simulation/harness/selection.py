@@ -25,12 +25,15 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow,start/dh2/host.Enable/1:fail",
     "grow,install-again/dh1/installer.configure/1:fail",
     "grow-once,generate/dh1/host.Generate/1:fail",
+    # This leads to a repeated installer run.
+    "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
 
 QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2])
 
 GROW_STAGES = ("examine", "prepare-installer", "install", "preflight", "install-again", "conclude")
-FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", *(name for name in FAULTS if "@" in name))
+FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", "window-ends",
+                   *(name for name in FAULTS if "@" in name))
 
 
 def group_of(base: str, call: Call, fault: str) -> Hashable:

@@ -60,7 +60,7 @@ def find_exception(job: Job, outcome: str | None, number: int, name: str) -> str
 
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exceptions that the stopped services need."""
-    starts = [position for position, call in enumerate(job.calls) if call.method in STARTS]
+    starts = [position for position, call in enumerate(job.calls) if call.starts_services()]
     if starts:
         prohibition = find_prohibition(job, outcome, starts[-1])
         require(not prohibition, f"services were started despite the rule '{prohibition}'")

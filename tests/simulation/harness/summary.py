@@ -44,6 +44,10 @@ def check_services(job: Job, outcome: str, note: Json) -> None:
 def check_installation(job: Job, outcome: str) -> None:
     runs = job.site.installer.runs
     require(not runs or local.logged_note("installer-began"), "the summary omits that the installer has run")
+    repeated = [outage for outage in local.logged_note("installer-outages") or [] if not outage.get("not_repeated")]
+    steps = job.site.installer.runs_of_step
+    if len(job.hits) == 1:  # A second fault may come between the note and the run.
+        require(len(repeated) == len(steps) - len(set(steps)), "the summary is wrong about repeated installer runs")
     if runs and outcome in ("succeeded", "rolled-back"):
         require(bool(local.logged_note("unfinished-installation")) == (runs[-1] != "complete"),
                 "the summary is wrong about whether the installation is finished")

@@ -31,8 +31,10 @@ class Service:
 @dataclasses.dataclass
 class Server:
     services: dict[str, Service] = dataclasses.field(default_factory=dict)
-    version: str = VERSION
+    version: str = VERSION  # empty on a host without Deephaven
     has_etcd: bool = True
+    monit_runs: bool = True
+    monit_stops: bool = False  # The installer stops monit together with the services.
     endpoints: tuple[int, ...] = ()  # only for a server outside the cluster, whose client files the installer writes
 
     def describe(self, now: int) -> Json:
@@ -40,25 +42,35 @@ class Server:
         processes = [{"name": name, "status": s.status(now), "running": s.status(now) == "OK", "stopped": not s.started,
                       "starting": s.status(now) == "Initializing", "active": not s.passive, "pid": s.pid(),
                       "dated": bool(s.started), "began_usec": s.started} for name, s in self.services.items()]
+        installation = {"version": f"/usr/illumon/{self.version}", "admin": "irisadmin", "now_usec": now}
+        if self.version and not self.monit_runs:
+            return {**installation, "answered": False, "monit_down": True, "error": "monit is not running",
+                    "processes": []}
         if not processes:
             return {"answered": False, "processes": []}
-        return {"answered": True, "version": f"/usr/illumon/{self.version}", "admin": "irisadmin", "now_usec": now,
-                "processes": processes}
+        return {**installation, "answered": True, "processes": processes}
 
 
 class Deephaven:
     def __init__(self, etcd: Cluster, servers: int) -> None:
         self.etcd = etcd
         self.servers = {number: Server() for number in range(1, servers + 1)}
+        self.bare: set[int] = set()  # the hosts that had no Deephaven before the job
         self.out_of_order = ""
 
     def run_services(self) -> None:
         """dh1 is the infrastructure node. The first and the last server have a service that a person has stopped."""
         for number, server in self.servers.items():
+            if not server.version:
+                continue
             for name in (*START_ORDER, "iris_controller") if number == 1 else ("db_query_server",):
                 server.services[name] = Service(self.etcd.now - 500 * SECOND, ran_before=True)
             if number in (1, len(self.servers)):
                 server.services[STOPPED_BY_PERSON] = Service(0, ran_before=False)
+
+    def make_bare(self, number: int) -> None:
+        self.servers[number] = Server(version="", has_etcd=False, monit_runs=False)
+        self.bare.add(number)
 
     def services(self) -> dict[tuple[int, str], Service]:
         return {(number, name): service for number, server in self.servers.items()
@@ -71,10 +83,12 @@ class Deephaven:
         return {key for key, service in self.services().items() if service.started_by_job}
 
     def upgraded(self) -> set[int]:
-        return {number for number, server in self.servers.items() if server.version != VERSION}
+        return {number for number, server in self.servers.items()
+                if server.version not in (VERSION, "") and number not in self.bare}
 
     def start(self, number: int, names: list[str], monitored: list[str]) -> None:
         """Starts services at the worker's request. monit also starts an active one that it is told to monitor."""
+        require(self.servers[number].monit_runs, f"services were started on dh{number} without starting monit")
         for name in (*names, *monitored):
             service = self.servers[number].services[name]
             require(service.ran_before, f"{name} was started on dh{number}, although a person had stopped it")

@@ -49,6 +49,7 @@ class Outage:
     host: int = 0  # 0: there is no leader
     since: int = 0
     until: int = 0
+    aftermath_until: int = 0  # Until then, etcd has a leader again but rejects the logins of clients.
     noticed: bool = False  # A call to the host has failed, so the worker can know about the outage.
 
 

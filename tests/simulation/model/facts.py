@@ -8,12 +8,13 @@ import pathlib
 import re
 from typing import TYPE_CHECKING
 
-from . import CONFIGURATION_ID, Json, address_of, certificates, client_url, etcd, number_of, peer_url
+from . import CONFIGURATION_ID, Json, Refusal, address_of, certificates, client_url, etcd, number_of, peer_url
 
 if TYPE_CHECKING:
     from .host import Files, Host
 
 FREE_BYTES = 100 << 30
+VENDOR_SCRIPTS = ("config_generator.sh", "config_packager.sh", "enable_dh_etcd_systemd.sh", "dh_users")
 DHETCD_VERSION = re.findall(r"\bversion : '(.*?)'", (pathlib.Path(__file__).parents[3] / "meson.build").read_text())[0]
 
 
@@ -54,15 +55,22 @@ def describe_configuration(number: int, files: Files) -> Json:
     }
 
 
+def describe_identity(host: Host) -> Json:
+    return {"identity": {"cluster_id": etcd.CLUSTER_ID, "member_id": host.etcd.members[host.number].id}}
+
+
 def describe(host: Host, request: Json) -> Json:
     files = files_for(host, request)
     return {
         "version": DHETCD_VERSION, "hostname": f"dh{host.number}", "boot_id": f"{host.number:032x}",
         "addresses": [address_of(host.number)], "time_usec": host.etcd.now, "after_undo": "after_undo" in request,
         "listening": [2379, 2380] if host.number in host.etcd.processes else [], "unit": describe_unit(host),
-        "lock": host.lock, "history": {"last": host.last_entry()}, "deephaven_version": host.server.version,
+        "lock": host.lock_holder(), "history": {"last": host.last_entry()},
+        "deephaven_version": host.server.version or None,
+        "vendor_scripts": dict.fromkeys(VENDOR_SCRIPTS, bool(host.server.version)),
         "state_free_bytes": FREE_BYTES, "data_parent_free_bytes": FREE_BYTES, "data_directory": {"state": "absent"},
         **(describe_configuration(host.number, files) if files.issuer else {}),
+        **(describe_identity(host) if files.data == "in-use" and host.number in host.etcd.members else {}),
     }
 
 
@@ -100,6 +108,8 @@ def survey(host: Host, request: Json) -> Json:
             client |= {"logged_in": False, "login_error": "authentication failed, invalid user ID or password"}
         elif not host.etcd.has_quorum():
             client |= {"logged_in": False, "login_error": "the cluster has no leader", "login_unknown": True}
+        elif host.etcd.now < host.etcd.outage.aftermath_until:
+            client |= {"logged_in": False, "login_error": "invalid auth token"}
         answer["clients"] = [client]
     return answer
 
@@ -111,14 +121,20 @@ def try_start(host: Host, request: Json) -> Json:
     return {"started": True}
 
 
+def admin_user(host: Host, request: Json) -> Json:
+    if not host.server.version:
+        raise Refusal("/usr/illumon/latest/bin/dh_users does not exist")
+    return {"user": "irisadmin", "uid": 9000, "gid": 9000, "etcd_uid": 9001}
+
+
 METHODS = {
     "Describe": describe,
     "Examine": describe,
     "Survey": survey,
     "TryStart": try_start,
     "DescribeDeephaven": lambda host, request: host.server.describe(host.etcd.now),
+    "AdminUser": admin_user,
     # The simulated site has default settings and silent scripts.
-    "AdminUser": lambda host, request: {"user": "irisadmin", "uid": 9000, "gid": 9000, "etcd_uid": 9001},
     "Settings": lambda host, request: {"values": {}, "files": {}},
     "ScriptOutput": lambda host, request: {"lines": []},
     "Changes": lambda host, request: {"changes": {}},

@@ -42,6 +42,8 @@ class Host:
                                tuple(etcd.members), "in-use", enabled=True)
         self.original = self.files
         self.history: list[str] = []
+        self.busy_until = 0  # Another job holds the lock until then.
+        self.etcd_was_stopped = False  # by the installer, and not started since
 
         # What the host records about the job:
         self.lock: Json = {}
@@ -66,6 +68,9 @@ class Host:
             self.completed.add((request["step"], method))
         return answer
 
+    def lock_holder(self) -> Json:
+        return {"job": "feedf00d", "coordinator": address_of(2)} if self.etcd.now < self.busy_until else self.lock
+
     def change(self, request: Json, **changes: object) -> None:
         """Before a step first changes the files, its snapshot has to contain them as they are.
 
@@ -78,6 +83,7 @@ class Host:
         self.files = self.files._replace(**changes)
 
     def start_etcd(self) -> None:
+        self.etcd_was_stopped = False
         self.etcd.start(self.number, self.files.issuer, self.files.trusted)
         self.etcd.now += SECOND
 
@@ -196,7 +202,13 @@ class Host:
         return {"differences": [] if self.snapshots[request["step"]] == self.files else ["the files differ"]}
 
     def start_processes(self, request: Json) -> None:
-        require(not request.get("member"), f"etcd was started on dh{self.number}, where no installer had stopped it")
+        if request.get("member"):
+            if self.number not in self.etcd.processes:
+                require(self.etcd_was_stopped, f"etcd was started on dh{self.number}, which no installer had stopped")
+                self.start_etcd()
+            return
+        if request.get("all"):
+            self.server.monit_runs = True
         names = list(self.server.services) if request.get("all") else request.get("names", [])
         self.deephaven.start(self.number, names, request.get("monitored", []))
 

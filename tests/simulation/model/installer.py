@@ -4,14 +4,15 @@
 import re
 
 from . import SECOND, Json, Violation, address_of, initial_cluster, local, number_of, require
-from .deephaven import VERSION, Deephaven
+from .deephaven import VERSION, Deephaven, Service
 from .host import Host
 
 CNF = local.INSTALLER / "cluster.cnf"
 GENERATED = "DH_NODE_COUNT="
 PHASES = ("connect", "stop", "copy", "check", "configure", "start")  # of master_install.sh
-PHASE_TIME = 2 * SECOND
+PHASE_TIME = 100 * SECOND  # A complete run takes ten minutes.
 KILLED = 137  # the exit status of a shell whose command has got SIGKILL
+CLEANUP = "\n".join(f"Removing temporary file {n}" for n in range(20))  # hides the cause from the last lines
 
 
 def describe_node(index: int, number: int, *roles: str) -> str:
@@ -32,6 +33,10 @@ class Installer:
         self.original = ""  # cluster.cnf before the job, without its generated part
         self.phase = 0  # the next one
         self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
+        self.stops_etcd = False  # as if monit supervised the members
+        self.busy = 0  # the time that all runs have taken
+        self.met_outage = False  # The job may take an outage for the reason why the last run has ended.
+        self.runs_of_step: list[bool] = []  # for each run, whether the new nodes were members
 
     def create_directory(self) -> None:
         members = list(self.etcd.members)
@@ -90,20 +95,31 @@ class Installer:
         hosts = [host for host in self.hosts if not self.etcd.is_cut_off(host.number)]
         require(self.etcd.backed_up, "the installer was run without a backup")
         require(not self.etcd.defects, f"the installer was run for a job that cannot succeed: {self.etcd.defects}")
-        require(not any(host.lock for host in hosts), "the installer was run while a host was locked")
+        require(not any(host.lock_holder() for host in hosts), "the installer was run while a host was locked")
         require(GENERATED in cnf and len(etcd_nodes(cnf)) == len(self.hosts), "the installer was not prepared")
         require(not self.deephaven.started_by_job(), "the installer was run after the job had started services")
         require("terminated" not in self.runs, "the installer was run after a terminated run")
-        if len(self.etcd.voters()) < len(self.hosts):
-            needed = self.version != VERSION or not all(host.server.has_etcd for host in self.hosts)
-            require(needed and not self.runs, "the installer was run needlessly before the nodes were members")
-        require(len(self.runs) < 2, "the installer was run a third time")
+
+        is_last_step = len(self.etcd.voters()) == len(self.hosts)
+        earlier = self.runs_of_step.count(is_last_step)
+        require(earlier < 2, "the installer was run a third time in one step")
+        require(not earlier or self.met_outage, "the installer was run again although no outage had ended its run")
+        if not is_last_step:
+            unprepared = not all(host.server.has_etcd for host in self.hosts)
+            require(unprepared or (self.version != VERSION and not earlier),
+                    "the installer was run needlessly before the nodes were members")
+        self.met_outage = False
+        self.runs_of_step.append(is_last_step)
         self.runs.append("running")
 
     def end(self, result: str, status: int, text: str) -> Json:
         if self.is_running():
             self.runs[-1], self.phase = result, 0
         return {"status": status, "text": text}
+
+    def end_in_outage(self, status: int, text: str) -> Json:
+        self.met_outage = True
+        return self.end("failed", status, f"{text}\n{CLEANUP}")
 
     def terminate(self) -> Json:
         return self.end("terminated", KILLED, "Killed")
@@ -113,25 +129,48 @@ class Installer:
         phase = PHASES[self.phase]
         for number in numbers:
             if self.etcd.is_cut_off(number):
-                return self.end("failed", 1, f"ssh: connect to host {address_of(number)} port 22: No route to host")
+                message = f"ssh: connect to host {address_of(number)} port 22: No route to host"
+                return self.end_in_outage(1, f"[dh{number}] {message}")
             self.change_server(phase, number)
         if len(numbers) < len(self.deephaven.servers):
             return self.end("failed", 1, "No space left on device")
 
         if phase == "check" and self.hosts[0].files.initial_cluster != initial_cluster(etcd_nodes(CNF.read_text())):
             return self.end("failed as expected", 1, "FAILED: etcd_configure.sh.setup_check")
+        if phase == "check":
+            self.start_members()
         if phase == "check" and not self.etcd.has_quorum():
-            return self.end("failed", 1, "etcd_configure.sh.health_check: the etcd cluster is not healthy")
+            return self.end_in_outage(1, "etcd_configure.sh.health_check: the etcd cluster is not healthy")
 
         self.etcd.now += PHASE_TIME
+        self.busy += PHASE_TIME
         self.phase += 1
         return self.end("complete", 0, "Installation complete") if self.phase == len(PHASES) else {}
 
+    def start_members(self) -> None:
+        for host in self.hosts:
+            if host.etcd_was_stopped:
+                host.start_etcd()
+
+    def stop_server(self, number: int) -> None:
+        server = self.deephaven.servers[number]
+        for service in server.services.values():
+            service.started = 0
+        if server.monit_stops:
+            server.monit_runs = False
+        if self.stops_etcd and number in self.etcd.processes and self.hosts[number - 1].original.enabled:
+            self.hosts[number - 1].etcd_was_stopped = True
+            self.etcd.die(number)
+
     def change_server(self, phase: str, number: int) -> None:
         server = self.deephaven.servers[number]
-        if phase in ("stop", "start"):
+        if phase == "stop":
+            self.stop_server(number)
+        elif phase == "start":
+            server.monit_runs = True
+            server.services = server.services or {"db_query_server": Service(0, ran_before=False)}
             for service in server.services.values():
-                service.started = self.etcd.now if phase == "start" else 0
+                service.started = self.etcd.now
         elif phase == "copy":
             server.version, server.has_etcd = self.version, True
             if number == local.HOST:

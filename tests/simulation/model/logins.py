@@ -4,13 +4,15 @@
 import re
 import shlex
 
-from . import Violation, address_of, client_url, number_of
+from . import Json, Violation, address_of, client_url, number_of
 from .deephaven import Deephaven
 
 
 def monit_status(deephaven: Deephaven, number: int, command: str) -> list[str]:
     server = deephaven.servers[number]
     lines, pids = [f"latest=/usr/illumon/{server.version}", "Monit 5.33.0 uptime: 1d"], ["/proc/1"]
+    if not server.monit_runs:
+        return [lines[0], "monit: Status not available -- the monit daemon is not running", *pids]
     for name, service in server.services.items():
         lines += [f"Process '{name}'", f"  status  {service.status(deephaven.etcd.now)}", "  monitoring mode  active"]
         if service.started:
@@ -54,7 +56,13 @@ def identify(command: str) -> str:
     return next((method for method, (pattern, _) in METHODS.items() if re.search(pattern, command)), "unknown")
 
 
-def serve(deephaven: Deephaven, number: int, method: str, command: str) -> str:
+def serve(deephaven: Deephaven, number: int, method: str, command: str) -> Json:
     if method not in METHODS:
         raise Violation(f"the model lacks the command {command}")
-    return "\n".join(["", *METHODS[method][1](deephaven, number, command), ""])
+
+    server = deephaven.servers[number]
+    if command.startswith("test -e "):
+        return {"status": 0 if (server.has_etcd if command.endswith("/etcd") else server.version) else 1}
+    if "test -e /usr/illumon || exit 3" in command and not server.version:
+        return {"status": 3}
+    return {"status": 0, "output": "\n".join(["", *METHODS[method][1](deephaven, number, command), ""])}

@@ -17,7 +17,8 @@ def check_all_or_nothing(site: Site, added: bool) -> None:
 
     require(set(etcd.members) == set(members), f"the members are {sorted(etcd.members)} instead of {members}")
     require(etcd.voters() == set(members), "a learner is left")
-    require(set(etcd.processes) == set(members), f"etcd runs on {sorted(etcd.processes)} instead of {members}")
+    running = set(members) - {host.number for host in site.hosts if host.etcd_was_stopped}  # See services.py.
+    require(set(etcd.processes) == running, f"etcd runs on {sorted(etcd.processes)} instead of {sorted(running)}")
     require(etcd.keys == INITIAL_KEYS, f"etcd is left with the keys {list(etcd.keys)}")
 
     for host in hosts:

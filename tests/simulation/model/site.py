@@ -9,6 +9,8 @@ from .etcd import Cluster
 from .host import Host
 from .installer import Installer
 
+WINDOW = 7200 * SECOND  # of a scheduled job
+
 
 class Scenario(NamedTuple):
     members: int
@@ -17,8 +19,12 @@ class Scenario(NamedTuple):
     rollback: bool = False  # "dhetcd rollback" follows the addition
     scheduled: bool = False
     lacks_etcd: bool = False  # on the new nodes
+    bare: bool = False  # The new nodes lack Deephaven too.
     upgrade: bool = False
     passive_service: bool = False
+    stops_monit: bool = False  # The installer stops monit itself on dh2.
+    stops_etcd: bool = False  # The installer stops the existing members.
+    locked: bool = False  # Another job holds dh2 for the first two minutes.
 
 
 SCENARIOS = {
@@ -28,6 +34,8 @@ SCENARIOS = {
     "5-back-to-3": Scenario(3, 5, rollback=True),
     "grow": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True),
     "grow-to-5": Scenario(3, 5, "grow", scheduled=True, lacks_etcd=True, passive_service=True),
+    "grow-bare": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, bare=True, locked=True),
+    "grow-monit": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, stops_monit=True, stops_etcd=True),
     "grow-once": Scenario(1, 3, "grow", scheduled=True),
     "upgrade": Scenario(1, 3, "grow", upgrade=True),
 }
@@ -40,6 +48,9 @@ class Site:
         self.scenario = scenario
         self.etcd = Cluster(scenario.members, now)
         self.deephaven = Deephaven(self.etcd, servers)
+        if scenario.bare:
+            for number in range(scenario.members + 1, scenario.hosts + 1):
+                self.deephaven.make_bare(number)
         self.hosts = [Host(number, self.etcd, self.deephaven) for number in range(1, scenario.hosts + 1)]
         self.nodes = list(range(scenario.members + 1, scenario.hosts + 1))
         self.installer = Installer(self.deephaven, self.hosts, NEXT_VERSION if scenario.upgrade else VERSION)
@@ -50,7 +61,11 @@ class Site:
         if scenario.kind == "grow":
             self.deephaven.servers[servers].endpoints = tuple(self.etcd.members)
             self.deephaven.run_services()
+            self.deephaven.servers[2].monit_stops = scenario.stops_monit
+            self.installer.stops_etcd = scenario.stops_etcd
             self.installer.create_directory()
+        if scenario.locked:
+            self.hosts[1].busy_until = now + 180 * SECOND
         if scenario.passive_service:
             service = Service(now - 500 * SECOND, ran_before=True, passive=True)
             self.deephaven.servers[1].services["log_aggregator_service"] = service

@@ -4,6 +4,7 @@
 
 #include <poll.h>
 #include <signal.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -86,6 +87,9 @@ json_t *model_ask(json_t *message) {
         }
 
         now = (uint64_t) json_get_integer(reply, "usec", 0);
+        if (json_object_get(reply, "timer")) /* The worker tells the end of its window from a stop by si_code. */
+                REQUIRE(syscall(SYS_rt_sigqueueinfo, getpid(), SIGTERM,
+                                &(siginfo_t){ .si_signo = SIGTERM, .si_code = SI_TIMER }) >= 0);
         if (json_object_get(reply, "signal"))
                 REQUIRE(kill(getpid(), (int) json_get_integer(reply, "signal", 0)) >= 0);
         return reply;
