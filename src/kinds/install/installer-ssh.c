@@ -14,6 +14,7 @@
 #include "state.h"
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
+#define INVALID_LOGIN "cluster.cnf has no valid host name for it, or DH_SSH_USER is not a valid user name"
 #define FAILURES_MAX 3U
 
 typedef struct Login {
@@ -229,9 +230,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
 
                 if (!find_login(w, i, node, &login)) {
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
-                                   "The installer's ssh to node %u could not be checked: its name or DH_SSH_USER in "
-                                   "cluster.cnf is not a plain word",
-                                   node->number);
+                                   "The installer's ssh to node %u could not be checked: " INVALID_LOGIN, node->number);
                         continue;
                 }
 
@@ -336,7 +335,7 @@ int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const 
         if (!command)
                 return -ENOMEM;
         if (!find_login(w, i, node, &login))
-                return fail(reterr, -EINVAL, "its name or DH_SSH_USER in cluster.cnf is not a plain word");
+                return fail(reterr, -EINVAL, INVALID_LOGIN);
 
         r = run_ssh(&login, command, &end, reterr);
         if (r >= 0)
