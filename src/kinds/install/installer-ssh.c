@@ -133,6 +133,12 @@ static Advice *advise_unreachable(const Login *l) {
                 SHELL_QUOTED(l->installer->dir), l->host, roles && *roles ? roles : "ETCD");
 }
 
+static Advice *advise_other_user(const Login *l) {
+        if (installer_setting(l->installer, "DH_SSH_USER"))
+                return NULL;
+        return advise_text("If the installer logs in as another user, set DH_SSH_USER in cluster.cnf");
+}
+
 static int explain_login(const Login *l, const ProgramEnd *end, const Error *why, Error **reterr) {
         const char *owner = shell_word(l->installer->user, "USER");
         _cleanup_free_ Error *what =
@@ -153,12 +159,12 @@ static int explain_login(const Login *l, const ProgramEnd *end, const Error *why
                                     "or a schedule, that user needs a key without a pass phrase, or a permanent agent, "
                                     "set as Environment=SSH_AUTH_SOCK=PATH in the section [scripts] of dhetcd.conf",
                                     owner),
-                        advise("To authorize such a key, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user,
-                               l->host));
+                        advise("To authorize such a key, run", "sudo -u %s ssh-copy-id %s@%s", owner, l->user, l->host),
+                        advise_other_user(l));
 
         return fail(reterr, -EHOSTUNREACH, "%s", what,
                     advise("To test the login, run", "sudo -u %s ssh -v %s@%s true", owner, l->user, l->host),
-                    ssh_says(end, "Permission denied") ? NULL : advise_unreachable(l));
+                    ssh_says(end, "Permission denied") ? advise_other_user(l) : advise_unreachable(l));
 }
 
 static bool sudo_has_denied(const ProgramEnd *end) {
@@ -185,13 +191,14 @@ static int explain_command(const Login *l, const char *command, const ProgramEnd
         if (!sudo_has_denied(end))
                 return fail(reterr, -EREMOTEIO, "\"%s\" exits with status %d in the installer's login to %s@%s: %s",
                             command, end->status, l->user, l->host, last_words(l, "the login", end),
-                            advise_trying(l, command));
+                            advise_trying(l, command), advise_other_user(l));
 
         return fail(reterr, -EPERM, "the installer's sudo fails for %s on %s: %s", l->user, l->host,
                     last_words(l, "sudo", end),
                     advise_on(l->host,
                               "The installer runs unattended, so that user needs NOPASSWD. To list the sudo rules, run",
-                              "sudo -l -U %s", l->user));
+                              "sudo -l -U %s", l->user),
+                    advise_other_user(l));
 }
 
 static int try_login(const Login *l, Error **reterr) {
@@ -218,7 +225,6 @@ static int try_login(const Login *l, Error **reterr) {
 
 int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Error **reterr) {
         _cleanup_free_ Error *of_this_host = NULL, *failures = NULL;
-        bool names_user = installer_setting(i, "DH_SSH_USER");
         unsigned n_failures = 0;
         int result = 0;
 
@@ -255,15 +261,10 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
         }
 
         if (result < 0)
-                return fail(
-                        reterr, result, "%s", CAUSE(failures, result),
-                        names_user
-                                ? NULL
-                                : advise_text(
-                                          "If the installer logs in as another user, set DH_SSH_USER in cluster.cnf"),
-                        advise_text("Only if the installer does not use this login, skip the check with the option "
-                                    "--no-ssh-check of the dhetcd command. Otherwise the installer may fail after "
-                                    "it has stopped Deephaven. dhetcd-add@ always checks the login"));
+                return fail(reterr, result, "%s", CAUSE(failures, result),
+                            advise_text("Only if the installer does not use this login, skip the check with the option "
+                                        "--no-ssh-check of the dhetcd command. Otherwise the installer may fail after "
+                                        "it has stopped Deephaven. dhetcd-add@ always checks the login"));
 
         if (of_this_host)
                 work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
