@@ -132,7 +132,7 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
         for (;;) {
                 _cleanup_free_ Error *why = NULL;
                 uint64_t patience, timeout, waited;
-                bool is_long;
+                bool is_long, had_given_up = w->waited_in_vain;
                 int r;
 
                 r = attempt(w, userdata, &why);
@@ -144,6 +144,10 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
                 if (r >= 0)
                         return r;
                 if (!is_worth_retrying(retry, r))
+                        return fail_with(reterr, r, why);
+
+                /* The attempt itself has waited for a host in vain, so another one would only cost more timeouts. */
+                if (!had_given_up && w->waited_in_vain && etcd_error_is_transient(r))
                         return fail_with(reterr, r, why);
 
                 /* The longer timeout stays in force, because a cluster that is recovering may fail other checks. */

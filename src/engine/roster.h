@@ -51,7 +51,8 @@ typedef struct Host {
         json_t *changes;              /* of its files, once the job is done; owned */
         json_t *logins;  /* { FOLDER: stamp } of its client folders that have logged in (protocol/survey.h); owned */
         json_t *relayed; /* the units of scripts there whose output this host's journal has; NULL: not known; owned */
-        HostClient *client; /* owned */
+        HostClient *client;      /* owned */
+        uint64_t etcd_timed_out; /* CLOCK_BOOTTIME: when its etcd last left a question unanswered; 0 after an answer */
 } Host;
 
 typedef struct Roster {

@@ -7,6 +7,8 @@
 #include "basic/advice.h"
 #include "voter-history.h"
 
+#define TIMEOUT_MEMORY (180 * USEC_PER_SEC)
+
 /* ---- who is there ---- */
 
 int cluster_persist(Work *w, Attempt ask, void *userdata, Error **reterr) {
@@ -27,6 +29,20 @@ static int check_identity(const Work *w, const Host *h, uint64_t cluster_id, Err
 
         return fail(reterr, -EUCLEAN, "%s answers for cluster %" PRIx64 " instead of %" PRIx64, h->address, cluster_id,
                     w->roster.etcd_cluster_id, advise("To diagnose the cluster, run", "dhetcd doctor"));
+}
+
+static bool is_timeout(int result) {
+        return result == -ETIMEDOUT || result == -EHOSTUNREACH;
+}
+
+/* Each question to a lost member costs a timeout, and Deephaven may be down meanwhile. A question that any voter can
+ * answer therefore goes to such a member only if no other one has answered it. */
+static void note_reply(Host *h, int result) {
+        h->etcd_timed_out = is_timeout(result) ? now_boot() : 0;
+}
+
+static bool has_just_timed_out(const Host *h) {
+        return h->etcd_timed_out > 0 && now_boot() < h->etcd_timed_out + TIMEOUT_MEMORY;
 }
 
 static int status_of(Work *w, const Host *h, EtcdStatus *ret, Error **reterr) {
@@ -54,26 +70,48 @@ static Host *fenced_only_member(const Work *w) {
         return found;
 }
 
-int cluster_leader(Work *w, Host **ret, Error **reterr) {
-        _cleanup_free_ Error *last = NULL;
-        uint64_t leader = 0;
-
+/* Asks either the voters that have just timed out, or the others. A voter that has timed out after `since` is not
+ * asked again. Updates *leader, and *last with the newest failure. */
+static int ask_for_leader(Work *w, bool timed_out, uint64_t since, uint64_t *leader, Error **last, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_VOTERS) {
                 _cleanup_(etcd_status_done) EtcdStatus s = {};
                 _cleanup_free_ Error *why = NULL;
-                int r = status_of(w, h, &s, &why);
+                int r;
 
+                if (has_just_timed_out(h) != timed_out || h->etcd_timed_out > since)
+                        continue;
+
+                r = status_of(w, h, &s, &why);
                 if (r == -ECANCELED)
                         return r;
+
+                note_reply(h, r);
                 if (r < 0 || s.leader == 0) {
-                        free(last);
-                        last = r < 0 ? TAKE_PTR(why) : error_new("%s has no leader", h->client_url);
+                        free(*last);
+                        *last = r < 0 ? TAKE_PTR(why) : error_new("%s has no leader", h->client_url);
                         continue;
                 }
-                if (leader != 0 && s.leader != leader)
+                if (*leader != 0 && s.leader != *leader)
                         return fail(reterr, -EHOSTDOWN, "members do not agree on a leader: %" PRIx64 " and %" PRIx64,
-                                    leader, s.leader);
-                leader = s.leader;
+                                    *leader, s.leader);
+                *leader = s.leader;
+        }
+        return 0;
+}
+
+int cluster_leader(Work *w, Host **ret, Error **reterr) {
+        _cleanup_free_ Error *last = NULL;
+        uint64_t leader = 0, began = now_boot();
+        int r;
+
+        r = ask_for_leader(w, /* timed_out= */ false, began, &leader, &last, reterr);
+        if (r < 0)
+                return r;
+
+        if (leader == 0) {
+                r = ask_for_leader(w, /* timed_out= */ true, began, &leader, &last, reterr);
+                if (r < 0)
+                        return r;
         }
 
         if (leader == 0 && fenced_only_member(w)) {
@@ -116,23 +154,37 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, Error **ret
         return 0;
 }
 
+/* The order in which the hosts are asked for the member list. A new node may have got its vote since the newest
+ * list. */
+typedef enum SourceRank { SOURCE_VOTER, SOURCE_SLOW_VOTER, SOURCE_OTHER, _SOURCE_END } SourceRank;
+
+static SourceRank rank_as_source(const Host *h) {
+        if (!host_votes(h))
+                return SOURCE_OTHER;
+        return has_just_timed_out(h) ? SOURCE_SLOW_VOTER : SOURCE_VOTER;
+}
+
 int cluster_members(Work *w, EtcdMembers **ret, Error **reterr) {
         _cleanup_free_ Error *last = NULL;
+        uint64_t began = now_boot();
         int result = -EHOSTDOWN;
 
-        /* Those last that may have got their vote since the newest list. */
-        for (int voters = 1; voters >= 0; voters--)
+        for (SourceRank source = 0; source < _SOURCE_END; source++)
                 FOREACH_HOST (h, w, HOSTS_PRESENT) {
                         _cleanup_free_ Error *why = NULL;
                         int r;
 
                         /* Who takes a job over does not know yet which of the new nodes are members. */
-                        if (h->number == 0 || (h->member_id == 0 && !w->taken_over_from) || host_votes(h) != voters)
+                        if (h->number == 0 || (h->member_id == 0 && !w->taken_over_from))
                                 continue;
+                        if (rank_as_source(h) != source || h->etcd_timed_out > began)
+                                continue;
+
                         r = members_of(w, h, ret, &why);
+                        note_reply(h, r);
                         if (r >= 0 || r == -ECANCELED)
                                 return r;
-                        if (!voters)
+                        if (source == SOURCE_OTHER)
                                 continue;
                         result = r;
                         free(last);
@@ -244,6 +296,22 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, Error **
 
 /* ---- how far they are ---- */
 
+/* A member that is loading a large database may not answer for minutes, but its host does. A lost host gets only the
+ * job's patience, which the call applies, because Deephaven may be down. */
+static int check_host_is_up(Work *w, const Host *h, Error **reterr) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        if (work_patience(w) == 0 || host_is_lost(h))
+                return 0;
+
+        r = host_describe(h->client, CALL_TIMEOUT, &facts, &why);
+        if (r == -ECANCELED || (r == -EHOSTUNREACH && w->waited_in_vain))
+                return fail_with(reterr, r, why);
+        return 0;
+}
+
 int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin, uint64_t *ret_index,
                     uint64_t *ret_leader_index, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus leader_status = {}, s = {};
@@ -251,10 +319,14 @@ int cluster_follows(Work *w, const Host *h, const Host *leader, uint64_t margin,
 
         /* The leader is asked first: what it had then, the other must have now. */
         r = etcd_status(w->etcd, leader->client_url, ETCD_TIMEOUT, &leader_status, reterr);
-        if (r >= 0)
-                r = status_of(w, h, &s, reterr);
+        if (r < 0)
+                return r == -ECANCELED ? r : 0;
+
+        r = status_of(w, h, &s, reterr);
         if (r == -ECANCELED)
                 return r;
+        if (is_timeout(r))
+                return check_host_is_up(w, h, reterr);
         if (r < 0)
                 return 0;
 

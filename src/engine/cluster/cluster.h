@@ -36,7 +36,8 @@ void cluster_note_late(Work *w);
 int cluster_wait_late(Work *w, Error **reterr) _must_check_;
 
 /* Whether a member is in quorum now: answers, knows a leader, and has applied what the leader had committed before it
- * was asked, but for the margin. 1 yes; 0 no, with why in *reterr; -ECANCELED. */
+ * was asked, but for the margin. 1 yes; 0 no, with why in *reterr; -ECANCELED. An addition gets -EHOSTUNREACH
+ * if it has waited in vain for the member's host. */
 int cluster_caught_up(Work *w, const Host *h, uint64_t margin, uint64_t *ret_index, uint64_t *ret_leader_index,
                       Error **reterr) _must_check_;
 

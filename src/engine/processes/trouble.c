@@ -76,6 +76,13 @@ static const char *ask_cluster(Work *w, char ***silent, json_t *errors) {
         return ask_etcd(w, silent, errors);
 }
 
+/* If the job has already waited for a host in vain, a missing member is no reason to keep Deephaven down for longer. */
+static bool may_pass(const Work *w, const char *state) {
+        if (streq(state, ETCD_DEGRADED))
+                return !w->waited_in_vain;
+        return streq(state, ETCD_DOWN);
+}
+
 void etcd_note_trouble(Work *w) {
         const EtcdTrouble *earlier = NOTES(w, job_notes).etcd_trouble; /* says why the job has not started a member */
         uint64_t deadline = now_boot() + (w->plan->decides_without_etcd ? 0 : ROLLBACK_VERIFY_TIMEOUT);
@@ -88,8 +95,7 @@ void etcd_note_trouble(Work *w) {
         w->etcd = etcd_client_free(w->etcd); /* a rollback and the installer both change the root client's files */
         do
                 trouble.state = ask_cluster(w, &silent, errors);
-        while (trouble.state && !streq(trouble.state, ETCD_UNKNOWN) && now_boot() < deadline &&
-               work_sleep(w, VERIFY_INTERVAL) >= 0);
+        while (may_pass(w, trouble.state) && now_boot() < deadline && work_sleep(w, VERIFY_INTERVAL) >= 0);
 
         /* A pause of writes is over only when a quorum has answered. */
         if (!trouble.state || streq(trouble.state, ETCD_DEGRADED))

@@ -84,12 +84,21 @@ typedef struct Saving {
         EtcdSnapshot snapshot;
         EtcdStatus before; /* the snapshot does not say its revision: it has what was applied then, or more */
         Host *source;
+        unsigned transfers; /* that have been started */
 } Saving;
 
 static void saving_done(Saving *s) {
         free(s->folder);
         pool_free(s->pool);
         etcd_status_done(&s->before);
+}
+
+/* Deephaven may be down during an addition. If the first transfer stalls, the job therefore soon looks for another
+ * source, in case this one is lost. */
+static uint64_t stall_timeout(const Work *w, Saving *s) {
+        if (s->transfers++ == 0 && work_patience(w) > 0 && w->config->step_timeout_usec > CALL_TIMEOUT)
+                return CALL_TIMEOUT;
+        return w->config->step_timeout_usec;
 }
 
 static int save_data(Work *w, void *userdata, Error **reterr) {
@@ -109,7 +118,7 @@ static int save_data(Work *w, void *userdata, Error **reterr) {
                 s->about.keys = -1;
 
         s->about.usec = now_real();
-        r = etcd_snapshot(w->etcd, s->source->client_url, s->path, w->config->step_timeout_usec, on_progress, &pace,
+        r = etcd_snapshot(w->etcd, s->source->client_url, s->path, stall_timeout(w, s), on_progress, &pace,
                           &s->snapshot, reterr);
         if (r < 0)
                 return r;
