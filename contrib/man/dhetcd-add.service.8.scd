@@ -89,7 +89,8 @@ After the last promotion, in all other cases
 
 During a system shutdown
 	The unit does not wait for the job, which is completed or rolled back after the next boot. A shutdown
-	does terminate a running installer. The job then fails, and Deephaven may stay down.
+	does terminate a running installer. The job then fails, and starts the services after the boot, under the
+	conditions listed in *dhetcd-install*(1).
 
 Stopping a unit again changes nothing.
 

@@ -280,9 +280,24 @@ service of any type is expected to run if monit monitors it at either time. Whil
 unfinished, the services that were expected to run before it are included too.
 
 If such a service is not OK after the job, this is reported first in the summary and in the mail subject,
-unless the service was already failing. If no configuration server is OK, the subject starts with "Deephaven
-is down" even if that was so before the job, because an installer on another host may have stopped it. None of
-this affects the job state or the exit status. Downtime is counted from the start of the installer.
+unless the service was already failing. None of this affects the job state or the exit status. The subject
+starts with one of these:
+
+"Deephaven is down"
+	The configuration server is stopped, and Deephaven cannot work without it.
+
+"Deephaven is running, but"
+	The configuration server runs, and the job could not check some host or service.
+
+"Deephaven:"
+	The services that follow are stopped, failing or still starting.
+
+"Deephaven may not be running", "Deephaven may be down"
+	The job could not confirm that a configuration server runs. The second form means that none was OK even
+	before the job, perhaps because an installer on another host has stopped it.
+
+Downtime is counted from the start of the installer. It ends when the configuration and authentication servers
+run, and any remaining trouble is confined to one host, one service, or hosts that do not answer.
 
 While monit is starting services, the job waits for up to 20 minutes. It stops waiting after 5 minutes without
 progress, or after 150 seconds for a service that is failing. After an installer run, it checks again 20
@@ -305,58 +320,89 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 
 *plan* and *rehearse* query these nodes in the same way. A takeover, a later *rollback* and the doctor do not.
 
-## Starting services after a failure
+## Starting services after the installer
 
-If *grow* fails or is rolled back after the installer has started, it starts the services that monit was
-monitoring before the job, whichever step has failed. It starts _configuration_server_ first,
-then _authentication_server_, and then the rest. *install* and a
-later *dhetcd rollback* start no service.
+Once its installer has run, *grow* starts the services that ran before the job and are still stopped, however
+the job ends. It starts _configuration_server_ first, then _authentication_server_, and then the rest. *install*
+and a later *dhetcd rollback* start no service.
+
+If the installer has only reinstalled the current version, the job starts them at these times:
+
+After a failure or a rollback
+	When the job's steps have ended.
+
+After a successful last run
+	When the job has stopped waiting for monit. monit forgets the installer's order if it is reloaded at
+	that moment.
+
+After a crash or a reboot of the job's host
+	When the job has been recovered on that host.
+
+After a timeout of the installer, or a crash or reboot during its run
+	One minute later, because its commands on other hosts may still be running.
+
+While a rollback waits for a host
+	On the other hosts, once the job has waited 60 seconds for that host. The rollback keeps waiting. A host
+	that is lost before the point of no return thus delays the start by at most three minutes, plus any time
+	that the installer takes. After that point, the job first retries for *BudgetSec=*.
+
+When the job becomes stuck
+	Before it reports that.
+
+A node that does not answer is asked again for up to 60 seconds after the others, unless the job has already
+given up on it.
 
 Nothing is started in the following cases, and the summary describes the one that applied:
 
-_stuck_
-	The job became stuck, for example because a member could not be rolled back. A lost new node does not
-	have to be rolled back.
-
-_interrupted_
-	The job was interrupted by a crash, a shutdown, or a direct stop of the worker's unit.
-
 _canceled_
-	A cancellation terminated the installer or prevented its last run. If a canceled job is rolled back, it
-	does start the services.
+	A cancellation terminated the installer or prevented its last run.
 
-_installer-terminated_
-	The installer timed out, was terminated, or may still be running. An exit status that reports a signal
-	counts as a termination, and so does an exit that could not be written to the job log.
+_installer-killed_
+	The installer, or a program that it ran, was killed by a signal, or its unit was stopped.
+
+_worker-stopped_
+	Somebody stopped the unit of the job's worker.
+
+_takeover_
+	Another host has taken the job over. The job's own host starts nothing either when it returns.
+
+_late-recovery_
+	The job was recovered more than three hours after the last record of its interrupted worker.
+
+_stuck_
+	The job was reported as stuck earlier, or is stuck while it is unknown whether the last promotion took
+	effect.
 
 _no-quorum_
 	The etcd cluster has no quorum, or is not the cluster with which the job started.
 
 _version-changed_
 	The installer has changed _/usr/illumon/latest_ on a node that answers. If a reinstallation has only
-	brought an outdated node to the version of the members, just that node is skipped.
+	brought an outdated node to the version of the job's host, just that node is skipped.
 
 _upgrade_
 	The job may have been an upgrade, because _DH_VERSION_ is not known to be the installed version. Such a
-	job starts services only after a rollback, and only if etcd has the same members as before, all of them
-	serve, and every host of the job that was running a service answers.
+	job starts services only after a complete rollback by its first worker. The installer must have exited
+	by itself, etcd must have the same members as before, all of them must serve, and every host of the job
+	that was running a service must answer.
 
 In two more cases, only some services stay stopped:
 
 _node-unavailable_
-	The node or its monit does not answer, or fails to start the service. After a rollback, the job does not
-	wait for such a node.
+	The node or its monit still does not answer, or fails to start the service.
 
-_passive_
-	monit has the service in passive mode.
+_started-once_
+	monit does not tell who has stopped a service. The job therefore records each service before it starts
+	it, or as soon as it sees it running, and never starts a recorded service. A service that you stop
+	afterwards stays stopped. So does one that was recorded just before the worker died.
 
-Starting the services does not change the result of the job, and the installation remains unfinished.
-Deephaven's files may be incomplete, so fix the cause and run the installer again soon.
+Starting the services does not change the result of the job. After a failure, the installation remains
+unfinished and Deephaven's files may be incomplete, so fix the cause and run the installer again soon.
 
-The job uses "dh_monit start" for a service that was running or starting, unless the service is passive. For
-other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself is stopped on a
-host that has dhetcd, the job runs "dh_monit up", provided that this starts only services that the job is
-allowed to start.
+The job uses "dh_monit start" for a service that was running or starting. A passive service must have had a
+process ID. For other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself
+is stopped on a host that has dhetcd, the job runs "dh_monit up", provided that this starts only services
+that the job is allowed to start.
 
 The job only prints the command if monit on that node did not respond before the job, or if the node's version
 is unknown. It does the same if the service name contains the word "all", "up" or "down", or a word that

@@ -564,6 +564,18 @@ In these objects, a value is null if it is unknown or the event has not happened
 	The installer is still running after the maintenance window. The field *deephaven* then shows what was
 	down when the window closed.
 
+*installer_outages* (array, optional)
+	The installer runs that an outage has ended. A repetition that fails too is not listed.
+
+	*step* (string)
+		"install" for the first run, and "install-again" for the last.
+
+	*evidence* (string)
+		What showed the outage.
+
+	*not_repeated* (string, optional)
+		Why the run was not repeated. It is absent if the run was repeated.
+
 *unfinished_installation* (object, optional)
 	Present if the installer has not run to completion. The commands are taken from *next_steps* and
 	*give_up_steps*; if those continue on another host, the commands end before that.
@@ -589,6 +601,11 @@ In these objects, a value is null if it is unknown or the event has not happened
 	*state* (string)
 		"as-before", "stopped" or "unknown".
 
+	*extent* (string, optional)
+		"all" if the configuration server is stopped, so that Deephaven is down. "part" if Deephaven is
+		running, and only one host, one service, or hosts that do not answer are in question. It is absent
+		if nothing is in question, or if neither value fits.
+
 	*running* (number)
 		How many of the processes that ran before the job are running now.
 
@@ -605,7 +622,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 		The processes that the job started.
 
 	*not_started* (string, optional)
-		Why the job did not start any process.
+		Why the job left a process stopped.
 
 	*outdated* (array)
 		The processes that started before their client files were last changed.
@@ -634,6 +651,10 @@ In these objects, a value is null if it is unknown or the event has not happened
 	*downtime.until_usec* (number, optional)
 		The end of that period. It equals the start if the installer stopped nothing, and is absent if
 		a service was still down when the job finished.
+
+	*downtime.resumed_usec* (number, optional)
+		When Deephaven was running again, apart from the services in *down*. It is present only if
+		*extent* is "part" and *until_usec* is absent.
 
 	*upgrade.from* (string, optional)
 		The previous Deephaven version. The object *upgrade* is present only if the installer changed

@@ -35,30 +35,56 @@ static ProcessNotes select_services(const JobView *view, size_t condition, const
 }
 
 /* Counts processes as the account of a success does. */
-static char *count_services(const ProcessNotes *s, const char *predicate) {
+static char *count_services(const ProcessNotes *s, const char *subject, const char *predicate) {
         size_t others = 0;
 
         FOREACH_ITEM (service, s, items)
                 others += service->other_type;
 
+        if (s->n_items == 1)
+                return format("%s: %s %s", subject, SHORT(s->items->name ?: "a process"), predicate);
         if (others == 0)
-                return format("Deephaven: %zu processes %s", s->n_items, predicate);
+                return format("%s: %zu processes %s", subject, s->n_items, predicate);
         if (s->n_items - others < 2)
-                return format("Deephaven: %zu services %s", s->n_items, predicate);
-        return format("Deephaven: %zu processes %s (and %zu other service%s)", s->n_items - others, predicate, others,
+                return format("%s: %zu services %s", subject, s->n_items, predicate);
+        return format("%s: %zu processes %s (and %zu other service%s)", subject, s->n_items - others, predicate, others,
                       others == 1 ? "" : "s");
 }
 
+static bool has_extent(const JobView *view, const char *extent) {
+        return view->deephaven && streq(view->deephaven->extent, extent);
+}
+
+/* `services` are those whose state is unknown. */
+static char *describe_doubt(const JobView *view, const ProcessNotes *services) {
+        const ProcessNotes unasked = hosts_in_doubt(view);
+        _cleanup_strv_ char **hosts = NULL;
+
+        if (!has_extent(view, EXTENT_PART))
+                return strdup("Deephaven may not be running");
+
+        FOREACH_ITEM (service, services, items)
+                if (strv_append_once(&hosts, service->host) < 0)
+                        return NULL;
+        FOREACH_ITEM (host, &unasked, items)
+                if (strv_append_once(&hosts, host->host) < 0)
+                        return NULL;
+
+        if (strv_length(hosts) == 1)
+                return format("Deephaven is running, but its state on %s is unknown", SHORT(hosts[0]));
+        return format("Deephaven is running, but its state on %zu hosts is unknown", strv_length(hosts));
+}
+
 static char *describe_services(const JobView *view) {
+        const char *subject = has_extent(view, EXTENT_ALL) ? "Deephaven is down" : "Deephaven";
+
         for (size_t i = 0; i < LEADING; i++) {
                 _cleanup_(process_notes_done) ProcessNotes s = select_services(view, i, /* host= */ NULL);
 
                 if (!conditions[i].predicate && s.n_items + hosts_in_doubt(view).n_items > 0)
-                        return strdup("Deephaven may not be running");
-                if (s.n_items == 1)
-                        return format("Deephaven: %s %s", SHORT(s.items->name ?: "a process"), conditions[i].predicate);
-                if (s.n_items > 1)
-                        return count_services(&s, conditions[i].predicate);
+                        return describe_doubt(view, &s);
+                if (s.n_items > 0)
+                        return count_services(&s, subject, conditions[i].predicate);
         }
         return deephaven_was_already_down(view->deephaven) ? strdup("Deephaven may be down") : NULL;
 }
@@ -168,9 +194,10 @@ int account_add_warnings(JobView *view) {
                 RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
                                                 view->deephaven->n_started > 0 ? "every service" : "them",
                                                 view->deephaven->not_started));
-        if (view->deephaven && view->deephaven->n_started > 0 && streq(view->record.state, "failed"))
+        if (view->deephaven && view->deephaven->n_started > 0 && view->unfinished_installation &&
+            streq(view->record.state, "failed"))
                 RET_GATHER(r, job_view_add_line(view, "Warning",
-                                                "services were started after the installer failed, "
+                                                "services were started although the installer has not finished, "
                                                 "so Deephaven's files may be incomplete"));
         RET_GATHER(r, add_doubt(view));
         if (deephaven_was_already_down(view->deephaven))
@@ -221,16 +248,11 @@ const char *account_period(const JobView *view) {
         return view->record.revert ? "during the addition: " : "";
 }
 
-static int add_downtime(JobView *view) {
-        uint64_t from = view->deephaven->downtime.from_usec, until = view->deephaven->downtime.until_usec;
+static int add_downtime_until(JobView *view, uint64_t until, const char *restriction) {
+        uint64_t from = view->deephaven->downtime.from_usec;
         _cleanup_free_ char *began = time_of_day_to_string(from);
         char span[32];
 
-        if (from == 0)
-                return 0;
-        if (until == from)
-                return job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
-                                         account_period(view));
         if (until < from)
                 return job_view_add_line(view, "Downtime",
                                          "not over at the time of this report; the installer started at %s",
@@ -238,8 +260,22 @@ static int add_downtime(JobView *view) {
 
         span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
         return job_view_add_line(view, "Downtime", "%sDeephaven was down for at most %s, starting at %s%s",
-                                 account_period(view), span, began ?: "?",
-                                 view->deephaven->n_unasked > 0 ? ", on the nodes that answer" : "");
+                                 account_period(view), span, began ?: "?", restriction);
+}
+
+static int add_downtime(JobView *view) {
+        const DeephavenNote *note = view->deephaven;
+
+        if (note->downtime.from_usec == 0)
+                return 0;
+        if (note->downtime.until_usec == note->downtime.from_usec)
+                return job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
+                                         account_period(view));
+        if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0)
+                return add_downtime_until(view, note->downtime.resumed_usec, ", apart from the services listed above");
+
+        return add_downtime_until(view, note->downtime.until_usec,
+                                  note->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
 static int add_upgrade(JobView *view) {

@@ -9,6 +9,11 @@ DEFINE_RECORD(KnownKey, known_key,
         FIELD(key),
         FIELD(revision));
 
+DEFINE_RECORD(HandledService, handled_service,
+        FIELD(host, .required = true),
+        FIELD(name, .required = true),
+        FIELD(started, .empty = EMPTY_OMIT));
+
 DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD_RECORD(known_key, known_key, .key = "known-key"),
         FIELD(failed_checks, .key = "failed-checks"),
@@ -21,6 +26,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(fencing),
         FIELD(fenced),
         FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
+        FIELD_LIST(handled_services, handled_service, .key = "handled-services"),
+        FIELD(start_forbidden, .key = "start-forbidden"),
         FIELD(without_etcd, .key = "without-etcd"),
         FIELD(installs),
         FIELD(cuts_off, .key = "cuts-off"),

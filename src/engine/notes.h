@@ -60,6 +60,14 @@ typedef struct KnownKey {
 } KnownKey;
 DECLARE_RECORD_PART(KnownKey, known_key);
 
+/* A service that the job has started after the installer, or has seen running since. If the service is stopped later, a
+ * person has probably done that. */
+typedef struct HandledService {
+        const char *host, *name;
+        bool started; /* by the job */
+} HandledService;
+DECLARE_RECORD_PART(HandledService, handled_service);
+
 typedef struct EngineNotes {
         const KnownKey *known_key;             /* cluster/data-check.h */
         const char *failed_checks;             /* what the verification has found after the job */
@@ -72,8 +80,11 @@ typedef struct EngineNotes {
         bool fencing, fenced;                   /* a takeover has begun to take the hosts' locks, and has all of them */
         const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
         size_t n_deephaven_before;
-        bool first_run_left_out;   /* the installer is to run only after the addition */
-        char *const *without_etcd; /* as in PlanAnswer, like the next two */
+        const HandledService *handled_services;
+        size_t n_handled_services;
+        const char *start_forbidden; /* see services_forbid_start() */
+        bool first_run_left_out;     /* the installer is to run only after the addition */
+        char *const *without_etcd;   /* as in PlanAnswer, like the next two */
         const char *installs, *cuts_off;
         const LeftTask *restart_tasks; /* processes/restarts.h */
         size_t n_restart_tasks;

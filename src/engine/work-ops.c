@@ -11,6 +11,7 @@
 #include "engine/ending/left-to-do.h"
 #include "engine/ending/remains.h"
 #include "engine/processes/conclude.h"
+#include "engine/processes/hands-off.h"
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "engine/recover/way-out.h"
@@ -69,15 +70,23 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error 
         return 0;
 }
 
+/* A host answers with -ESTALE once another host has taken the job over. */
+static int heed_takeover(Work *w, int result) {
+        if (result == -ESTALE)
+                w->may_be_taken_over = true;
+        return result;
+}
+
 static int undo_commit(void *world, Error **reterr) {
         Work *w = world;
-        const Plan *plan = w->plan;
 
-        return plan->undo_commit ? plan->undo_commit(w, reterr) : 0;
+        if (!w->plan->undo_commit)
+                return 0;
+        return heed_takeover(w, w->plan->undo_commit(w, reterr));
 }
 
 static int undo(void *world, Error **reterr) {
-        return undo_hosts(world, reterr);
+        return heed_takeover(world, undo_hosts(world, reterr));
 }
 
 static const struct {
@@ -245,7 +254,7 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
 }
 
 static Error *canceled(void *world) {
-        const Work *w = world;
+        Work *w = world;
         Error *text;
 
         text = window_canceled(w);
@@ -258,6 +267,8 @@ static Error *canceled(void *world) {
         /* A step may end with -ECANCELED although no signal has come, as a rescue does that only shows its plan. */
         if (sleep_or_cancel(w->cancel_fd, 0) == 0 || !work_stop_cause(w))
                 return NULL;
+
+        services_heed_stop(w);
         return error_new("%s", work_stop_cause(w));
 }
 
@@ -286,6 +297,17 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         return 0;
 }
 
+/* The rollback has to wait for an unreachable host, but Deephaven does not. */
+static bool start_services_early(void *world, uint64_t waited) {
+        Work *w = world;
+
+        if (w->started_early || (!w->waited_in_vain && waited < FAULT_PATIENCE))
+                return false;
+
+        w->started_early = true;
+        return processes_start_early(w);
+}
+
 static bool is_refusal(void *world) {
         const Work *w = world;
 
@@ -307,6 +329,7 @@ const TxnOps work_ops = {
         .going_down = going_down,
         .advice = advice,
         .way_out = way_out_find,
+        .while_waiting = start_services_early,
         .give_up = lost_host_give_up,
         .conclude = conclude,
         .missing = missing,

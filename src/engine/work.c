@@ -189,6 +189,13 @@ static bool signal_spares_installer(const Work *w, const struct signalfd_siginfo
         return si->ssi_code == SI_TIMER || (si->ssi_signo == SIGINT && work_is_canceled(w));
 }
 
+/* A recovery blocks SIGTERM like any worker, but has no descriptor for it, because nothing may interrupt its calls. */
+static bool recovery_is_stopped(const Work *w) {
+        sigset_t pending;
+
+        return w->stop_fd < 0 && sigpending(&pending) >= 0 && sigismember(&pending, SIGTERM) > 0;
+}
+
 /* A cancellation sends no signal during a rollback, and its signal is lost while that of the window is pending. */
 bool work_is_stopped(Work *w) {
         struct signalfd_siginfo si;
@@ -197,7 +204,7 @@ bool work_is_stopped(Work *w) {
                 if (!signal_spares_installer(w, &si))
                         w->stopped = true;
 
-        if (read_cancel_request(w) == CANCEL_EVERYTHING)
+        if (recovery_is_stopped(w) || read_cancel_request(w) == CANCEL_EVERYTHING)
                 w->stopped = true;
         return w->stopped;
 }

@@ -51,6 +51,11 @@ struct Work {
         _Atomic bool waited_in_vain;  /* see work_stop_waiting() */
         _Atomic unsigned login_waits; /* how often the job has started to wait for a login that fails */
 
+        /* Whether this worker may start Deephaven's services; see processes/may-start.h. */
+        bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
+        const char *start_forbidden; /* see services_forbid_start() */
+        bool started_early;          /* it has dealt with the services while its rollback was waiting */
+
         Pool *cnf_pool;         /* has the results of work_match_cnf() */
         json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
 

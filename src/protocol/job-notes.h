@@ -76,6 +76,9 @@ char *process_notes_to_string(const ProcessNote *processes, size_t n);
 #define DEEPHAVEN_STOPPED "stopped"
 #define DEEPHAVEN_UNKNOWN "unknown"
 
+#define EXTENT_ALL "all"   /* the configuration server is stopped, and Deephaven cannot work without it */
+#define EXTENT_PART "part" /* Deephaven is running, and only one host or service is in question */
+
 /* Deephaven's processes at the end of a job. */
 typedef struct DeephavenNote {
         const char *state;
@@ -89,7 +92,9 @@ typedef struct DeephavenNote {
         size_t n_unasked;
         struct { /* a bound of the time in which the installer had Deephaven stopped; equal if it has stopped nothing */
                 uint64_t from_usec, until_usec; /* 0: no such time is known; a service was still stopped at the end */
+                uint64_t resumed_usec; /* with EXTENT_PART: when all but the services in question were running again */
         } downtime;
+        const char *extent; /* of the trouble; NULL if there is none, if neither value fits, and up to release 1.10.0 */
         ProcessNote *started; /* by the job, after its rollback or a failed last run */
         size_t n_started;
         const char *not_started; /* why a job with the installer has not started the missing ones */

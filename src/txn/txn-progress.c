@@ -186,6 +186,10 @@ bool txn_is_back(const Txn *t) {
         return t->back;
 }
 
+bool txn_is_decided(const Txn *t) {
+        return t->committed || t->back || t->progress[txn_commit_of(t)] != STEP_BEGUN;
+}
+
 bool txn_is_open(const Txn *t, const Step *step) {
         return progress_of(t, step) == STEP_BEGUN;
 }

@@ -275,6 +275,10 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
         return 0;
 }
 
+static bool use_waiting_time(Txn *t) {
+        return t->back && t->ops->while_waiting && t->ops->while_waiting(t->world, now_boot() - t->since);
+}
+
 /* As often as it takes until the deadline. */
 static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
         uint64_t deadline = now_boot() + t->limits.recover_usec;
@@ -303,6 +307,8 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
                 if (!again)
                         (void) (record(t, TXN_RECORD_UNDO_FAILED, t->at, r, CAUSE(failure, r), NULL) < 0);
                 report_failure(t, TXN_PHASE_UNDO_FAILED, t->at, r, CAUSE(failure, r), again);
+                if (r != -ESTALE && use_waiting_time(t))
+                        continue;
                 if (r != -ESTALE && now_boot() >= deadline && find_way_out(t, CAUSE(failure, r)) == TXN_TRY_AGAIN)
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {

@@ -66,6 +66,9 @@ typedef struct TxnOps {
         bool (*going_down)(void *world);
         /* A sentence on what else to do where the transaction is stuck, or NULL; the caller frees it. May be NULL. */
         Error *(*advice)(void *world);
+        /* Called before the hosts' rollback is tried again, with the time since its first failure. The point of no
+         * return is undone by then. Returns true if it has done something that takes time. May be NULL. */
+        bool (*while_waiting)(void *world, uint64_t waited);
         /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
          * otherwise the transaction is stuck. May be NULL. */
         bool (*give_up)(void *world);
@@ -145,6 +148,10 @@ uint64_t txn_stuck_since(const Txn *t);
 bool txn_is_undoing(const Txn *t);
 /* Returns whether the point of no return is undone, so that only the hosts remain to be rolled back. */
 bool txn_is_back(const Txn *t);
+
+/* Returns whether it is certain in which direction the transaction ends. That is unknown only between the start of the
+ * point of no return and the record that it was passed or undone. */
+bool txn_is_decided(const Txn *t);
 
 /* Returns whether the transaction had succeeded, and txn_revert() was called. */
 bool txn_is_reverted(const Txn *t);

@@ -67,8 +67,8 @@ static void test_configuration_server_comes_first(void **state) {
         const DeephavenFacts before[] = { HOST("a", RUNS("x")), HOST("b", RUNS("y z"), RUNS("configuration_server")) };
         const DeephavenFacts now[] = { HOST("a", STARTS("x")),
                                        HOST("b", STOPPED("y z"), STOPPED("configuration_server")) };
-        _cleanup_free_ char *text =
-                account_of(&(Comparison){ before, now, 2 }, DEEPHAVEN_STOPPED, "Deephaven: 2 processes not running");
+        _cleanup_free_ char *text = account_of(&(Comparison){ before, now, 2 }, DEEPHAVEN_STOPPED,
+                                               "Deephaven is down: 2 processes not running");
 
         assert_string_equal(
                 text, "Not running: configuration_server, y z on b (Not monitored)\n"
@@ -386,7 +386,9 @@ static void test_put_back(void **state) {
                 { STARTS("x"), STOPPED("x"), PUT_BACK_START },
                 { ALERTS("x"), STOPPED("x"), PUT_BACK_START },
                 { BROKEN("x"), STOPPED("x"), PUT_BACK_MONITOR },
-                { PASSIVE("x"), STOPPED("x"), PUT_BACK_MONITOR },
+                { PASSIVE("x"), STOPPED("x"), PUT_BACK_START },
+                { { "x", "OK", .running = true, .other_type = true }, STOPPED("x"), PUT_BACK_MONITOR },
+                { { "x", "Does not exist" }, STOPPED("x"), PUT_BACK_MONITOR },
                 { { "etcd", "OK", .running = true, .active = true, .unreported = true },
                   STOPPED("etcd"),
                   PUT_BACK_MONITOR },
@@ -414,7 +416,8 @@ static void test_obstacles(void **state) {
         assert_non_null(processes_obstacle(&without_version, &without_version));
         assert_non_null(processes_obstacle(&runs, &(DeephavenFacts){ .version = "/1", .error = "sudo refuses" }));
         assert_non_null(processes_obstacle(&(DeephavenFacts) HOST("a", RUNS("x"), STOPPED("y")), &down));
-        assert_non_null(processes_obstacle(&(DeephavenFacts) HOST("a", RUNS("x"), PASSIVE("y")), &down));
+        assert_null(processes_obstacle(&(DeephavenFacts) HOST("a", RUNS("x"), PASSIVE("y")), &down));
+        assert_non_null(processes_obstacle(&(DeephavenFacts) HOST("a", RUNS("x"), { "y", "Does not exist" }), &down));
 }
 
 static void test_versions(void **state) {
@@ -527,9 +530,16 @@ static void assert_start_depends_on(StartFacts *facts, bool *flag) {
 
 static void assert_common_conditions(StartFacts *facts) {
         assert_start_needs(facts, &facts->quorum);
-        assert_start_depends_on(facts, &facts->installer_exited);
+        assert_start_depends_on(facts, &facts->installer_ended);
         assert_start_depends_on(facts, &facts->interrupted);
-        assert_start_depends_on(facts, &facts->stuck);
+        assert_start_depends_on(facts, &facts->was_stuck);
+        assert_start_depends_on(facts, &facts->undecided);
+        assert_start_depends_on(facts, &facts->may_be_taken_over);
+
+        facts->forbidden = "the installer was killed";
+        assert_false(may_start(facts, (DeephavenFacts){ .version = "/1" }));
+        facts->forbidden = NULL;
+
         assert_false(may_start(facts, (DeephavenFacts){ .version = "/2" }));
         assert_false(may_start(facts, (DeephavenFacts){ .version = NULL }));
 }
@@ -537,7 +547,7 @@ static void assert_common_conditions(StartFacts *facts) {
 static void test_start_after_reinstallation(void **state) {
         for (int rolled_back = 0; rolled_back <= 1; rolled_back++) {
                 StartFacts facts = { .rolled_back = rolled_back,
-                                     .installer_exited = true,
+                                     .installer_ended = true,
                                      .keeps_version = FACT_YES,
                                      .quorum = FACT_YES,
                                      .same_members = FACT_NO,
@@ -547,14 +557,14 @@ static void test_start_after_reinstallation(void **state) {
                 assert_start_needs(&facts, &facts.keeps_version);
                 assert_true(may_start(&facts, (DeephavenFacts){ .silent = true }));
 
-                facts.canceled = true;
-                assert_int_equal(may_start(&facts, (DeephavenFacts){ .version = "/1" }), rolled_back);
+                facts.is_recovery = true;
+                assert_true(may_start(&facts, (DeephavenFacts){ .version = "/1" }));
         }
 }
 
 static void test_start_after_possible_upgrade(void **state) {
         StartFacts facts = { .rolled_back = true,
-                             .installer_exited = true,
+                             .installer_ended = true,
                              .quorum = FACT_YES,
                              .same_members = FACT_YES,
                              .all_serve = FACT_YES };
@@ -563,6 +573,7 @@ static void test_start_after_possible_upgrade(void **state) {
         assert_start_needs(&facts, &facts.all_serve);
         assert_start_needs(&facts, &facts.same_members);
         assert_start_depends_on(&facts, &facts.rolled_back);
+        assert_start_depends_on(&facts, &facts.is_recovery);
         assert_false(may_start(&facts, (DeephavenFacts){ .silent = true }));
 }
 
@@ -578,11 +589,89 @@ static void test_outdated_node_keeps_only_itself_down(void **state) {
         assert_non_null(processes_obstacle(&outdated, &current));
 }
 
+static void test_outdated_first_member_blocks_nothing(void **state) {
+        const DeephavenFacts current = { .host = "b", .answered = true, .version = "/2" },
+                             outdated = { .host = "a", .answered = true, .version = "/1" };
+        const DeephavenFacts before[] = { outdated, current }, now[] = { current, current };
+        _cleanup_free_ char *why = NULL;
+
+        assert_true(versions_are_as_before(&(Comparison){ before, now, 2, .own_host = 1 }, true, &why));
+        assert_false(versions_are_as_before(&(Comparison){ before, now, 2, .own_host = 0 }, true, &why));
+}
+
+#define SERVERS(server, authentication)                                                                                \
+        HOST("a", server("configuration_server"), authentication("authentication_server"))
+
+static void test_extent_of_an_outage(void **state) {
+        const DeephavenFacts up = SERVERS(RUNS, RUNS), silent = { .silent = true, .error = "it is off" };
+        const DeephavenFacts b = HOST("b", RUNS("x"), RUNS("y")), c = HOST("c", RUNS("x"), RUNS("y"));
+        const DeephavenFacts no_x = HOST("?", STOPPED("x"), RUNS("y")), none = HOST("?", STOPPED("x"), STOPPED("y"));
+        const DeephavenFacts before[] = { up, b, c };
+        const struct {
+                DeephavenFacts now[3];
+                const char *extent, *warning;
+        } cases[] = {
+                { { up, b, c }, NULL, NULL },
+                { { SERVERS(STOPPED, STOPPED), none, none }, EXTENT_ALL, "Deephaven is down: 6 processes not running" },
+                { { SERVERS(STOPPED, RUNS), b, silent },
+                  EXTENT_ALL,
+                  "Deephaven is down: configuration_server not running" },
+                { { up, silent, c }, EXTENT_PART, "Deephaven is running, but its state on b is unknown" },
+                { { up, silent, silent }, EXTENT_PART, "Deephaven is running, but its state on 2 hosts is unknown" },
+                { { up, no_x, c }, EXTENT_PART, "Deephaven: x not running" },
+                { { up, no_x, no_x }, EXTENT_PART, "Deephaven: 2 processes not running" },
+                { { up, none, silent }, EXTENT_PART, "Deephaven: 2 processes not running" },
+                { { up, none, no_x }, NULL, "Deephaven: 3 processes not running" },
+                { { SERVERS(RUNS, STOPPED), b, c }, NULL, "Deephaven: authentication_server not running" },
+                { { silent, b, c }, NULL, "Deephaven may not be running" },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
+                _cleanup_(job_view_done) JobView view = {};
+                _cleanup_free_ char *warning = NULL;
+                DeephavenNote note;
+
+                assert_int_equal(processes_compare(&(Comparison){ before, cases[i].now, 3, true }, &view.pool, &note),
+                                 0);
+                view.deephaven = &note;
+                warning = job_describe_warning(&view);
+                assert_string_equal(note.extent ?: "none", cases[i].extent ?: "none");
+                assert_string_equal(warning ?: "none", cases[i].warning ?: "none");
+        }
+}
+
+static void test_downtime_is_over_although_a_host_is_in_question(void **state) {
+        const char *warning = "Deephaven is running, but its state on b is unknown";
+        ProcessNote lost = { .host = "b", .name = "x", .condition = SERVICE_UNKNOWN, .unknown = true };
+        DeephavenNote note = { DEEPHAVEN_UNKNOWN, .down = &lost, .n_down = 1, .extent = EXTENT_PART,
+                               .downtime = { .from_usec = USEC_PER_SEC, .resumed_usec = 42 * USEC_PER_SEC } };
+        _cleanup_(job_view_done) JobView view = { .deephaven = &note };
+        _cleanup_free_ char *text = account_of_view(&view, warning);
+
+        assert_non_null(strstr(text, "Downtime: Deephaven was down for at most 42s, starting at "));
+        assert_non_null(strstr(text, ", apart from the services listed above\n"));
+}
+
+static void test_outage_of_the_installer(void **state) {
+        const InstallerOutage outages[] = { { "install", "ssh failed" },
+                                            { "install-again", "etcd was down", "the job was canceled" } };
+        _cleanup_(job_view_done) JobView view = { .installer_outages = outages, .n_installer_outages = 2 };
+        _cleanup_free_ char *text = account_of_view(&view, "");
+
+        assert_string_equal(text, "Installer: the first run failed during an outage (ssh failed), and was repeated\n"
+                                  "Installer: the last run failed during an outage (etcd was down). It was not "
+                                  "repeated, because the job was canceled\n");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_start_after_reinstallation),
                 cmocka_unit_test(test_start_after_possible_upgrade),
                 cmocka_unit_test(test_outdated_node_keeps_only_itself_down),
+                cmocka_unit_test(test_outdated_first_member_blocks_nothing),
+                cmocka_unit_test(test_extent_of_an_outage),
+                cmocka_unit_test(test_downtime_is_over_although_a_host_is_in_question),
+                cmocka_unit_test(test_outage_of_the_installer),
                 cmocka_unit_test(test_shutdown_file),
                 cmocka_unit_test(test_as_before),
                 cmocka_unit_test(test_configuration_server_comes_first),

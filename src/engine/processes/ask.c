@@ -8,9 +8,11 @@
 #include "basic/threads.h"
 #include "compare.h"
 #include "engine/notes.h"
+#include "engine/recover/lost-host.h"
 #include "inspect/gather.h"
 #include "inspect/installation.h"
 #include "login.h"
+#include "systemd/host-state.h"
 
 #define QUICK_FAILURE (2 * USEC_PER_SEC)
 
@@ -139,19 +141,36 @@ static int start_once(Work *w, const ProcessHost *host, Error **reterr) {
         return host_start_processes(host->client, w->job, &host->start, reterr);
 }
 
+/* The services are already recorded as started, so no later attempt would follow. The host has just answered, and a
+ * repeated request does no harm. */
+static int start_persistently(Work *w, const ProcessHost *host, Error **reterr) {
+        for (uint64_t end = now_boot() + FAULT_PATIENCE;; sleep(1)) {
+                _cleanup_free_ Error *why = NULL;
+                int r;
+
+                r = start_once(w, host, &why);
+                if (r >= 0)
+                        return 0;
+                if ((!host->by_login && !host_is_unreachable(r)) || now_boot() >= end || host_goes_down())
+                        return fail_with(reterr, r, why);
+        }
+}
+
 static void start_on_host(void *item) {
         const ProcessCall *call = item;
         const ProcessHost *host = call->hosts->items + call->index;
         Work *w = call->hosts->work;
+        _cleanup_free_ char *names = strv_join(host->start.names, ", ");
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        /* The host has just answered, so a failed login deserves a second attempt. Starting twice does no harm. */
-        r = start_once(w, host, &why);
-        if (r < 0 && (host->by_login || r == -EHOSTUNREACH))
-                r = start_once(w, host, &why);
+        r = start_persistently(w, host, &why);
         if (r < 0)
                 work_event(w, EVENT_CALL_FAILED, LOG_WARNING, work_find_host(w, host->address), "%s", CAUSE(why, r));
+        else if (host->start.names || host->start.all)
+                work_event(w, EVENT_PROCESSES_STARTED, LOG_NOTICE, work_find_host(w, host->address),
+                           "Starting %s on %s, to restore the state from before the installer",
+                           host->start.all ? "monit and all of Deephaven's processes" : names, host->address);
 }
 
 int process_hosts_start(ProcessHosts *hosts) {

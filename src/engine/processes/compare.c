@@ -134,6 +134,50 @@ void processes_compare_looks(const DeephavenFacts *first, DeephavenFacts *second
         }
 }
 
+/* ---- how much of Deephaven is down ---- */
+
+typedef struct Extent {
+        bool is_up[_RANK_END], is_wanted[_RANK_END]; /* for some service of that rank */
+        const char *host, *name;                     /* of the first service in trouble */
+        bool several_hosts, several_names;
+} Extent;
+
+static void extent_add(Extent *e, const Comparison *c, size_t host, const char *name) {
+        const DeephavenProcess *now = deephaven_find_process(c->now + host, name);
+        const char *condition = condition_of(c, host, name);
+
+        if (now && process_is_up(now))
+                e->is_up[process_rank(name)] = true;
+        if (!condition || streq(condition, SERVICE_AS_BEFORE))
+                return;
+
+        e->is_wanted[process_rank(name)] = true;
+        if (c->now[host].silent)
+                return;
+
+        e->host = e->host ?: c->before[host].host;
+        e->name = e->name ?: name;
+        if (!streq(e->host, c->before[host].host))
+                e->several_hosts = true;
+        if (!streq(e->name, name))
+                e->several_names = true;
+}
+
+bool deephaven_is_mostly_up(const Comparison *c) {
+        Extent e = {};
+
+        for (size_t i = 0; i < c->n; i++) {
+                FOREACH_ITEM (process, c->before + i, processes)
+                        extent_add(&e, c, i, process->name);
+                FOREACH_ITEM (process, c->now + i, processes)
+                        extent_add(&e, c, i, process->name);
+        }
+
+        if (!e.is_up[RANK_CONFIGURATION] || (e.is_wanted[RANK_AUTHENTICATION] && !e.is_up[RANK_AUTHENTICATION]))
+                return false;
+        return !e.several_hosts || !e.several_names;
+}
+
 /* ---- the note ---- */
 
 /* The status of an unchecked process tells nothing, and monit starts no process that already runs. */
@@ -290,6 +334,26 @@ static bool configuration_server_is_down(const Comparison *c) {
         return listed;
 }
 
+/* A configuration server on a host that does not answer may be running. */
+static const char *find_extent(const Comparison *c, const DeephavenNote *note) {
+        bool in_question = note->n_unasked > 0, server_is_stopped = false, server_may_run = false;
+
+        FOREACH_ITEM (process, note, down) {
+                if (!streq(process->condition, SERVICE_AS_BEFORE))
+                        in_question = true;
+                if (process_rank(process->name) != RANK_CONFIGURATION)
+                        continue;
+                if (streq(process->condition, SERVICE_STOPPED))
+                        server_is_stopped = true;
+                else
+                        server_may_run = true;
+        }
+
+        if (note->configuration_server_down && server_is_stopped && !server_may_run)
+                return EXTENT_ALL;
+        return in_question && deephaven_is_mostly_up(c) ? EXTENT_PART : NULL;
+}
+
 static const char *find_state(const Comparison *c, const DeephavenNote *note) {
         FOREACH_ITEM (process, note, missing)
                 if (!process->unknown)
@@ -360,18 +424,24 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
         }
 
         ret->configuration_server_down = configuration_server_is_down(c);
+        ret->extent = find_extent(c, ret);
         ret->state = find_state(c, ret);
         return note_upgrade(c, pool, ret);
 }
 
 /* ---- putting back ---- */
 
+/* A passive service counts only if it had a process ID. Its other tests may pass because another host provides it. */
+static bool was_running(const DeephavenProcess *before) {
+        return process_is_alive(before) && (before->active || before->pid > 0);
+}
+
 PutBack process_put_back(const DeephavenProcess *before, const DeephavenFacts *now) {
         const DeephavenProcess *present = deephaven_find_process(now, before->name);
 
         if (before->stopped || !present || !present->stopped || !process_name_is_valid(before->name))
                 return PUT_BACK_NOTHING;
-        return process_is_alive(before) && before->active && !before->unreported ? PUT_BACK_START : PUT_BACK_MONITOR;
+        return was_running(before) && !before->unreported ? PUT_BACK_START : PUT_BACK_MONITOR;
 }
 
 /* A stopped monit comes back with every service, also with one that a person had stopped. */
@@ -388,14 +458,15 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
                 return NULL;
 
         FOREACH_ITEM (process, before, processes)
-                if (!process_is_alive(process) || !process->active)
+                if (!was_running(process))
                         return "monit does not answer there, and starting everything would start more than was running "
                                "before";
         return now->monit_down && !before->by_login ? NULL : "monit does not answer there";
 }
 
 bool versions_are_as_before(const Comparison *c, bool reinstalls, char **ret_why) {
-        const char *usual = NULL; /* the version of the first member */
+        /* The installer's version was compared with that of the job's host. Any other host may be outdated. */
+        const char *usual = c->n > 0 ? c->before[c->own_host].version : NULL;
 
         for (size_t i = 0; i < c->n; i++)
                 usual = usual ?: c->before[i].version;

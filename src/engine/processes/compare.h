@@ -12,6 +12,7 @@ typedef struct Comparison {
         size_t n;
         bool installer_ran; /* so a service may have been stopped where nobody has seen it */
         bool is_installed;  /* it has also run to its end */
+        size_t own_host;    /* the index of the job's host; 0 if that host is not listed */
 } Comparison;
 
 /* Marks the services of a host that were wanted before an unfinished installation, whose answers are `earlier`. */
@@ -26,6 +27,11 @@ unsigned processes_progress(const Comparison *c);
 
 /* Returns whether one that ran before is stopped, and monit is not about to start it. */
 bool configuration_server_was_stopped(const Comparison *c);
+
+/* Returns whether Deephaven can be called running, although some services may be in question. It needs a configuration
+ * server, and an authentication server if one is wanted. Apart from hosts that do not answer, the trouble has to be
+ * confined to one host, or to one service on any number of hosts. */
+bool deephaven_is_mostly_up(const Comparison *c);
 
 /* Returns whether a process may have ended or begun since the first answers. */
 bool processes_have_changed(const Comparison *c);

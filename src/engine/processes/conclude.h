@@ -12,5 +12,9 @@ void etcd_note_trouble(Work *w);
  * only with -ESHUTDOWN: then the next boot has to look. */
 int processes_conclude(Work *w, TxnState state, Error **reterr) _must_check_;
 
+/* Starts the services on the hosts that answer, while the rollback is still waiting for another host. Returns false if
+ * this job has nothing to start. */
+bool processes_start_early(Work *w);
+
 /* Notes what is down at this moment, while the installer is running. */
 int processes_note_now(Work *w) _must_check_;

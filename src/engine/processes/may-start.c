@@ -4,22 +4,39 @@
 
 #include "basic/string-util.h"
 
-static const char *find_obstacle(const StartFacts *facts) {
-        if (facts->stuck)
-                return "the job became stuck";
+const char *start_facts_find_veto(const StartFacts *facts) {
+        if (facts->may_be_taken_over)
+                return "another host has taken the job over, or may have";
+        if (facts->forbidden)
+                return facts->forbidden;
         if (facts->interrupted)
                 return "the job was interrupted";
-        if (facts->canceled && !facts->rolled_back)
-                return "the job was canceled";
-        if (!facts->installer_exited)
+        if (facts->was_stuck)
+                return "the job was reported as stuck earlier, and a person may have taken charge";
+        if (facts->undecided)
+                return "the job is stuck, and may still be either completed or rolled back";
+        if (facts->keeps_version == FACT_YES)
+                return NULL;
+
+        if (facts->is_recovery)
+                return "the job was interrupted, and may have been an upgrade";
+        if (!facts->rolled_back)
+                return "the job may have been an upgrade, and was not rolled back";
+        return NULL;
+}
+
+static const char *find_obstacle(const StartFacts *facts) {
+        const char *veto = start_facts_find_veto(facts);
+
+        if (veto)
+                return veto;
+        if (!facts->installer_ended)
                 return "the installer was terminated, or may still be running";
         if (facts->quorum != FACT_YES)
                 return "the original etcd cluster is not known to have a quorum";
         if (facts->keeps_version == FACT_YES)
                 return NULL;
 
-        if (!facts->rolled_back)
-                return "the installer may have started to change the Deephaven version";
         if (facts->all_serve != FACT_YES)
                 return "the job may have been an upgrade, and not every etcd member is serving";
         if (facts->same_members != FACT_YES)

@@ -7,18 +7,25 @@
 #include "engine/history/verdicts.h"
 
 typedef struct StartFacts {
-        bool stuck;            /* now or earlier; otherwise a rollback is complete, except on lost new nodes */
-        bool interrupted;      /* by a shutdown, a direct stop of the worker's unit, or a crash */
-        bool rolled_back;      /* otherwise the job has failed */
-        bool canceled;         /* by a request that does not spare the installer */
-        bool installer_exited; /* every run that was started has exited by itself */
-        Fact quorum;           /* of the cluster that the job examined at its start */
-        Fact keeps_version;    /* the installer was only reinstalling the current version */
+        bool may_be_taken_over; /* as in Work */
+        const char *forbidden;  /* see services_forbid_start() */
+        bool interrupted;       /* this worker has been told to exit, as by a shutdown */
+        bool was_stuck;         /* the job has been reported as stuck before */
+        bool undecided;         /* a retry may still either complete the job or roll it back */
+        bool installer_ended;   /* every run has exited by itself, or was ended at least a minute ago */
+        Fact quorum;            /* of the cluster that the job examined at its start */
+        Fact keeps_version;     /* the installer was only reinstalling the current version */
 
         /* These matter only if the job may have been an upgrade. */
+        bool is_recovery;
+        bool rolled_back; /* completely, except on lost new nodes */
         Fact all_serve;
         Fact same_members;
 } StartFacts;
+
+/* Returns why nothing may be started whatever the installer, etcd and the hosts report, or NULL. Those facts take time
+ * to gather, and need not be set for this function. */
+const char *start_facts_find_veto(const StartFacts *facts);
 
 /* A pure function, for which an unknown fact allows nothing. If it returns false, *ret_why is a clause that follows
  * "because", and the caller frees it. */

@@ -156,7 +156,10 @@ static int grow_examine_apply(void *world, Error **reterr) {
 
         client_servers_check_before(w);
         w->state = TAKE_PTR(w->roster.examined);
-        return 0;
+        if (!w->state)
+                return 0;
+
+        return install_note_reinstallation(w, ((const EtcdMembers *) w->state)->cluster_id, reterr);
 }
 
 const Step step_examine = {

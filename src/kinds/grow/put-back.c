@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The installer cannot be undone. If the job does not succeed, it can only start the services that the installer has
+/* The installer cannot be undone, but the job can start the services that the installer has left
  * stopped. This file gathers the facts on which that depends. */
 
 #include "engine/cluster/member-query.h"
 #include "engine/notes.h"
+#include "engine/processes/hands-off.h"
 #include "engine/processes/may-start.h"
 #include "engine/retry.h"
 #include "grow.h"
@@ -24,18 +25,25 @@ static int list_current_members(Work *w, void *ret, Error **reterr) {
 void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMembers *before = w->state; /* Only the first worker has this list, and Work.may_upgrade. */
+        const EtcdMembers *before = w->state; /* Only the first worker has this list. */
+        uint64_t cluster_id = install_reinstalls_for(w);
 
         *ret = (StartFacts){
-                .interrupted = !before || w->stop_fd < 0 || work_is_interrupted(w),
+                .may_be_taken_over = w->may_be_taken_over,
+                .forbidden = services_start_is_forbidden(w),
+                .interrupted = work_is_interrupted(w),
+                .was_stuck = txn_stuck_since(w->transaction) > 0,
+                .undecided = !txn_is_decided(w->transaction),
+                .keeps_version = fact_of(cluster_id != 0),
+                .is_recovery = !before || w->stop_fd < 0,
                 .rolled_back = state == TXN_ROLLED_BACK,
-                .stuck = state == TXN_STUCK || txn_stuck_since(w->transaction) > 0,
                 .all_serve = fact_of(!NOTES(w, job_notes).etcd_trouble),
-                .canceled = work_is_stopped(w),
-                .installer_exited = install_runs_have_exited(w),
-                .keeps_version = fact_of(!w->may_upgrade),
         };
-        if (!before || ret->stuck || ret->interrupted)
+        if (start_facts_find_veto(ret))
+                return;
+
+        ret->installer_ended = install_await_end(w);
+        if (!ret->installer_ended)
                 return;
 
         /* An election at this moment must not keep Deephaven down. */
@@ -43,6 +51,6 @@ void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
                 return;
 
         ret->interrupted = work_is_interrupted(w);
-        ret->quorum = fact_of(members->cluster_id == before->cluster_id);
-        ret->same_members = fact_of(members_are_same(before, members));
+        ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : cluster_id));
+        ret->same_members = fact_of(before && members_are_same(before, members));
 }

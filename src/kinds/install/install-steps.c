@@ -14,6 +14,7 @@
 #include "engine/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
+#include "engine/processes/hands-off.h"
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
@@ -343,6 +344,13 @@ static int left(const Work *w, int error, const Error *cause, Error **reterr) {
                                &(JobCommand){ "install", w->request->options }));
 }
 
+/* Explains why the last run does not start. Whoever has canceled the job outright wants it to do nothing more. */
+static int not_started(Work *w, const Error *cause, Error **reterr) {
+        if (work_is_stopped(w) && work_is_canceled(w) && !work_is_interrupted(w))
+                services_forbid_start(w, "a cancellation has prevented the last installer run");
+        return left(w, -ECANCELED, cause, reterr);
+}
+
 Error *install_again_missing(Work *w) {
         Error *why = NULL;
 
@@ -363,7 +371,7 @@ static int install_again_check(void *world, Error **reterr) {
         /* install_run_script() asks again, because the checks below take time. */
         obstacle = install_find_run_obstacle(w);
         if (obstacle)
-                return left(w, -ECANCELED, PLAIN(obstacle), reterr);
+                return not_started(w, PLAIN(obstacle), reterr);
         if (install_last_run_is_awaited(w))
                 return 1;
 
@@ -380,7 +388,7 @@ static int install_again_apply(void *world, Error **reterr) {
 
         r = run_all(w, /* expects= */ false, &why);
         if (r == STEP_RESULT_SKIPPED)
-                return left(w, -ECANCELED, CAUSE(why, -ECANCELED), reterr);
+                return not_started(w, CAUSE(why, -ECANCELED), reterr);
         if (r < 0)
                 return fail(reterr, r, "the nodes are members, but the last installer run failed: %s", CAUSE(why, r),
                             advise_job(/* host= */ NULL,
@@ -397,10 +405,6 @@ const Step step_install_again = {
         .apply = install_again_apply,
         .abandon = abandon,
 };
-
-bool install_runs_have_exited(const Work *w) {
-        return !NOTES(w, install_notes).exit_unconfirmed;
-}
 
 void install_describe_aftermath(Work *w, Aftermath *aftermath) {
         bool complete = NOTES(w, install_notes).complete, back = txn_is_back(w->transaction);

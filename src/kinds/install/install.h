@@ -27,8 +27,16 @@ int install_examine_nodes(Work *w, Error **reterr) _must_check_;
  * A timer's job skips them in any case. */
 int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
 
-/* Returns false if a run of master_install.sh was terminated, has timed out, or may still be running. */
-bool install_runs_have_exited(const Work *w);
+/* Records that the job only reinstalls the current version, if that is so. A recovery needs this fact, and the ID of
+ * the examined cluster, to start the services. */
+int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) _must_check_;
+
+/* Returns that ID, or 0 if the job may be an upgrade. It is also 0 for a job of release 1.10.0 or earlier. */
+uint64_t install_reinstalls_for(const Work *w);
+
+/* Returns whether nothing of master_install.sh can still be running. If a reinstallation was ended by its timeout, a
+ * crash or a reboot, this waits a minute for the commands that it has left on the nodes. */
+bool install_await_end(Work *w);
 
 /* A job may use the installer's login. The doctor may not, and neither may a plan with --no-ssh-check. */
 bool install_may_log_in(const Work *w);

@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "disk/installer-run.h"
 #include "engine/hosts.h"
+#include "engine/processes/hands-off.h"
 #include "engine/retry.h"
 #include "engine/window.h"
 #include "examination.h"
@@ -15,6 +16,7 @@
 #include "members.h"
 #include "outcome.h"
 #include "state.h"
+#include "systemd/host-state.h"
 
 /* One run of master_install.sh. */
 typedef struct ScriptRun {
@@ -43,6 +45,13 @@ static bool may_have_met_outage(const Work *w, const ScriptRun *run) {
         return w->request->kind->adds && program_has_given_up(&run->end);
 }
 
+/* `result` is that of program_run(). A signal may also come from the kernel, but nothing tells it from a person's. */
+static bool was_ended_by_person(const ProgramEnd *end, int result) {
+        if (end->not_started || !program_was_terminated(end) || host_goes_down())
+                return false;
+        return result == -ECANCELED || result == -EREMOTEIO;
+}
+
 /* Neither a cancellation nor the end of the window fails an installer that has already exited. The next step notices
  * them, and rolls the job back. */
 static bool is_left_to_next_step(Work *w, int error) {
@@ -69,6 +78,8 @@ static int run_and_judge_script(Work *w, ScriptRun *run, Error **reterr) {
         r = program_run(w, &script, &run->end, &failure);
         run->duration = now_boot() - began;
         run->login_waits = w->login_waits;
+        if (was_ended_by_person(end, r))
+                services_forbid_start(w, "the installer was canceled or killed");
         install_note_script_ended(w);
 
         /* etcd is asked first, because an election is over within seconds. A member that the installer itself has
@@ -366,4 +377,31 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
         }
 
         return run_and_repeat(w, &run, reterr);
+}
+
+/* ---- after the runs ---- */
+
+int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) {
+        if (w->may_upgrade)
+                return 0;
+        return NOTE(w, install_notes, reinstalls_for, ID_TEXT(cluster_id), reterr);
+}
+
+uint64_t install_reinstalls_for(const Work *w) {
+        return etcd_id_from_text(NOTES(w, install_notes).reinstalls_for);
+}
+
+bool install_await_end(Work *w) {
+        if (!NOTES(w, install_notes).exit_unconfirmed)
+                return true;
+        if (install_reinstalls_for(w) == 0 || program_stop_all(w, /* reterr= */ NULL) < 0)
+                return false;
+
+        work_progress(w, "waiting a minute for commands that the installer may have left running on the nodes");
+        for (uint64_t end = now_boot() + FAULT_PATIENCE; now_boot() < end; sleep(1))
+                if (work_is_stopped(w) || host_goes_down())
+                        return false;
+
+        (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
+        return true;
 }

@@ -9,5 +9,6 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(cnf_edited, .key = "cnf-edited"),
         FIELD(cluster_unknown, .key = "cluster-unknown"),
         FIELD(exit_unconfirmed, .key = "installer-exit-unconfirmed"),
+        FIELD(reinstalls_for, .key = "reinstalls-for"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

@@ -5,10 +5,11 @@
 
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
-        bool exit_unconfirmed;                 /* see install_runs_have_exited() */
+        bool exit_unconfirmed;                 /* see install_await_end() */
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *cluster_unknown;           /* why install_query_cluster() failed last */
+        const char *reinstalls_for;            /* see install_reinstalls_for() */
 } InstallNotes;
 DECLARE_RECORD_PART(InstallNotes, install_notes);
 

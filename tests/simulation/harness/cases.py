@@ -5,10 +5,10 @@ import fnmatch
 import zlib
 from typing import NamedTuple
 
-from model import Violation
+from model import Violation, local
 from model.site import SCENARIOS
 
-from . import judge, sandbox, selection
+from . import judge, sandbox, selection, services
 from .calls import Call
 from .faults import FAULTS
 from .job import Job
@@ -19,6 +19,8 @@ class Result(NamedTuple):
     case: str
     violation: str | None
     exceptions: frozenset[str] = frozenset()
+    down_because: str | None = None  # the exception under which the configuration server stays stopped
+    delay: tuple[bool, int] | None = None  # whether the nodes were added, and services.start_delay()
 
 
 def parse(case: str) -> tuple[str, dict[str, str]]:
@@ -41,7 +43,10 @@ def new_job(binary: int, case: str) -> Job:
 def finish(job: Job, case: str) -> Result:
     job.run()
     try:
-        return Result(case, None, frozenset(judge.check(job)))
+        outcome, delay = local.logged_outcome(), services.start_delay(job)
+        down_because = services.explain_outage(job, outcome)
+        exceptions = frozenset(judge.check(job))
+        return Result(case, None, exceptions, down_because, (job.site.nodes_vote(), delay) if delay else None)
     except Violation as violation:
         return Result(case, str(violation))
 

@@ -69,7 +69,7 @@ def end_window(network: Network, call: Call) -> Json:
 
 def awaits_last_run(site: Site, call: Call) -> bool:
     """Deephaven is down and the nodes vote, so the last run has to start and to finish even after the window."""
-    relevant = call.service == "disk" or call.is_installer_phase()
+    relevant = (call.service == "disk" and call.stage != "conclude") or call.is_installer_phase()
     return relevant and site.scenario.scheduled and bool(site.installer.runs) and site.nodes_vote()
 
 
@@ -81,6 +81,24 @@ def fail_ssh_silently(network: Network, call: Call) -> Json:
 def break_connection(network: Network, call: Call) -> Json:
     """A connection breaks for a moment, and only the script's output shows that."""
     return network.site.installer.end_in_outage(1, "client_loop: send disconnect: Broken pipe")
+
+
+def forget_start(network: Network, call: Call) -> Json:
+    """monit on dh1 is reloaded just as the installer tells it to start everything."""
+    network.site.installer.forgets_start = 1
+    return network.deliver(call)
+
+
+def stay_off(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    network.pass_time(4 * 3600 * SECOND)
+    return reply
+
+
+def stop_service(network: Network, call: Call) -> Json:
+    reply = network.deliver(call)
+    network.site.deephaven.stop_controller()
+    return reply
 
 
 def ask_question(network: Network, call: Call) -> Json:
@@ -209,6 +227,11 @@ FAULTS = {
     "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
     "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
     "question": Fault("error", lambda site, call: call.is_installer_phase(), ask_question),
+    "monit-forgets": Fault("short", lambda site, call: call.method == "start", forget_start),
+    "crash-for-hours": Fault("signal", lambda site, call: site.scenario.bare and call.is_installer_phase(), stay_off,
+                             SIGKILL),
+    "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
+    "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
     "window-ends": Fault("short", awaits_last_run, end_window),
     "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"),
                   lambda network, call: {"errno": errno.ETIME}),

@@ -32,6 +32,7 @@ class Hit(NamedTuple):
     call: Call
     position: int  # in Job.calls
     committed: bool  # All new nodes had a vote after this call.
+    installer_time: int  # what the installer's runs had taken by then
 
 
 class Job:
@@ -43,6 +44,7 @@ class Job:
         self.verbs = ["run", "revert"] if scenario.rollback else ["run"]
         self.recoveries = 0
         self.killed = False
+        self.installer_canceled = False  # A cancellation has made the worker stop master_install.sh.
         self.stage = ""
         self.calls: list[Call] = []
         self.hits: list[Hit] = []
@@ -103,6 +105,8 @@ class Job:
             if "journal" in message:
                 self.read_journal(dict(field.split("=", 1) for field in message["journal"]))
             elif "stop_programs" in message:
+                if local.logged_note("installer-running") and any(hit.fault == "cancel" for hit in self.hits):
+                    self.installer_canceled = True
                 self.site.installer.terminate()
             else:
                 call = self.name_call(message)
@@ -144,6 +148,7 @@ class Job:
     def answer(self, worker: Worker, call: Call) -> None:
         name = self.faults.get(call.name)
         fault = FAULTS[name] if name else NO_FAULT
+        busy = self.site.installer.busy
         self.calls.append(call)
         try:
             require(len(self.calls) < CALLS_MAX, "the job does not end")
@@ -163,7 +168,7 @@ class Job:
             kind = "short" if (name, call.service) == ("fail", "etcd") else fault.kind  # etcd reports "unavailable".
             if kind == "short" and call.stage in INSTALLER_STEPS and not self.site.installer.is_running():
                 self.site.installer.met_outage = True  # The worker cannot tell that this has not ended the last run.
-            self.hits.append(Hit(name, kind, call, len(self.calls) - 1, self.site.nodes_vote()))
+            self.hits.append(Hit(name, kind, call, len(self.calls) - 1, self.site.nodes_vote(), busy))
         if fault.signal in (signal.SIGTERM, signal.SIGINT):
             local.cancel_job(spare_installer=fault.signal == signal.SIGINT)
 

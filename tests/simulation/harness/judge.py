@@ -13,15 +13,17 @@ MANUAL = "".join((TREE / "contrib/man" / page).read_text() for page in ("dhetcd-
 def recover_after_outage(job: Job) -> str:
     """A stuck job has to end by itself once the outage is over. dhetcd-recover.timer starts this worker."""
     started = job.site.deephaven.started_by_job()
+    job.site.deephaven.stop_controller()
     job.site.etcd.outage.until = job.site.etcd.now
     job.network.pass_time(SETTLE_TIME)
     job.recoveries += 1
+    job.before_call = lambda worker, call: None  # A sweep adds no faults to this retry.
     job.start_worker("retry")
 
     outcome = local.logged_outcome()
     require(not job.violation, str(job.violation))
     require(outcome not in (None, "stuck"), "the job stays stuck after the outage has ended")
-    require(job.site.deephaven.started_by_job() == started, "a recovery has started services")
+    require(job.site.deephaven.started_by_job() == started, "services were started after the job had become stuck")
     return str(outcome)
 
 

@@ -73,11 +73,22 @@ def run_sweeps(sweeps: list[Sweep], jobs: int) -> list[list[Result]]:
 def show_failures(failed: list[Result], worker: pathlib.Path) -> None:
     """One bug fails many cases, so this shows one case for each violation and each stage."""
     groups = collections.defaultdict(list)
-    for case, violation, _ in failed:
+    for case, violation, *_ in failed:
         groups[violation, case.rpartition(",")[2].partition("/")[0]].append(case)
     for (violation, _), similar in list(groups.items())[:FAILURES_SHOWN]:
         print(f"FAILED: {violation} (cases like this one: {len(similar)})")
         print("repeat:", shlex.join(["tests/simulation/run", "--worker", str(worker), "--case", similar[0]]))
+
+
+def show_downtime(results: list[Result]) -> None:
+    """Prints figures for the single faults of the scenario grow, and the delays in all scenarios."""
+    singles = [result for result in results if result.case.startswith("grow,") and result.case.count(",") == 1]
+    for cause, count in sorted(collections.Counter(r.down_because for r in singles if r.down_because).items()):
+        print(f"{count:6} of {len(singles)} single faults in grow leave all of Deephaven down: {cause}")
+
+    for added, when in ((False, "the job is rolled back"), (True, "the nodes are added")):
+        if delays := [(r.delay[1], r.case) for r in results if r.delay and r.delay[0] == added]:
+            print(f"{max(delays)[0] // SECOND:6} s is the longest delay by a lost host if {when}: {max(delays)[1]}")
 
 
 def check_cases(binary: int, args: argparse.Namespace) -> bool:
@@ -87,6 +98,7 @@ def check_cases(binary: int, args: argparse.Namespace) -> bool:
     show_failures(failed, args.worker)
     for exception, count in sorted(collections.Counter(name for r in results for name in r.exceptions).items()):
         print(f"{count:6} cases need the exception {exception}")
+    show_downtime(results)
 
     faults = collections.Counter(result.case.count(",") for result in results)
     print(f"simulation: {len(results)} cases ran in {time.monotonic() - started:.0f} s, {faults[1]} with one fault and "

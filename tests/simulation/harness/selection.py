@@ -25,6 +25,8 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow,start/dh2/host.Enable/1:fail",
     "grow,install-again/dh1/installer.configure/1:fail",
     "grow-once,generate/dh1/host.Generate/1:fail",
+    # This leads to a start while the rollback waits for a host, and then to a stuck job.
+    "grow-to-5,promote/dh2/host.Survey/1:dh2@forever",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
@@ -32,8 +34,8 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
 QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2])
 
 GROW_STAGES = ("examine", "prepare-installer", "install", "preflight", "install-again", "conclude")
-FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", "window-ends",
-                   *(name for name in FAULTS if "@" in name))
+FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", "window-ends", "person-stops",
+                   "crash-person-stops", *(name for name in FAULTS if "@" in name))
 
 
 def group_of(base: str, call: Call, fault: str) -> Hashable:

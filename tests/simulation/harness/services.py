@@ -1,72 +1,111 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""The promise that the services that ran before a job also run after it, and the cases in which none may be started."""
+"""The promise that the services that ran before a job also run after it, and the cases in which none may be started.
 
-from model import require
+Each exception is named after its entry in dhetcd-install(1), and must not apply more widely than that entry says.
+"""
+
+from model import SECOND, address_of, local, require
+from model.deephaven import START_ORDER
 
 from .job import Job
 
-STARTS = ("StartProcesses", "monit-start")
+LEFTOVER_TIME = 60 * SECOND  # for which the commands of a terminated installer may still be running on the nodes
+DELAY_MAX = 180 * SECOND  # by which a host that is lost before the point of no return may delay the start
 
 
-def find_prohibition(job: Job, outcome: str | None, position: int) -> str | None:
-    """Returns the exception that forbids starting services, given the faults before this position in the calls."""
+def has_prevented_last_run(job: Job) -> bool:
+    canceled = any(hit.fault == "cancel" and hit.call.stage != "conclude" for hit in job.hits)
+    return canceled and job.site.nodes_vote() and True not in job.site.installer.runs_of_step
+
+
+def find_prohibition(job: Job, outcome: str | None) -> str | None:
+    """Returns the exception that forbids starting any service."""
     site = job.site
-    hits = [hit for hit in job.hits if hit.position < position]
-    if any(call.stage == "recover" for call in job.calls[:position]):
-        return "interrupted"
-    if outcome == "stuck":
-        return "stuck"
-    if "terminated" in site.installer.runs:
-        return "installer-terminated"
-    if not site.etcd.has_quorum() and any(hit.kind == "lasting" and hit.call.stage != "conclude" for hit in hits):
+    if job.installer_canceled or has_prevented_last_run(job):
+        return "canceled"
+    if any(hit.fault == "killed" for hit in job.hits):
+        return "installer-killed"
+    if any(hit.fault == "crash-for-hours" for hit in job.hits):
+        return "late-recovery"
+    if not site.etcd.has_quorum() and not any(hit.kind == "lasting" and is_after_start(job, hit.position)
+                                              for hit in job.hits):
         return "no-quorum"
     if any(not site.etcd.is_cut_off(number) for number in site.deephaven.upgraded()):
         return "version-changed"
-    if site.scenario.upgrade and outcome == "failed":
+    if site.scenario.upgrade and (outcome != "rolled-back" or job.recoveries or "terminated" in site.installer.runs):
         return "upgrade"
-    if outcome == "failed" and any(hit.fault == "cancel" and hit.call.stage != "conclude" for hit in hits):
-        return "canceled"
     return None
 
 
-def was_unavailable(job: Job, number: int) -> bool:
-    """Returns whether the node or its monit has failed when the job needed it.
+def is_after_start(job: Job, position: int) -> bool:
+    """Returns whether the job had decided to start the services when this call was made."""
+    return any(call.method == "DescribeDeephaven" and call.stage in ("conclude", "undo")
+               for call in job.calls[:position + 1])
 
-    A query or a login that fails at once is no excuse. Neither is a short outage, unless it is a second fault."""
-    etcd = job.site.etcd
-    if etcd.is_cut_off(number) or (etcd.outage.host == number and etcd.outage.noticed and len(job.hits) > 1):
-        return True
-    return any(hit.call.method in STARTS or (hit.fault, hit.call.method) == ("hang", "monit-status")
-               for hit in job.hits if hit.kind == "error" and hit.call.host == number)
+
+def was_unavailable(job: Job, number: int) -> bool:
+    """Returns whether the node is lost for good, or has answered a request to start services with an error."""
+    return job.site.etcd.is_cut_off(number) or any(
+        hit.call.starts_services() and hit.call.host == number for hit in job.hits if hit.kind == "error")
+
+
+def was_only_recorded(job: Job, number: int, name: str) -> bool:
+    """Returns whether the worker has died between recording a service as started and starting it."""
+    entry = {"host": address_of(number), "name": name, "started": True}
+    recorded = entry in (local.logged_note("handled-services") or [])
+    return recorded and not job.site.deephaven.servers[number].services[name].started_by_job and any(
+        hit.call.starts_services() or hit.call.method == "log-note-handled-services"
+        for hit in job.hits if hit.fault.startswith("crash"))
 
 
 def find_exception(job: Job, outcome: str | None, number: int, name: str) -> str | None:
     """Returns the exception that allows this service to stay stopped."""
-    etcd = job.site.etcd
-    if prohibition := find_prohibition(job, outcome, len(job.calls)):
+    site, etcd = job.site, job.site.etcd
+    if prohibition := find_prohibition(job, outcome):
         return prohibition
     if not etcd.has_quorum():
         return "no-quorum"
-    if outcome == "failed" and any(hit.fault == "cancel" for hit in job.hits):
-        return "canceled"
-    if job.site.scenario.upgrade and etcd.is_cut_off(etcd.outage.host):
+    if site.scenario.upgrade and any(etcd.is_cut_off(host.number) for host in site.hosts):
         return "upgrade"
-    if any((hit.fault, hit.call.method) == ("fail", "log-note-installer-exit-unconfirmed") for hit in job.hits):
-        return "installer-terminated"  # According to the job log, the installer may still be running.
     if was_unavailable(job, number):
         return "node-unavailable"
-    return "passive" if job.site.deephaven.servers[number].services[name].passive else None
+    return "started-once" if was_only_recorded(job, number, name) else None
+
+
+def explain_outage(job: Job, outcome: str | None) -> str | None:
+    """Returns the exception under which all of Deephaven stays down, if it does."""
+    key = (1, START_ORDER[0])
+    return find_exception(job, outcome, *key) if key in job.site.deephaven.missing() else None
+
+
+def start_delay(job: Job) -> int | None:
+    """Returns the time from the loss of a host to the start of Deephaven, without the time that the installer took."""
+    site = job.site
+    if [hit.kind for hit in job.hits] != ["lasting"] or not site.deephaven.first_start:
+        return None
+    return site.deephaven.first_start - site.etcd.outage.since - (site.installer.busy - job.hits[0].installer_time)
+
+
+def check_starts(job: Job, outcome: str | None) -> None:
+    deephaven, installer = job.site.deephaven, job.site.installer
+    if not deephaven.first_start:
+        return
+
+    prohibition = find_prohibition(job, outcome)
+    require(not prohibition, f"services were started despite the rule '{prohibition}'")
+    require(deephaven.first_start >= installer.terminated_at + LEFTOVER_TIME,
+            "services were started while commands of the terminated installer may still have been running")
+    require(not deephaven.out_of_order or any(find_exception(job, outcome, 1, name) for name in START_ORDER),
+            deephaven.out_of_order)
+
+    delay = start_delay(job)
+    if delay and not job.site.nodes_vote():
+        require(delay <= DELAY_MAX, f"a lost host has kept Deephaven down for {delay // SECOND} s")
 
 
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exceptions that the stopped services need."""
-    starts = [position for position, call in enumerate(job.calls) if call.starts_services()]
-    if starts:
-        prohibition = find_prohibition(job, outcome, starts[-1])
-        require(not prohibition, f"services were started despite the rule '{prohibition}'")
-        require(job.calls[starts[0]].stage == "conclude", "services were started before the job's steps had ended")
-
-    require(not job.site.deephaven.out_of_order or was_unavailable(job, 1), job.site.deephaven.out_of_order)
+    check_starts(job, outcome)
 
     exceptions = set()
     for number, name in sorted(job.site.deephaven.missing()):

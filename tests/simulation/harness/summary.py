@@ -12,7 +12,8 @@ def services_in(entries: list[Json] | None) -> set[tuple[int, str]]:
 
 def check_services(job: Job, outcome: str, note: Json) -> None:
     deephaven = job.site.deephaven
-    troubled = {job.site.etcd.outage.host, *(hit.call.host for hit in job.hits if hit.kind == "error")}
+    troubled = {job.site.etcd.outage.host, *(hit.call.host for hit in job.hits if hit.kind == "error"),
+                *(number for number, server in deephaven.servers.items() if not server.monit_runs)}
     down = note.get("down") or []
     stopped = services_in([entry for entry in down if not entry.get("unknown") and entry["condition"] == "stopped"])
     unknown = {number_of(entry["host"]) for entry in down + (note.get("unasked") or []) if entry.get("unknown")}
@@ -22,23 +23,38 @@ def check_services(job: Job, outcome: str, note: Json) -> None:
     wrong = {key for key in stopped if deephaven.services()[key].started}
     require(not wrong, f"the summary reports the running services {sorted(wrong)} as stopped")
     require(unknown <= troubled, f"the summary lacks the state of the reachable hosts {sorted(unknown - troubled)}")
-    unwanted = {key for key in stopped - deephaven.missing() if key[0] not in troubled}
+    stopped_again = {key for key, service in deephaven.services().items() if service.stopped_again}
+    unwanted = {key for key in stopped - deephaven.missing() - stopped_again if key[0] not in troubled}
     require(not unwanted, f"the summary asks for {sorted(unwanted)}, which a person has stopped")
 
     if any(number not in troubled for number, _ in deephaven.missing()):
         require(note["state"] == "stopped", f"the summary reports a stopped Deephaven as {note['state']}")
-        require(outcome == "stuck" or note.get("not_started"), "the summary does not say why nothing was started")
-    elif not deephaven.missing() and not unknown:
+        require(note.get("not_started"), "the summary does not say why nothing was started")
+    elif not deephaven.missing() and not unknown and not stopped_again:
         require(note["state"] == "as-before", f"the summary reports a running Deephaven as {note['state']}")
 
     claimed, started = services_in(note.get("started")), deephaven.started_by_job()
     require(claimed <= started, f"the summary claims to have started {sorted(claimed - started)}")
-    require(job.recoveries or all(number in troubled for number, _ in started - claimed),
+    require(all(number in troubled for number, _ in started - claimed - stopped_again),
             f"the summary omits the started services {sorted(started - claimed)}")
 
     upgraded = set(map(number_of, (note.get("upgrade") or {}).get("hosts") or []))
     require(deephaven.upgraded() - troubled <= upgraded <= deephaven.upgraded(),
             f"the summary reports an upgrade of {sorted(upgraded)} instead of {sorted(deephaven.upgraded())}")
+
+
+def check_extent(job: Job, note: Json) -> None:
+    """The summary has to tell a Deephaven that is down from one that lacks a single host."""
+    deephaven = job.site.deephaven
+    lacking = {number for (number, _), service in deephaven.services().items()
+               if service.ran_before and not service.started}
+    if (1, "configuration_server") in deephaven.missing():
+        require(note.get("extent") == "all", "the summary does not say that Deephaven is down")
+        require(not {"until_usec", "resumed_usec"} & note.get("downtime", {}).keys(),
+                "the summary reports the end of a downtime that is not over")
+    elif len(lacking) == 1 and 1 not in lacking and deephaven.first_start:
+        require(note.get("extent") == "part", "the summary does not say that only one host is in question")
+        require(note["downtime"].get("resumed_usec"), "the summary omits the end of the downtime")
 
 
 def check_installation(job: Job, outcome: str) -> None:
@@ -64,7 +80,8 @@ def check_etcd(job: Job, outcome: str) -> None:
     if outcome == "succeeded" and (members := local.logged_note("members")):
         require(set(map(number_of, members)) == set(etcd.members), f"the summary lists the members {members}")
     if trouble := local.logged_note("etcd-trouble"):
-        require(etcd.outage.since or trouble["state"] == "unknown", f"the summary reports etcd as {trouble['state']}")
+        has_cause = etcd.outage.since or any(host.etcd_was_stopped for host in job.site.hosts)
+        require(has_cause or trouble["state"] == "unknown", f"the summary reports etcd as {trouble['state']}")
     elif not etcd.has_quorum() and job.site.installer.runs:
         require(job.hits[-1].call.stage == "conclude", "the summary omits that etcd has no quorum")
 
@@ -82,3 +99,4 @@ def check(job: Job, outcome: str) -> None:
         note = local.logged_note("deephaven")
         require(note, "the summary says nothing about Deephaven")
         check_services(job, outcome, note)
+        check_extent(job, note)

@@ -16,8 +16,9 @@ STOPPED_BY_PERSON = "db_merge_server"
 class Service:
     started: int  # 0 while it is stopped
     ran_before: bool
-    passive: bool = False  # monit never starts it, and neither may the job
+    passive: bool = False  # monit starts it only when it is told to
     started_by_job: bool = False
+    stopped_again: bool = False  # by a person, after the job has started it
 
     def status(self, now: int) -> str:
         if not self.started:
@@ -56,6 +57,7 @@ class Deephaven:
         self.etcd = etcd
         self.servers = {number: Server() for number in range(1, servers + 1)}
         self.bare: set[int] = set()  # the hosts that had no Deephaven before the job
+        self.first_start = 0  # when the job first started a service
         self.out_of_order = ""
 
     def run_services(self) -> None:
@@ -77,10 +79,20 @@ class Deephaven:
                 for name, service in server.services.items()}
 
     def missing(self) -> set[tuple[int, str]]:
-        return {key for key, service in self.services().items() if service.ran_before and not service.started}
+        return {key for key, service in self.services().items()
+                if service.ran_before and not service.started and not service.stopped_again}
 
     def started_by_job(self) -> set[tuple[int, str]]:
         return {key for key, service in self.services().items() if service.started_by_job}
+
+    def controller(self) -> Service | None:
+        """Returns the service that a person stops in the tests of that, if the job has started it and it runs."""
+        service = self.servers[1].services.get("iris_controller")
+        return service if service and service.started_by_job and service.started else None
+
+    def stop_controller(self) -> None:
+        if service := self.controller():
+            service.started, service.stopped_again = 0, True
 
     def upgraded(self) -> set[int]:
         return {number for number, server in self.servers.items()
@@ -91,12 +103,13 @@ class Deephaven:
         require(self.servers[number].monit_runs, f"services were started on dh{number} without starting monit")
         for name in (*names, *monitored):
             service = self.servers[number].services[name]
-            require(service.ran_before, f"{name} was started on dh{number}, although a person had stopped it")
-            if service.passive:
-                require(name not in names, f"the passive service {name} was started on dh{number}")
+            require(service.ran_before and not service.stopped_again,
+                    f"{name} was started on dh{number}, although a person had stopped it")
+            if service.passive and name not in names:
                 continue
             for needed in START_ORDER[:START_ORDER.index(name)] if name in START_ORDER else START_ORDER:
                 if self.servers[1].services[needed].status(self.etcd.now) != "OK":
                     self.out_of_order = f"{name} was started on dh{number} before {needed} was running"
             if not service.started:
                 service.started, service.started_by_job = self.etcd.now, True
+                self.first_start = self.first_start or self.etcd.now

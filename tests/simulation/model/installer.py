@@ -35,6 +35,8 @@ class Installer:
         self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
         self.stops_etcd = False  # as if monit supervised the members
         self.busy = 0  # the time that all runs have taken
+        self.terminated_at = 0
+        self.forgets_start = 0  # the server whose monit forgets the order to start everything
         self.met_outage = False  # The job may take an outage for the reason why the last run has ended.
         self.runs_of_step: list[bool] = []  # for each run, whether the new nodes were members
 
@@ -122,6 +124,8 @@ class Installer:
         return self.end("failed", status, f"{text}\n{CLEANUP}")
 
     def terminate(self) -> Json:
+        if self.is_running():
+            self.terminated_at = self.etcd.now
         return self.end("terminated", KILLED, "Killed")
 
     def run_phase(self, numbers: list[int]) -> Json:
@@ -170,7 +174,7 @@ class Installer:
             server.monit_runs = True
             server.services = server.services or {"db_query_server": Service(0, ran_before=False)}
             for service in server.services.values():
-                service.started = self.etcd.now
+                service.started = 0 if number == self.forgets_start else self.etcd.now
         elif phase == "copy":
             server.version, server.has_etcd = self.version, True
             if number == local.HOST:

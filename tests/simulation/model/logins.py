@@ -14,7 +14,8 @@ def monit_status(deephaven: Deephaven, number: int, command: str) -> list[str]:
     if not server.monit_runs:
         return [lines[0], "monit: Status not available -- the monit daemon is not running", *pids]
     for name, service in server.services.items():
-        lines += [f"Process '{name}'", f"  status  {service.status(deephaven.etcd.now)}", "  monitoring mode  active"]
+        lines += [f"Process '{name}'", f"  status  {service.status(deephaven.etcd.now)}",
+                  f"  monitoring mode  {'passive' if service.passive else 'active'}"]
         if service.started:
             lines.append(f"  pid  {service.pid()}")
             pids.append(f"/proc/{service.pid()}")

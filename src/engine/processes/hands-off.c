@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "hands-off.h"
+
+#include "engine/aftermath.h"
+#include "engine/notes.h"
+#include "systemd/host-state.h"
+
+#define RECOVERY_DELAY_MAX (3 * 3600 * USEC_PER_SEC)
+#define WORKER_WAS_STOPPED "somebody has stopped the job's worker"
+
+const char *services_start_is_forbidden(const Work *w) {
+        return w->start_forbidden ?: NOTES(w, engine_notes).start_forbidden;
+}
+
+void services_forbid_start(Work *w, const char *reason) {
+        if (!w->plan->gather_start_facts || !job_has_run_installer(w) || services_start_is_forbidden(w))
+                return;
+
+        /* This worker obeys even if the note cannot be written. */
+        w->start_forbidden = reason;
+        (void) (NOTE(w, engine_notes, start_forbidden, reason, NULL) < 0);
+}
+
+void services_heed_stop(Work *w) {
+        if (w->plan->gather_start_facts && work_is_interrupted(w) && !host_goes_down())
+                services_forbid_start(w, WORKER_WAS_STOPPED);
+}
+
+/* The clock may be off by a little after a boot. If it is far behind the log, the delay is unknown. */
+static bool is_recent(uint64_t usec) {
+        uint64_t now = now_real();
+
+        return (now > usec ? now - usec : usec - now) <= RECOVERY_DELAY_MAX;
+}
+
+void services_heed_interruption(Work *w, const TxnRecords *records) {
+        if (records->n_items == 0 || txn_stuck_since(w->transaction) > 0)
+                return;
+
+        /* systemd sets this variable for the ExecStopPost= command. The worker's unit has only a stop timeout. */
+        if (streq(getenv("SERVICE_RESULT"), "timeout") && !work_is_canceled(w) && !host_goes_down())
+                services_forbid_start(w, WORKER_WAS_STOPPED);
+
+        if (!is_recent((uint64_t) records->items[records->n_items - 1].time))
+                services_forbid_start(w, "the job was recovered more than three hours after its interruption, and a "
+                                         "person may have taken charge");
+}
