@@ -18,6 +18,7 @@ class Permit:
     before: set[night.Process]
     began: float
     ended: float = math.inf
+    recovered: float = 0  # Until then, the recovery of an interrupted "grow" may still start services.
 
 
 class Nights:
@@ -39,7 +40,8 @@ class Nights:
         """Is called before a command is typed. Returns whether end_permit() must follow."""
         if verb_of(command) not in ("grow", "install") and "dh_monit" not in command:
             return False
-        self.permits.append(Permit(night.running(self.lab), time.time()))
+        recovered = math.inf if verb_of(command) == "grow" else 0
+        self.permits.append(Permit(night.running(self.lab), time.time(), recovered=recovered))
         return True
 
     def end_permit(self) -> None:
@@ -48,9 +50,10 @@ class Nights:
 
     def check_calls(self) -> None:
         for call in night.own_calls(self.lab):
-            if not any(permit.began <= call.time <= permit.ended for permit in self.permits):
-                raise LabError(f"something was started outside the first worker of a night: {night.describe(call)}",
-                               call.host)
+            is_start = call.program == "dh_monit"
+            if not any(permit.began <= call.time <= max(permit.ended, permit.recovered if is_start else 0)
+                       for permit in self.permits):
+                raise LabError(f"something was started that no job may start: {night.describe(call)}", call.host)
 
     def check_job(self, host: str, job: dict) -> None:
         """Judges a night once, on the first host that has its end."""
@@ -58,6 +61,7 @@ class Nights:
             return
         self.judged.add(job["job"])
         permit = [one for one in self.permits if one.began <= job["queued_usec"] / 1e6][-1]
+        permit.recovered = time.time()
         away = [one.name for one in self.lab.hosts if not one.init_pid() or one.booted() > permit.began]
         account = night.read_account(self.lab, host, job["job"])
         night.check(self.lab, account, permit.before, away)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """dhetcd grow and its schedule, with monit and an installer that may stop Deephaven. Beside what holds for an addition:
-each process that ran before runs, or the mail begins with it; and only the job's first worker starts anything."""
+each process that ran before runs, or the mail begins with it; and only the job's first worker runs the installer."""
 
 import json
 import math
@@ -103,7 +103,7 @@ class Grow:
     installer: str
     before: set[night.Process]
     by_person: list[Call]
-    worker_ended: float  # From this time on, the job may start nothing.
+    worker_ended: float  # From then on, no installer may run, and only a reinstallation may start services.
 
     @staticmethod
     def shape(point: str, new_ca: bool = False) -> str:
@@ -221,7 +221,9 @@ class Grow:
         if not is_revert:
             night.check_mail(lab, account, lab.first_mail())
             self.check_no_false_alarm(lab, account, state, point, fault)
-        self.check_calls(lab, account, state, has_committed)
+        outages = [record["value"] for record in oracle.log(lab, job) if record.get("key") == "installer-outages"]
+        need(not outages or fault.startswith(faults.AWAY_FAULTS), f"the fault {fault} was taken for an outage")
+        self.check_calls(lab, account, state, has_committed, outages[-1] if outages else [])
         self.check_doctor(lab, state)
 
         calls = lab.calls()
@@ -255,29 +257,37 @@ class Grow:
             need(not account.missing, f"the canceled job has not started {night.listed(account.missing)}")
         if fault in CANCEL_COMMANDS and points.phase_of(point) == "forward":
             need(not account.missing, f"the {fault} after the promotion has left {night.listed(account.missing)} down")
+        if fault == "kill-worker" and lab.runs == 1 and self.installer == "stops":
+            need(not account.missing, f"the recovery has not started {night.listed(account.missing)}")
         if state == "succeeded":
             night.check_good(account)
         if self.installer == "keeps" or lab.installer_runs() == 0:
             need(not account.missing, f"nothing was stopped, and the account misses {night.listed(account.missing)}")
 
-    def check_calls(self, lab: Growing, account: night.Account, state: str, has_committed: bool) -> None:
+    def check_calls(self, lab: Growing, account: night.Account, state: str, has_committed: bool,
+                    outages: list[dict]) -> None:
         """What the job has started, by the stand-ins' own record."""
         calls = [call for call in night.own_calls(lab) if call not in self.by_person]
-        late = [night.describe(call) for call in calls if call.time > self.worker_ended]
+        reinstalls = lab.runs == 1 and self.installer == "stops"  # The site with two runs has no DH_VERSION.
+        may_recover = reinstalls and not self.by_person
+        late = [night.describe(call) for call in calls
+                if call.time > self.worker_ended and not (may_recover and call.program == "dh_monit")]
         need(not late, f"after the first worker has ended: {'; '.join(late)}")
 
         runs = lab.installer_runs()
-        need(runs <= (lab.runs if has_committed else lab.runs - 1),
+        repeated = [one for one in outages if "not_repeated" not in one]
+        need(len(repeated) == len({one["step"] for one in repeated}), f"a step has repeated its run twice: {repeated}")
+        need(runs - len(repeated) <= (lab.runs if has_committed else lab.runs - 1),
              f"it is {state}, and the installer has run {runs} times")
-        need(runs == lab.runs or state != "succeeded", f"it has succeeded with {runs} runs of the installer")
+        need(runs - len(repeated) == lab.runs or state != "succeeded",
+             f"it has succeeded with {runs} runs of the installer")
         if state in ("refused", "canceled"):
             need(runs == 0 and lab.read(lab.roles.job, f"{DIR}/cluster.cnf") == lab.cnf,
                  f"it is {state}, but has run the installer or changed cluster.cnf")
 
         of_monit = [call for call in calls if call.program == "dh_monit"]
         need(all(call.arguments[0] in ("start", "monitor") for call in of_monit), f"the job has run {of_monit}")
-        last_run_failed = state == "failed" and runs == lab.runs == 1  # The site with two runs has no DH_VERSION.
-        need(not of_monit or self.installer == "stops" and (state == "rolled-back" and runs == 1 or last_run_failed),
+        need(not of_monit or reinstalls or (self.installer == "stops" and state == "rolled-back"),
              f"it is {state}, the installer {self.installer}, and the job has run {of_monit}")
         started = [night.Process(call.host, call.arguments[1]) for call in of_monit if call.arguments[0] == "start"]
         need(len(started) == len(set(started)) and set(started) <= self.before, f"the job has started {started}")

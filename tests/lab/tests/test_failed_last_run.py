@@ -6,7 +6,7 @@ import unittest
 from support import REFUSED, When, address
 from dhlab import night
 from test_install import CNF
-from test_vendor_night import NEW, PASSIVE, SiteCase
+from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT
 
 FAILED = REFUSED  # the same exit status
@@ -28,7 +28,9 @@ class Started(LastRunCase):
         fault.done()
 
         self.assert_installation_is_unfinished(job)
-        self.assertEqual(night.not_up(self.lab, wanted - {PASSIVE}, 0), set())
+        self.assertEqual(night.not_up(self.lab, wanted, 0), set())
+        self.assertEqual(job["deephaven"]["extent"], "part")
+        self.assertIn("resumed_usec", job["deephaven"]["downtime"])
         self.assertIn("Warning", [line["label"] for line in job["account"]])
         self.assertIn(("check-services", self.lab.host(host).address),
                       [(step["id"], step.get("host")) for step in job["next_steps"]])
@@ -51,6 +53,7 @@ class NotStarted(LastRunCase):
         job = self.grow(expect=FAILED)
         self.assert_installation_is_unfinished(job)
         self.assertEqual((self.own_calls("start"), night.running(self.lab)), ([], set()))
+        self.assertEqual(job["deephaven"]["extent"], "all")
         self.assertEqual([step["host"] for step in job["next_steps"] if step["id"] == "start-services"],
                          [address(1), *NEW, address(4)])
 
@@ -66,12 +69,6 @@ class NotStarted(LastRunCase):
 
     def test_terminated(self):
         self.insert("half_done", "kill $$")
-        self.assert_starts_nothing()
-
-    def test_timed_out(self):
-        """The script turns the signal into an ordinary exit status."""
-        self.typed(r"printf '[install]\nTimeoutSec=60\n' >>/etc/dhetcd/dhetcd.conf")
-        self.insert("half_done", "trap 'exit 1' TERM; sleep 600")
         self.assert_starts_nothing()
 
     def test_install(self):

@@ -9,7 +9,7 @@ from dhlab import terminal
 from test_install import CNF, INSTALLED
 from test_schedule import clock
 from test_unit import Units
-from test_vendor_night import NEW, PASSIVE, SiteCase
+from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, DIR, NightCase
 
 OLD = "/var/tmp/old-installer"
@@ -54,9 +54,9 @@ class InstallerAudit(Units, SiteCase):
         self.assertEqual(self.lab.installer_runs(), 1)
 
     def test_failed_last_run(self):
-        self.lab.break_script("dh1", "master_install", "half-fail")
+        self.insert("half_done", "[ -e /tmp/fixed ] || kill $$")
         job = self.grow(expect=REFUSED)["job"]
-        self.assertIn(f"{PASSIVE.name} not running",
+        self.assertIn("Deephaven is down",
                       self.lab.journal("dh1", "-p", "err", "-u", f"dhetcd-add@{NEW[1]}"))
         self.assertEqual(json.loads(self.dhetcd("history", "--json=short").stdout)[-1]["outcome"], "failed")
         for argv in (["history"], ["list"], ["show", job]):
@@ -64,7 +64,7 @@ class InstallerAudit(Units, SiteCase):
             self.assertIn("added", text)
             self.assertNotRegex(text, f"({job}|State).*succeeded")
 
-        self.lab.fix("dh1")
+        self.typed("touch /tmp/fixed")
         self.assertGreater(self.ends("install", AT)["deephaven"]["recovered"], 0)
         self.assertEqual(self.lab.missing_processes(), [])
 

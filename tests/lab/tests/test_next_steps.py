@@ -121,8 +121,8 @@ class FailedAddition(StepsCase):
         self.lab.make_ready()
         job = self.fail_in("dh1", "master_install", "half-fail", expect=FAILED)
         self.assertEqual((self.ids(job), job["give_up_steps"]),
-                         (["start-services", "fix-cause", "installer", "restart"], []))
-        self.assertEqual(night.not_up(self.lab, night.daemons(self.lab), 0), {PASSIVE})
+                         (["fix-cause", "installer", "restart"], []))
+        self.assertEqual(night.not_up(self.lab, night.daemons(self.lab), 0), set())
         self.follow(job, voters=3)
 
         self.said("rollback", "--yes", job["job"])
@@ -143,7 +143,7 @@ class StoppedAddition(StepsCase):
         job = self.ended()
         self.repair()
         self.assertNotIn("fix-cause", self.ids(job))
-        self.assertIn(PASSIVE.name, job["next_steps"][0]["command"])
+        self.assertNotIn("start-services", self.ids(job))
         self.follow(job, voters=3)
 
     def test_missed_schedule(self):

@@ -8,7 +8,7 @@ from dhlab import by_hand
 from test_install import CNF
 from test_schedule import clock
 from test_unit import Units
-from test_vendor_night import NEW, PASSIVE, SiteCase
+from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, NightCase
 
 UNITS = [f"dhetcd-add@{node}" for node in NEW]
@@ -46,8 +46,8 @@ class StopWithInstaller(Stops, SiteCase):
         self.assertIn(("dh1", "configuration_server"), self.lab.missing_processes())
         self.systemctl("stop", *UNITS)
         job = self.shown()
-        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", {PASSIVE}))
-        self.assertIn(f"{PASSIVE.name} not running", self.unit_journal("err"))
+        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", set()))
+        self.assertNotIn("not running", self.unit_journal("err"))
 
     def test_scheduled_run_finishes_its_installer(self):
         by_hand.catch_mail(self.lab, "dh1")

@@ -122,6 +122,13 @@ class OpenNight190(OpenNight140):
     packages = (release, "present")
 
 
+class OpenNight1100(OpenNight140):
+    """Its log does not say whether the job only reinstalls, which a recovery needs to know to start services."""
+
+    release = "1.10.0"
+    packages = (release, "present")
+
+
 class TakenOverBy110(HistoryCase, UpgradeCase):
     """A host with 1.1.0 ends the job, and so leaves no entry. The job's host has this version when it returns."""
 

@@ -59,7 +59,7 @@ class FailedNightOnSite(SiteCase):
     seconds = 120
 
     def test_every_node_is_put_back(self):
-        """A service that a person has stopped stays stopped, and monit decides about a passive one."""
+        """A service that a person has stopped stays stopped, and a passive one that was running is started."""
         rehearsal = self.ends("rehearse", AT, *NEW)
         self.assertTrue(rehearsal["partial"])
         scheduled = self.said("schedule", "--on=2098-01-01", AT, *NEW)
@@ -71,10 +71,9 @@ class FailedNightOnSite(SiteCase):
         stopped = Process("dh4", "db_tdcp")
         job = self.failed_night()
         verdict = self.judge(job, wanted=night.daemons(self.lab) - {stopped})
-        self.assertEqual(verdict.down, {PASSIVE})
+        self.assertEqual(verdict.down, set())
         self.assertNotIn(stopped, night.running(self.lab))
-        self.assertIn("passive mode", job["deephaven"]["not_started"])
-        self.assertIn(PASSIVE, [Process(call.host, call.arguments[1]) for call in self.own_calls("monitor")])
+        self.assertIn(PASSIVE, [Process(call.host, call.arguments[1]) for call in self.own_calls("start")])
         self.assertEqual({(call.account, call.arguments[1]) for call in self.own_calls("start") if call.host == "dh4"},
                          {("irisadmin", "db_merge_server"), ("irisadmin", "market feed")})
         self.assertEqual(self.own_calls("start")[0].arguments[1], "configuration_server")
@@ -99,7 +98,7 @@ class FailedNightOnSite(SiteCase):
         job = self.failed_night()
         verdict = self.judge(job)
         self.assertEqual((verdict.down, self.own_calls("start")), (night.daemons(self.lab), []))
-        self.assertRegex(verdict.subject, r"^Deephaven: 10 processes not running")
+        self.assertRegex(verdict.subject, r"^Deephaven is down: 10 processes not running")
         self.assertIn("completes the upgrade to 1.20250601.002", verdict.mail)
         self.assertEqual(list(job["deephaven"]["downtime"]), ["from_usec"])
 
@@ -118,7 +117,7 @@ class FailedNightOnSite(SiteCase):
         job = self.failed_night()
         verdict = self.judge(job, wanted=night.daemons(self.lab) - {PASSIVE}, away=["dh4"])
         self.assertEqual(verdict.down, set())
-        self.assertTrue(verdict.subject.startswith("Deephaven may not be running"), verdict.subject)
+        self.assertEqual(job["deephaven"]["extent"], "part")
         self.assertIn("sudo refuses", verdict.mail)
         self.assertEqual([call for call in night.own_calls(self.lab) if call.host == "dh4"], [])
 
@@ -129,7 +128,7 @@ class FailedNightOnSite(SiteCase):
         self.assertIn(f"{NEW[1]}: it has no etcd yet, although the installer has run", job["text"])
         self.assertEqual([(one["source"], one["restricted"]) for one in job["problem"]["evidence"]],
                          [("master_install.sh", True)])
-        self.assertEqual(self.judge(job).down, {PASSIVE})
+        self.assertEqual(self.judge(job).down, set())
 
 
 class ReadyNodes(SiteCase):
@@ -182,7 +181,7 @@ class ReadyNodes(SiteCase):
         self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1"), 200)
         mail = by_hand.mail(self.lab, "dh1")
         self.assertRegex(night.subject_of(mail),
-                         r"^Deephaven: \d+ processes not running \(and \d+ other services\), and the installer "
+                         r"^Deephaven is down: \d+ processes not running \(and \d+ other services\), and the installer "
                          r"is still running after the window\.")
         self.assertRegex(mail, rf"Not running: .*db_merge_server.* on {address(4)}")
         said = self.said("doctor", expect=FOUND)

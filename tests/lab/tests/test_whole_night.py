@@ -251,7 +251,7 @@ class ProcessesAtNight(NightCase):
         self.assertIn(f"{', '.join(INFRA)} on {address(1)}", first["text"])
         self.assertIn(because, job["deephaven"]["not_started"])
         self.assertEqual((self.lab.processes()["dh1"], self.own_starts(), self.lab.installer_runs()), ({}, [], 1))
-        self.wait("the mail", lambda: "Subject: dh1: Deephaven: 3 processes not running" in self.mailed("dh1"))
+        self.wait("the mail", lambda: "Subject: dh1: Deephaven is down: 3 processes not running" in self.mailed("dh1"))
 
     def test_good_night(self):
         for verb in ("plan", "rehearse"):
@@ -308,7 +308,7 @@ class ProcessesAtNight(NightCase):
 
         again = self.failed_night()
         self.assertEqual(([p["name"] for p in again["deephaven"]["down"]], again["deephaven"]["missing"]), (INFRA, []))
-        self.assertTrue(again["headline"].startswith("Deephaven: 3 processes not running"), again["headline"])
+        self.assertTrue(again["headline"].startswith("Deephaven is down: 3 processes not running"), again["headline"])
 
         self.typed(job["unfinished_installation"]["finish"])
         self.lab.wait_processes()
@@ -326,14 +326,14 @@ class ProcessesAtNight(NightCase):
         self.assertEqual((job["state"], job["deephaven"]["state"]), ("rolled-back", "as-before"))
         self.assertEqual((self.own_starts(), self.lab.missing_processes()), (INFRA, []))
 
-    def test_nothing_is_started_after_a_crash(self):
+    def test_nothing_is_started_after_a_crash_in_a_possible_upgrade(self):
         job = self.interrupted(lambda job: self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}"))
         self.assert_left_stopped(job, "interrupted")
         for process in job["deephaven"]["missing"]:
             self.typed(process["command"])
         self.lab.wait_processes()
 
-    def test_nothing_is_started_after_a_boot(self):
+    def test_nothing_is_started_after_a_boot_in_a_possible_upgrade(self):
         """The mail names the shutdown as the cause, and no installer runs again."""
         self.lab.break_script("dh1", "master_install", "half-hang")
         self.said("grow", AT, "--no-block", address(2))

@@ -1,0 +1,206 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""After a reinstallation, Deephaven comes back without a person, however the job was interrupted. The job never starts
+what a person has stopped since, and starts nothing once a person has taken charge."""
+
+import json
+import time
+import unittest
+from unittest import mock
+
+from support import CONF, REFUSED, ROLLED_BACK, When, address
+from dhlab import night, services
+from dhlab.night import Process
+from test_vendor_night import NEW, SiteCase
+from test_whole_night import AT
+
+FAILED = REFUSED  # the same exit status
+CONTROLLER = Process("dh1", "iris_controller")
+QUERY_SERVER = Process("dh3", "db_query_server")
+
+
+class InterruptionCase(SiteCase):
+    seconds = 180
+    nodes = NEW
+
+    def start(self) -> str:
+        return self.said("grow", AT, "--no-block", *self.nodes).split()[0]
+
+    def start_and_hold_installer(self) -> str:
+        """Returns when the installer's only run has stopped Deephaven. The run then hangs."""
+        self.lab.make_ready()
+        self.lab.break_script("dh1", "master_install", "half-hang")
+        job = self.start()
+        self.wait("the installer hangs", lambda: self.pids("^sleep 2147483647"), 300)
+        return job
+
+    def start_and_hold_addition(self, host: str = "dh3") -> str:
+        """Returns when the first installer run has stopped Deephaven, and a script hangs on a new node."""
+        self.lab.break_script(host, "enable_dh_etcd_systemd", "hang")
+        job = self.start()
+        self.wait("the script hangs", lambda: self.pids_on(host, "^sleep 2147483647"), 300)
+        self.assertEqual(night.running(self.lab), set())
+        return job
+
+    def pids_on(self, host: str, pattern: str) -> list[str]:
+        return self.lab.exec(host, ["pgrep", "-f", pattern], check=False).stdout.split()
+
+    def kill_worker(self, job: str) -> None:
+        self.typed(f"systemctl kill --kill-whom=main --signal=KILL dhetcd-job-{job}")
+
+    def stop_by_hand(self, process: Process) -> None:
+        self.wait(f"{process} runs", lambda: process in night.running(self.lab), 300)
+        self.lab.dh_monit(process.host, "stop", process.name, "--block")
+
+    def assert_runs(self, *, but: set[Process] = frozenset(), away: str = "") -> None:
+        wanted = {one for one in night.daemons(self.lab) if one.host != away}
+        self.assertEqual(night.not_up(self.lab, wanted, 0), but)
+
+    def assert_nothing_started(self, job: dict) -> None:
+        self.assertEqual(self.own_calls("start"), [])
+        self.assertIn("not_started", job["deephaven"])
+
+
+class ServicesComeBack(InterruptionCase):
+    def assert_started_a_minute_after(self, moment: float) -> None:
+        self.assertGreater(min(call.time for call in self.own_calls("start")), moment + 60)
+
+    def test_power_cut_of_the_jobs_host(self):
+        self.start_and_hold_addition()
+        self.lab.cut_power("dh1")
+        self.lab.boot("dh1")
+        job = self.ended()
+        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", set()))
+
+    def test_shutdown_during_the_installer(self):
+        self.start_and_hold_installer()
+        self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
+        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
+        self.lab.boot("dh1")
+        job = self.ended()
+        self.assertEqual((job["state"], self.judge(job).down, self.lab.installer_runs()), ("failed", set(), 1))
+
+    def test_crash_during_the_installer(self):
+        job = self.start_and_hold_installer()
+        killed = time.time()
+        self.kill_worker(job)
+        self.assertEqual((self.judge(self.ended()).down, self.lab.installer_runs()), (set(), 1))
+        self.assert_started_a_minute_after(killed)
+
+    def test_timeout_of_the_installer(self):
+        """The script turns the signal into an ordinary exit status."""
+        self.lab.make_ready()
+        self.lab.write("dh1", CONF, "[install]\nTimeoutSec=40\n")
+        self.insert("half_done", "trap 'exit 1' TERM; sleep 600")
+        job = self.grow(expect=FAILED)
+        self.assertEqual(self.judge(job).down, set())
+        self.assert_started_a_minute_after(self.lab.calls()[0].time + 35)
+
+    def test_monit_forgets_the_order_of_the_installer(self):
+        self.lab.make_ready()
+        self.typed("sed -i 's|^cd /$|[ $up = no ] \\|\\| exit 0\\n&|' /usr/illumon/latest/bin/dh_monit", "dh2")
+        job = self.grow()
+        self.assertEqual(self.judge(job).down, set())
+        self.assertEqual({call.host for call in self.own_calls("start")}, {"dh2"})
+
+    def test_server_that_answers_late(self):
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
+        fault = When(self.lab, "start-2", "intent", lambda: self.lab.cut_link("dh4"))
+        self.start()
+        self.wait("the job starts the other hosts", lambda: "dh3" in [one.host for one in self.own_calls("start")], 300)
+        fault.done()
+        self.lab.fix_link("dh4")
+        job = self.ended()
+        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", set()))
+
+
+class AdministratorStaysInCharge(InterruptionCase):
+    def test_recovery_does_not_start_a_service_again(self):
+        """The job is still waiting for a slow service when its worker dies."""
+        self.lab.pace_monit(cycle=2, timeout=60)
+        self.lab.break_script("dh4", "db_merge_server", "slow-40")
+        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
+        job = self.start()
+        self.wait("the job starts services", lambda: self.own_calls("start"), 300)
+        self.stop_by_hand(QUERY_SERVER)
+        self.assertEqual(self.job(job)["state"], "running")
+        self.kill_worker(job)
+        ended = self.ended()
+        self.assert_runs(but={QUERY_SERVER})
+        self.assertEqual([one["name"] for one in ended["deephaven"]["missing"]], [QUERY_SERVER.name])
+
+    def test_service_that_is_stopped_after_a_successful_run(self):
+        self.lab.make_ready()
+        self.lab.pace_monit(cycle=2, timeout=60)
+        self.lab.break_script("dh4", "db_merge_server", "slow-40")
+        job = self.start()
+        log = f"/var/lib/dhetcd/jobs/{job}/log.jsonl"
+        entry = json.dumps({"host": address(3), "name": QUERY_SERVER.name}, separators=(",", ":"))
+        self.wait("the job has seen the service", lambda: entry in self.lab.read("dh1", log), 300)
+        self.stop_by_hand(QUERY_SERVER)
+        self.assertEqual(self.ended()["state"], "succeeded")
+        self.assert_runs(but={QUERY_SERVER})
+
+    def test_stop_of_the_workers_unit(self):
+        self.typed(f"systemctl stop dhetcd-job-{self.start_and_hold_addition()}")
+        self.assert_nothing_started(self.ended())
+
+    def test_crash_after_the_installer_was_killed(self):
+        """A stalled etcd delays the end of the job, so that the worker can be killed before it."""
+        job = self.start_and_hold_installer()
+        self.typed("pkill -STOP -x etcd; pkill -KILL -f '^sleep 2147483647'")
+        log = f"/var/lib/dhetcd/jobs/{job}/log.jsonl"
+        self.wait("the worker has noticed", lambda: "start-forbidden" in self.lab.read("dh1", log))
+        self.kill_worker(job)
+        self.typed("pkill -CONT -x etcd")
+        self.assert_nothing_started(self.ended())
+
+
+class LargerSite(InterruptionCase):
+    """Three members get a fourth, so etcd keeps its quorum when one of them is lost."""
+
+    seconds = 300
+    nodes = (address(4),)
+    lab_options = {**SiteCase.lab_options, "members": 3}
+
+    def setUp(self):
+        self.enterContext(mock.patch.object(services, "LAST_QUERY_NODE", 4))
+        super().setUp()
+
+    def test_lost_member_and_retries(self):
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=120\n")
+        self.hold_recovery_timer("dh1")
+        fault = When(self.lab, "add-learner", "intent", lambda: self.lab.cut_power("dh2"))
+        job = self.start()
+        self.wait("the member is lost", lambda: not self.lab.host("dh2").init_pid(), 300)
+        lost = time.time()
+        fault.done()
+
+        self.wait("the job starts services", lambda: self.own_calls("start"), 300)
+        self.assertLess(self.own_calls("start")[0].time, lost + 180)
+        self.stop_by_hand(CONTROLLER)
+        self.wait("the job is stuck", lambda: self.job(job)["state"] == "stuck", 300)
+        self.assert_runs(but={CONTROLLER}, away="dh2")
+        stuck = self.shown()["deephaven"]
+        self.assertEqual((stuck["extent"], "resumed_usec" in stuck["downtime"]), ("part", True))
+
+        self.stop_by_hand(QUERY_SERVER)
+        self.lab.boot("dh2")
+        self.said("recover", job, expect=ROLLED_BACK)
+        self.assertEqual(night.running(self.lab) & {CONTROLLER, QUERY_SERVER}, set())
+
+    def test_nothing_is_started_after_a_takeover(self):
+        job = self.start_and_hold_addition("dh4")
+        self.lab.cut_power("dh1")
+        self.lab.fix("dh4")
+        done = self.dhetcd("recover", "--takeover", job, host="dh2", timeout=600)
+        self.assertEqual(done.returncode, ROLLED_BACK, done.stdout + done.stderr)
+
+        self.lab.boot("dh1")
+        ended = self.ended()
+        self.assertEqual(ended["state"], "rolled-back")
+        self.assert_nothing_started(ended)
+        self.assertEqual({one.host for one in night.running(self.lab)} - {"dh1"}, set())
+
+
+if __name__ == "__main__":
+    unittest.main()
