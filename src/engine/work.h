@@ -45,7 +45,7 @@ struct Work {
         int cancel_fd;         /* readable: the operator wants it back; -1: too late */
         int stop_fd;           /* the same, also after the point of no return; -1 in a recovery */
         bool stopped;          /* see work_is_stopped() */
-        bool shows_plan;       /* the probe is for a caller who may start this job, and not for the doctor */
+        bool shows_plan;       /* the probe answers the bus method Plan, and is not part of the doctor */
 
         Reconnector *reconnector;     /* NULL for a probe */
         _Atomic bool waited_in_vain;  /* see work_stop_waiting() */
