@@ -76,10 +76,11 @@ static const char *ask_cluster(Work *w, char ***silent, json_t *errors) {
         return ask_etcd(w, silent, errors);
 }
 
-/* If the job has already waited for a host in vain, a missing member is no reason to keep Deephaven down for longer. */
-static bool may_pass(const Work *w, const char *state) {
+/* If the job has already waited for a host in vain, a missing member is no reason to keep Deephaven down for longer.
+ * It is still asked twice, so that one lost reply is not reported as a dead member. */
+static bool may_pass(const Work *w, const char *state, unsigned n_queries) {
         if (streq(state, ETCD_DEGRADED))
-                return !w->waited_in_vain;
+                return !w->waited_in_vain || n_queries < 2;
         return streq(state, ETCD_DOWN);
 }
 
@@ -91,11 +92,12 @@ void etcd_note_trouble(Work *w) {
         _cleanup_strv_ char **silent = NULL;
         _cleanup_json_ json_t *errors = json_object();
         EtcdTrouble trouble = {};
+        unsigned n_queries = 0;
 
         w->etcd = etcd_client_free(w->etcd); /* a rollback and the installer both change the root client's files */
         do
                 trouble.state = ask_cluster(w, &silent, errors);
-        while (may_pass(w, trouble.state) && now_boot() < deadline && work_sleep(w, VERIFY_INTERVAL) >= 0);
+        while (may_pass(w, trouble.state, ++n_queries) && now_boot() < deadline && work_sleep(w, VERIFY_INTERVAL) >= 0);
 
         /* A pause of writes is over only when a quorum has answered. */
         if (!trouble.state || streq(trouble.state, ETCD_DEGRADED))
