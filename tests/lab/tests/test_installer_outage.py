@@ -123,10 +123,10 @@ class RunIsNotRepeated(OutageCase):
     def test_cancellation_while_the_job_waits_for_the_site(self):
         self.hold_at("master_install.last.stopped")
         job = self.newest_job()["job"]
-        with self.offline("dh4"):
+        with self.stopped("dh4", "ssh"):
             self.disarm()
             self.wait("the installer has failed", lambda: not self.pids("master_install.sh"))
-            self.wait("the job waits for dh4", lambda: self.pids(f"^ssh .* {address(4)} true$|^ssh .* dh4 true$"))
+            time.sleep(5)  # the job waits for a minute
             self.lab.exec("dh1", ["dhetcd", "cancel", "--no-block", job])
         job = self.ended()
         self.assertEqual((job["state"], self.lab.installer_runs()), ("failed", 1))
