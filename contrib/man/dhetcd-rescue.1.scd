@@ -59,7 +59,12 @@ For the general options and the exit status, see *dhetcd*(1).
   copy of the data, or the backup, takes its place.
 . It reduces _initial-cluster_ to this member and starts etcd. If the member's own data is used, this one
   start has _force-new-cluster: true_.
-. It enables *dh-etcd* again if it was enabled before, restarts it, and tests a read and a write. It also
+. It enables *dh-etcd* again if it was enabled before.
+. With etcd before 3.5.22, or 3.6.0, it makes the member write a raft snapshot if it has none (step
+  *rescue-raft*). The log of these versions may now lack a write that the database contains, and with a
+  snapshot, later members receive the database instead of the log. For this, the job restarts etcd once with
+  a lower _snapshot-count_, and then restores that setting. If no snapshot is written, the job only warns.
+. It restarts etcd with its final configuration, and tests a read and a write. It also
   clears alarms, and removes the lost members from the client endpoints and the configuration package on this
   host.
 

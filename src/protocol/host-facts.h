@@ -153,6 +153,7 @@ typedef struct HostFacts {
                 const char *link;    /* a symbolic link in it, by its path below it; NULL: there is none */
                 const char *denied;  /* likewise, an entry that etcd needs and unit.user cannot use */
                 int64_t used_bytes, free_bytes;
+                bool has_raft_snapshot; /* never set by dhetcd 1.10 */
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */

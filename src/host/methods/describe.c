@@ -5,6 +5,7 @@
 
 #include <signal.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <limits.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -220,6 +221,9 @@ static int add_data_entry(int fd, const char *path, const struct stat *st, void 
         if (!facts->data_directory.denied && facts->etcd_uid >= 0 &&
             data_entry_is_denied(path, st, (uid_t) facts->etcd_uid))
                 facts->data_directory.denied = pool_text(&facts->pool, *path ? path : ".");
+
+        if (fnmatch("member/snap/*.snap", path, FNM_PATHNAME) == 0)
+                facts->data_directory.has_raft_snapshot = true;
 
         c->bytes += S_ISREG(st->st_mode) ? (uint64_t) st->st_blocks * 512 : 0;
         if (S_ISLNK(st->st_mode)) {

@@ -6,6 +6,7 @@ kind_sources += files(
   'rescue-alone.c',
   'rescue-config.c',
   'rescue-data.c',
+  'rescue-raft.c',
   'rescue-release.c',
   'rescue-report.c',
   'rescue-start.c',

@@ -18,7 +18,8 @@ static const Step *const steps[] = {
         &step_rescue_data,    /* the data directory moved aside; a copy of it, or a snapshot, in its place */
         &step_rescue_config,  /* initial-cluster = this member; force-new-cluster for one start */
         &step_rescue_start,   /* the point of no return: clients may write again */
-        &step_rescue_release, /* without force-new-cluster again */
+        &step_rescue_raft,    /* one start with a lower snapshot-count, if etcd needs a raft snapshot */
+        &step_rescue_release, /* without force-new-cluster again, and with the former snapshot-count */
         STEP_VERIFY(.name = "rescue-verify", .title = "Verifying the single-member cluster"),
         &step_unlock,
 };

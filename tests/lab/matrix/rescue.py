@@ -30,7 +30,7 @@ class Lost(Site):
 
     def __init__(self, name, stuck):
         super().__init__(name, ROLES, 2)
-        self.stuck, self.job = stuck, None
+        self.stuck, self.job, self.snapshot_count = stuck, None, None
 
     def up(self):
         super().up()
@@ -44,6 +44,7 @@ class Lost(Site):
         if not self.stuck:
             self.let_on()
         self.had = oracle.members(self), oracle.keys(self)
+        self.snapshot_count = snapshot_count(self)
         self.cut_power("dh2")
         self.let_on()
         need(self.state() == ("stuck" if self.stuck else "succeeded"), f"the addition is {self.state()}")
@@ -151,6 +152,7 @@ class Rescue(daemon.AtWork):
         oracle.check_ended(lab, job, "succeeded")
         now = state_of(lab)
         check_config(lab, before, now)
+        check_raft_snapshot(lab)
         need(now["runs"] and now["unit"] == before["unit"], f"dh-etcd was {before['unit']} and is {now['unit']}")
         need(now["lock"] is None and now["stuck"] == ("rescued" if lab.stuck else "succeeded"),
              f"the addition is {now['stuck']}, dh1 is locked by {now['lock']}")
@@ -186,9 +188,9 @@ class FromSnapshot(Rescue):
     own = (SWAPS, RESCUED)
 
     def declared(self, lab):
-        """A restored snapshot needs no force-new-cluster, which rescue-release takes away; only a restore unblocks."""
+        """A restored snapshot needs no force-new-cluster, and has a raft snapshot; only a restore unblocks."""
         return [p for p in super().declared(lab)
-                if points.step_of(p) != "rescue-release" and p != "host.Restore.unblocked"]
+                if points.step_of(p) not in ("rescue-raft", "rescue-release") and p != "host.Restore.unblocked"]
 
     def arguments(self, lab):
         return [f"--from-snapshot={lab.job}", lab.job]
@@ -237,6 +239,17 @@ def check_config(lab, before, now):
     text = lab.read("dh1", CONFIG)
     need(f"initial-cluster: etcd-1=https://{lab.host('dh1').address}:2380\n" in text and "force-new-cluster" not in text,
          "config.yaml does not list this member alone, or has force-new-cluster still")
+
+
+def snapshot_count(lab: Site) -> list[str]:
+    return [line for line in lab.read("dh1", CONFIG).splitlines() if line.startswith("snapshot-count:")]
+
+
+def check_raft_snapshot(lab: Lost) -> None:
+    """Later members receive the database instead of the log, and the setting that has caused this is restored."""
+    need(snapshot_count(lab) == lab.snapshot_count, f"{lab.snapshot_count} has become {snapshot_count(lab)}")
+    snapshots = lab.host("dh1").path(DATA).glob("*/member/snap/*.snap")
+    need(any(".dhetcd-" not in str(path) for path in snapshots), "the rescued member has no raft snapshot")
 
 
 def check_kept(lab, job):
