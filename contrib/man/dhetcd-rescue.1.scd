@@ -72,6 +72,17 @@ The point of no return is the moment when etcd becomes ready, because clients ca
 then, the rescue is rolled back if it fails or if the other members regain a quorum. After a crash while etcd
 was starting, the rescue is completed, unless the other members have regained a quorum.
 
+# A DATABASE THAT IS AHEAD OF THE LOG
+
+After a power cut, the database can contain several writes that the raft log does not record as committed.
+With etcd before 3.5.22, or 3.6.0, the rescued member would then ignore as many new requests. If the trial
+shows this, the job is refused and prints two commands. The first copies the member's own database,
+_member/snap/db_ in the data directory, and the second passes that copy to *--from-snapshot=*. This keeps all
+writes that the database contains. Delete the copy afterwards.
+
+In any other case, copy a database only after etcd has been started once since the power cut. Until then, the
+newest acknowledged writes may exist only in the log.
+
 # MEMBERS THAT RETURN
 
 If a lost member comes back, dhetcd stops and disables its etcd, as described in *dhetcd-history*(7). This

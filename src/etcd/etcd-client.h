@@ -179,6 +179,7 @@ typedef struct EtcdMetrics {
         uint64_t active_peers[64]; /* the members that this one is connected to */
         size_t n_active_peers;
         uint64_t wal_syncs, wal_sync_usec; /* since its start: their number, and their total time; 0: unknown */
+        uint64_t applied_index;            /* 0: unknown */
         char version[32];                  /* "": unknown */
 } EtcdMetrics;
 /* Reads ENDPOINT/metrics. -EPROTO or -ENODATA where the member serves its metrics elsewhere. */

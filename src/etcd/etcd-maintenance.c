@@ -486,7 +486,7 @@ static uint64_t bytes_of(double value) {
 
 int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, Error **reterr) {
         _cleanup_free_ char *text = NULL;
-        double quota, size, syncs, seconds;
+        double quota, size, applied, syncs, seconds;
         const char *version;
         int r;
 
@@ -507,6 +507,8 @@ int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetr
         version = strstr(text, "\netcd_server_version{");
         if (version)
                 (void) sscanf(version, " etcd_server_version{server_version=\"%31[0-9a-z.+-]", ret->version);
+        if (find_metric(text, endpoint, "etcd_server_proposals_applied_total", &applied, NULL) >= 0)
+                ret->applied_index = bytes_of(applied);
         if (find_metric(text, endpoint, "etcd_disk_wal_fsync_duration_seconds_count", &syncs, NULL) >= 0 &&
             find_metric(text, endpoint, "etcd_disk_wal_fsync_duration_seconds_sum", &seconds, NULL) >= 0) {
                 ret->wal_syncs = bytes_of(syncs);

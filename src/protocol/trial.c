@@ -28,5 +28,7 @@ DEFINE_RECORD(TrialAnswer, trial_answer,
         FIELD(revision),
         FIELD(alarms),
         FIELD(survey),
-        FIELD(represents_unit));
+        FIELD(represents_unit),
+        FIELD(database_index, .empty = EMPTY_OMIT),
+        FIELD(applied_index, .empty = EMPTY_OMIT));
 /* clang-format on */

@@ -37,5 +37,9 @@ typedef struct TrialAnswer {
         const char *alarms;   /* that the data came with */
         const json_t *survey; /* a SurveyAnswer */
         bool represents_unit; /* dh-etcd.service would fail to start in the same way; never set by dhetcd 1.8 */
+
+        /* Both are raft indexes, and 0 if unknown. */
+        uint64_t database_index; /* the last entry that the member's own database contained before the start */
+        uint64_t applied_index;  /* the last entry of the log that etcd had applied when a request timed out */
 } TrialAnswer;
 DECLARE_RECORD(TrialAnswer, trial_answer);

@@ -35,10 +35,29 @@ static int read_all_data(EtcdClient *c, const TrialInput *input, TrialAnswer *an
         return etcd_hash_kv(c, input->client_url, 0, input->timeout, &hash, reterr);
 }
 
+static int send_requests(EtcdClient *c, const TrialInput *input, TrialAnswer *answer, Error **reterr) {
+        int r;
+
+        r = etcd_login(c, input->client_url, input->timeout, reterr);
+        if (r < 0)
+                return r;
+
+        r = read_all_data(c, input, answer, reterr);
+        if (r < 0 || !input->request.writes)
+                return r;
+
+        r = etcd_make_writable(c, input->client_url, input->request.shrinks, input->timeout, reterr);
+        if (r < 0)
+                return r;
+
+        return etcd_put_and_read(c, input->client_url, PROBE_KEY, "", input->timeout, reterr);
+}
+
 int trial_root_client(const TrialInput *input, TrialAnswer *answer, Error **reterr) {
         _cleanup_close_ int trust = memfd_create("trust", MFD_CLOEXEC);
         _cleanup_(etcd_client_freep) EtcdClient *c = NULL;
         char trust_path[FD_PATH_SIZE];
+        EtcdMetrics metrics;
         int r;
 
         assert(input->client_url && input->trust);
@@ -65,17 +84,9 @@ int trial_root_client(const TrialInput *input, TrialAnswer *answer, Error **rete
         if (r < 0)
                 return r;
 
-        r = etcd_login(c, input->client_url, input->timeout, reterr);
-        if (r < 0)
-                return r;
-
-        r = read_all_data(c, input, answer, reterr);
-        if (r < 0 || !input->request.writes)
-                return r;
-
-        r = etcd_make_writable(c, input->client_url, input->request.shrinks, input->timeout, reterr);
-        if (r < 0)
-                return r;
-
-        return etcd_put_and_read(c, input->client_url, PROBE_KEY, "", input->timeout, reterr);
+        /* The metrics need no login, and show whether etcd has processed the request that it did not answer. */
+        r = send_requests(c, input, answer, reterr);
+        if (r == -ETIMEDOUT && etcd_metrics(c, input->client_url, ETCD_TIMEOUT, &metrics, NULL) >= 0)
+                answer->applied_index = metrics.applied_index;
+        return r;
 }

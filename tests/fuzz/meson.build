@@ -12,6 +12,7 @@ if get_option('fuzz')
     'backup' : [[], disk, []],
     'cluster-cnf' : [[], disk, []],
     'config-yaml' : [[], disk, []],
+    'database-index' : [[], disk, []],
     'endpoints' : [[], disk, []],
     'etcd' : [[], etcd, ['-Wl,--wrap=grpc_channel_transfer', '-Wl,--wrap=now_boot']],
     'history' : [[], disk, []],

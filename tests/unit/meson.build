@@ -22,6 +22,7 @@ else
     'data-place' : [[], disk],
     'data-swap' : [[], disk],
     'data-syncs' : [[], disk],
+    'database-index' : [[], disk],
     'endpoints' : [[], disk],
     'etcd-binary' : [['../../src/host/etcd-binary.c'], inspect],
     'etcd-client' : [['etcd-node.c'], etcd],

@@ -88,7 +88,15 @@ static int try_start(Work *w, Host *h, void *userdata, Error **reterr) {
 
 /* ---- etcd itself ---- */
 
+/* etcd skips every log entry that its database already counts as applied. If force-new-cluster has shortened the log,
+ * that includes new requests, which then get no answer (etcd#14009). */
+static bool has_ignored_request(const TrialAnswer *answer) {
+        return answer->started && answer->applied_index > 0 && answer->applied_index <= answer->database_index;
+}
+
 static TrialFault fault_of(const TrialAnswer *answer) {
+        if (has_ignored_request(answer))
+                return TRIAL_DATABASE_AHEAD;
         if (!answer->started)
                 return etcd_failure_is_damage(answer->why) ? TRIAL_DAMAGED : TRIAL_DOES_NOT_START;
         if (answer->error == -EDQUOT || strstr(answer->why ?: "", "database space exceeded"))
@@ -214,6 +222,8 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
 static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
         if (kind->unlocked && !answer->started && (is_inconclusive(answer) || !answer->represents_unit))
                 return warn_of_member(w, h, answer);
+        if (kind->writes && has_ignored_request(answer))
+                return refuse_member(w, kind, h, answer, reterr);
         if (is_inconclusive(answer))
                 return refuse_unknown(h, answer, reterr);
         if (!answer->started || answer->error != 0)

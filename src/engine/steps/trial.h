@@ -10,6 +10,7 @@ typedef enum TrialFault {
         TRIAL_DOES_NOT_START,
         TRIAL_DAMAGED, /* it does not start because of its data */
         TRIAL_FULL,
+        TRIAL_DATABASE_AHEAD, /* it ignores requests, because its database is ahead of its log */
         TRIAL_OTHER,
 } TrialFault;
 

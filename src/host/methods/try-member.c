@@ -4,6 +4,7 @@
  * The unit can write nothing but a copy of the data. TryStart does the same with empty data and without a login, so it
  * needs neither a job nor the lock. */
 
+#include <fcntl.h>
 #include <sys/stat.h>
 
 #include "basic/config.h"
@@ -20,6 +21,7 @@
 #include "disk/backup/data-swap.h"
 #include "disk/data-fill.h"
 #include "disk/data-path.h"
+#include "disk/database-index.h"
 #include "disk/own-address.h"
 #include "host/command.h"
 #include "host/etcd-account.h"
@@ -88,6 +90,22 @@ static int copy_data(const Call *c, const char *scratch, Error **reterr) {
             chmod(scratch, st.st_mode & 0777) < 0)
                 return fail(reterr, -errno, "the owner of %s cannot be set: %s", scratch, strerror(errno));
         return 0;
+}
+
+/* Returns 0 if the index is unknown. */
+static uint64_t read_index_of_copy(const char *scratch) {
+        _cleanup_free_ char *directory = format("%s/member/snap", scratch);
+        _cleanup_close_ int directory_fd = -EBADF, fd = -EBADF;
+
+        if (!directory)
+                return 0;
+
+        directory_fd = open(directory, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+        if (directory_fd < 0)
+                return 0;
+
+        fd = openat(directory_fd, "db", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+        return fd >= 0 ? database_read_index(fd) : 0;
 }
 
 /* ---- the settings ---- */
@@ -250,6 +268,7 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
         _cleanup_free_ char *own = NULL, *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
         _cleanup_json_ json_t *json = trial_input_write(input), *answer = NULL;
         char *const binds[] = { scratch, (char *) TRIAL_DATA_DIR, NULL };
+        uint64_t database_index = 0;
         int r;
 
         text = json ? json_to_text(json, JSON_COMPACT) : NULL;
@@ -267,6 +286,8 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
                 if (r < 0)
                         return r;
         }
+        if (input->request.own_data)
+                database_index = read_index_of_copy(scratch);
 
         const Command command = {
                 .name = "trial",
@@ -283,7 +304,12 @@ static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch,
                 return r;
 
         answer = json_loads(output, 0, NULL);
-        return trial_answer_read(answer, ret, reterr);
+        r = trial_answer_read(answer, ret, reterr);
+        if (r < 0)
+                return r;
+
+        ret->database_index = database_index;
+        return 0;
 }
 
 /* `scratch` is the directory for a copy of the data, if the request has any. */

@@ -28,6 +28,22 @@ static Error *advise_on_quota(const Work *w) {
         return error_new("", advise("To discard the history of all keys too", "%s", command));
 }
 
+/* A restore keeps the database and discards the log. Because the database is ahead, it already contains every entry
+ * that the log records as committed. */
+static Error *advise_on_short_log(const Work *w, const HostFacts *facts) {
+        _cleanup_free_ char *database = format("%s/member/snap/db", facts->data_directory.path ?: "DATA-DIR");
+        _cleanup_free_ char *option = format("from-snapshot=/root/etcd-%s.db", w->job);
+
+        if (!database || !option)
+                return NULL;
+
+        return error_new("This member's database is ahead of its raft log, as can happen after a power cut, so etcd "
+                         "ignores new requests after force-new-cluster (etcd#14009)",
+                         advise("Copy the database, which has this member's newest data", "install -m 0600 %s %s",
+                                SHELL_QUOTED(database), strchr(option, '=') + 1),
+                         advise_option(w->request, NULL, option, "Then rescue the member from that copy"));
+}
+
 static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
         _cleanup_(host_facts_done) HostFacts facts = {};
 
@@ -40,6 +56,8 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                 return restore_trial(w, NULL).advice(w, h, fault);
         if (fault == TRIAL_DAMAGED)
                 return advise_on_damage(&facts);
+        if (fault == TRIAL_DATABASE_AHEAD)
+                return advise_on_short_log(w, &facts);
         if (fault == TRIAL_FULL)
                 return advise_on_quota(w);
         return NULL;

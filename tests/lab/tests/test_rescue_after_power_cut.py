@@ -2,10 +2,17 @@
 """A rescue after a power cut, with an etcd whose force-new-cluster then drops writes from the log (etcd#14009)."""
 
 import json
+import os
+import signal
+import threading
 import time
 import unittest
 
-from support import SUCCEEDED, LabCase, address
+from support import REFUSED, SUCCEEDED, LabCase, address
+
+from dhlab import by_hand
+from dhlab.client import Client
+from dhlab.run import run
 
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 YES = "--yes-i-lose-quorum"
@@ -76,6 +83,39 @@ class PowerCut(LabCase):
         rescue = next(job["job"] for job in map(json.loads, self.job_files("dh1")) if job["kind"] == "rescue")
         steps = json.loads(self.dhetcd("show", "--json=short", rescue).stdout)["steps"]
         self.assertEqual([step["state"] for step in steps if step["step"] == "rescue-raft"], ["skipped"])
+
+    def write_at_once(self, count):
+        """The leader dh1 logs the writes while dh2 is paused, and commits them later. etcd does not sync a new commit
+        index by itself, so a power cut then leaves the database that many entries ahead of the log."""
+        own = next(int(m["ID"]) for m in self.lab.members()["members"] if address(1) in m["peerURLs"][0])
+        self.lab.etcdctl("dh1", "move-leader", f"{own:x}", endpoints=f"https://{address(2)}:2379", check=False)
+        clients = [Client(self.lab) for _ in range(count)]
+        for client in clients:
+            client.connect(timeout=10, first=self.lab.hosts[0])
+            self.addCleanup(client.close)
+
+        follower = self.etcd_pid("dh2")
+        writes = [threading.Thread(target=client.put, args=(f"/gap/{n}", "x")) for n, client in enumerate(clients)]
+        os.kill(follower, signal.SIGSTOP)
+        for write in writes:
+            write.start()
+        time.sleep(0.5)  # This is less than the election timeout.
+        os.kill(follower, signal.SIGCONT)
+        for write in writes:
+            write.join()
+
+    def etcd_pid(self, host):
+        """Returns the ID that the process has on this machine. A signal through the lab would take too long."""
+        return int(run(["pgrep", "-x", "etcd", "--ns", str(self.lab.host(host).init_pid()), "--nslist", "pid"]).stdout)
+
+    def test_a_database_far_ahead_of_the_log_is_rescued_by_the_advised_commands(self):
+        self.write_at_once(30)
+        self.cut_power()
+        commands = [step["command"] for step in self.rescue(expect=REFUSED)["next"]]
+        self.assertIn("--from-snapshot=", commands[-1])
+        for command in commands:
+            by_hand.sh(self.lab, "dh1", command)
+        self.assert_new_member_has("/gap/", 30)
 
 
 if __name__ == "__main__":
