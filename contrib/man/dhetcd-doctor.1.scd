@@ -116,6 +116,16 @@ means that something is likely to stop working, or could not be checked. A _note
 *data-damaged* (error)
 	A member does not start, and its journal reports a damaged database or write-ahead log (WAL).
 
+*data-covered* (error)
+	A file system is not mounted now, but the next boot will mount it over the member's data directory or
+	_wal-dir_. *Do not reboot the host*, because etcd would then start without its data. Remove the mount, or
+	stop etcd, move the data to that file system, and mount it. Such a host is refused as a new node, even if
+	the device is missing.
+
+	The check reads _/etc/fstab_ and the enabled mount and automount units. It accepts an entry with
+	_noauto_ unless that has _x-systemd.automount_, an active automount, and a unit that is masked or whose
+	condition has failed. It cannot see mounts that a script makes.
+
 *data-set-aside* (note)
 	A job has moved etcd data aside, or has displaced at least 1 MiB of files. You can delete both with
 	*dhetcd prune-data*.

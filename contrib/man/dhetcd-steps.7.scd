@@ -90,6 +90,8 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	- a second cluster responds
 	- a new node is unreachable, is missing dhetcd or the Deephaven scripts, has etcd data, or has
 	  _etcd.service_ enabled
+	- the next boot of a new node would mount a file system over its etcd data (_data-covered_; see
+	  *dhetcd-doctor*(1))
 	- a new node is missing etcd or the etcd user (_etcd-missing_). This is only a warning if the node has
 	  *WritePaths=* set, because a script might then install them.
 	- a host has a masked *dh-etcd*, a wrong clock, too little disk space, or files that cannot be

@@ -5,7 +5,7 @@ disk = declare_dependency(
     'add-timer.c', 'data-directory.c', 'data-fill.c', 'data-owner.c', 'data-path.c', 'data-place.c', 'lock-file.c',
     'login-keys.c', 'own-address.c', 'restore-program.c', 'roots.c', 'set-aside.c', 'wal-head.c',
     'calendar.c', 'data-syncs.c', 'installer-run.c', 'notify-conf.c', 'schedule-dates.c',
-    'database-index.c', 'revocation.c', 'sshd.c', 'timer-stamp.c',
+    'database-index.c', 'fstab.c', 'revocation.c', 'sshd.c', 'timer-stamp.c',
     'backup/backup-file.c', 'backup/backup-store.c', 'backup/data-swap.c',
     'backup/backup-import.c', 'backup/night-turn.c', 'backup/retention.c', 'backup/scratch-file.c', 'outbox.c',
     'history/compare.c', 'history/history.c', 'history/next-entry.c',

@@ -35,6 +35,7 @@ inspect_sources = files(
   'checks/history.c',
   'checks/hosts.c',
   'checks/members.c',
+  'checks/mounts.c',
   'checks/nights.c',
   'checks/peers.c',
   'checks/room.c',

@@ -25,6 +25,11 @@ DEFINE_RECORD(AsideFacts, aside_facts,
         FIELD(usec),
         FIELD(elsewhere, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(CoverFacts, cover_facts,
+        FIELD(directory, .required = true),
+        FIELD(mount_point, .required = true),
+        FIELD(unit));
+
 DEFINE_RECORD(JobFacts, job_facts,
         FIELD(job, .required = true),
         FIELD(state),
@@ -151,6 +156,8 @@ FIELD(unit.started_usec),
         FIELD(next_boot.data_in_memory, .empty = EMPTY_OMIT),
         FIELD(next_boot.data_not_mounted, .empty = EMPTY_OMIT),
         FIELD(next_boot.no_recovery, .empty = EMPTY_OMIT),
+        FIELD(next_boot.mounts_error, .empty = EMPTY_OMIT),
+        FIELD_LIST(covers, cover_facts, .empty = EMPTY_OMIT),
         FIELD(firewall, .empty = EMPTY_OMIT),
         FIELD(journal, .empty = EMPTY_OMIT),
         FIELD_LIST(open_jobs, job_facts, .empty = EMPTY_OMIT),

@@ -79,6 +79,14 @@ typedef struct OwnerFacts {
 } OwnerFacts;
 DECLARE_RECORD_PART(OwnerFacts, owner_facts);
 
+/* A file system that is not mounted now, and will hide the contents of a directory after the next boot. */
+typedef struct CoverFacts {
+        const char *directory; /* a data-dir or wal-dir; or their usual parent, for those that do not exist yet */
+        const char *mount_point;
+        const char *unit; /* the enabled unit file; NULL for a line of fstab */
+} CoverFacts;
+DECLARE_RECORD_PART(CoverFacts, cover_facts);
+
 typedef struct HostFacts {
         Pool *pool;
 
@@ -186,7 +194,10 @@ typedef struct HostFacts {
                 const char *data_in_memory;   /* the mount point of etcd's data, if that is a tmpfs; else NULL */
                 const char *data_not_mounted; /* that mount point, if neither fstab nor a unit file has it; else NULL */
                 bool no_recovery;             /* dhetcd-recover.service is disabled or masked */
+                const char *mounts_error;     /* why the mounts of the next boot are unknown */
         } next_boot;
+        CoverFacts *covers; /* none from dhetcd 1.10 */
+        size_t n_covers;
         const char *firewall; /* FIREWALL_FIREWALLD or FIREWALL_UFW, if that one is active; else NULL */
 
         /* Of Examine alone. */

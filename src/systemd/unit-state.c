@@ -404,3 +404,15 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reter
         s = (UnitState){};
         return 0;
 }
+
+char *unit_read_property(sd_bus *bus, const char *unit, const char *name) {
+        _cleanup_free_ char *path = NULL;
+        char *value;
+
+        if (sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path) < 0)
+                return NULL;
+        if (sd_bus_get_property_string(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit", name, NULL,
+                                       &value) < 0)
+                return NULL;
+        return value;
+}

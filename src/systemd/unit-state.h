@@ -61,6 +61,9 @@ const char *unit_user(const UnitState *s);
 /* Reads the unit's state from systemd. Blocks for at most 20 s. */
 int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reterr) _must_check_;
 
+/* Returns a text property of org.freedesktop.systemd1.Unit, or NULL if systemd does not answer. Caller frees. */
+char *unit_read_property(sd_bus *bus, const char *unit, const char *name);
+
 /* Reads what a unit's signal PropertiesChanged carries; the other members stay NULL or 0. The caller calls
  * unit_state_done() also after a failure. */
 int unit_read_changes(sd_bus_message *signal, UnitState *ret) _must_check_;

@@ -32,6 +32,7 @@ else
     'finding-news' : [['../../src/monitor/finding-news.c'], guidance],
     'forecast' : [[], kinds],
     'fs' : [[], basic],
+    'fstab' : [[], disk],
     'grpc' : [['fake-grpc-server.c'], [etcd, libssl]],
     'history' : [['../../src/dhetcdd/history-import.c'], kinds],
     'host-connection' : [[], [remote, declare_dependency(link_args : '-Wl,--wrap=sd_bus_start')]],

@@ -1602,6 +1602,48 @@ static void test_next_boot(void **state) {
         }
 }
 
+#define COVER_OF(directory) "[{'directory':'" directory "','mount_point':'/data'}]"
+#define OWN_DIRECTORY "/var/lib/etcd/dh/c12345678"
+
+static void test_data_covered(void **state) {
+        static const struct {
+                Moment moment;
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { MOMENT_PREFLIGHT, NULL, {} },
+                { MOMENT_PREFLIGHT,
+                  "refused: 10.0.0.3: /data is not mounted, but /etc/fstab mounts it at the next boot",
+                  { { NEW "covers", COVER_OF("/var/lib/etcd/dh") } } },
+                { MOMENT_GATE, "refused: 10.0.0.3: /data", { { NEW "covers", COVER_OF(OWN_DIRECTORY) } } },
+                { MOMENT_PREFLIGHT,
+                  "systemctl start 'data.mount'",
+                  { { NEW "covers",
+                      "[{'directory':'/var/lib/etcd/dh','mount_point':'/data','unit':'data.mount'}]" } } },
+                /* The directory of another cluster, and one that has its own file system, do not matter. */
+                { MOMENT_PREFLIGHT, NULL, { { NEW "covers", COVER_OF("/var/lib/etcd/dh/c2") } } },
+                { MOMENT_PREFLIGHT,
+                  NULL,
+                  { { NEW "covers", COVER_OF("/var/lib/etcd/dh") },
+                    { NEW "data_directories", "{'c12345678':{'state':'empty'}}" } } },
+                /* A member does not stop the job. */
+                { MOMENT_PREFLIGHT, "warned: 10.0.0.2: /data", { { F "covers", COVER_OF(OWN_DIRECTORY) } } },
+                { MOMENT_DOCTOR,
+                  "hides the etcd data in /wal",
+                  { { F "covers", COVER_OF("/wal") }, { F "config.wal_dir", "'/wal'" } } },
+                { MOMENT_DOCTOR, NULL, { { F "covers", COVER_OF("/var/lib/etcd/dh") } } },
+        };
+        const Change unknown[CHANGES_MAX] = { { NEW "next_boot", "{'mounts_error':'no answer'}" } };
+        _cleanup_free_ char *unchecked = messages_of("not-checked", MOMENT_PREFLIGHT, unknown);
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("data-covered", rows[i].moment, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+        assert_refusal(0, unchecked, "warned: 10.0.0.3: the mounts of the next boot could not be checked");
+}
+
 /* What was broken in the preflight does not stop the job at the gate; what the job would break does. */
 static const struct {
         const char *words;
@@ -1931,6 +1973,7 @@ int main(void) {
                 cmocka_unit_test(test_more_undecided_nodes_than_members),
                 cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
+                cmocka_unit_test(test_data_covered),
                 cmocka_unit_test(test_commands_of_a_finding),
                 cmocka_unit_test(test_version_command_has_no_comment),
                 cmocka_unit_test(test_baseline),

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The file systems that a host mounts at boot. */
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include "basic/pool.h"
+
+#define FSTAB_PATH "/etc/fstab"
+
+typedef struct BootMount {
+        const char *where;     /* the mount point, without symbolic links */
+        const char *bind_from; /* the source of a bind mount, likewise; otherwise NULL */
+        const char *unit;      /* the unit file that defines the mount; NULL for a line of fstab */
+} BootMount;
+
+typedef struct BootMounts {
+        Pool *pool;
+        BootMount *items;
+        size_t n_items;
+} BootMounts;
+
+void boot_mounts_done(BootMounts *mounts);
+
+/* Copies the strings, which have to be absolute paths without symbolic links. */
+int boot_mounts_add(BootMounts *mounts, const BootMount *mount) _must_check_;
+
+/* Adds the lines of an fstab that are mounted at boot or on first access. A missing file has no lines. */
+int boot_mounts_read_fstab(BootMounts *mounts, const char *path) _must_check_;
+
+/* Returns the mount that will contain the path after a boot, or NULL for the root file system. */
+const BootMount *boot_mounts_find(const BootMounts *mounts, const char *path);

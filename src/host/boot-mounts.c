@@ -1,0 +1,353 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* This process has a mount namespace of its own, in which the sandbox has added mounts. Only systemd can therefore tell
+ * what the host has mounted. */
+
+#include "boot-mounts.h"
+
+#include <ctype.h>
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+#include "basic/names.h"
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+#include "disk/fstab.h"
+#include "systemd/unit-state.h"
+
+#define ZFS_MAGIC 0x2fc12fc1
+#define BINDS_MAX 4U /* in a chain of bind mounts */
+
+/* The name is escaped as systemd.unit(5) describes. */
+static char *unit_name_of(const char *mount_point, const char *suffix) {
+        char *name = malloc(strlen(mount_point) * strlen("\\x00") + strlen(suffix) + 1), *end = name;
+
+        if (!name)
+                return NULL;
+
+        for (const char *c = mount_point + 1; *c; c++)
+                if (*c == '/')
+                        *end++ = '-';
+                else if (isalnum((unsigned char) *c) || *c == ':' || *c == '_' || (*c == '.' && end > name))
+                        *end++ = *c;
+                else
+                        end += snprintf(end, sizeof("\\x00"), "\\x%02x", (unsigned char) *c);
+        memcpy(end, suffix, strlen(suffix) + 1);
+        return name;
+}
+
+/* ---- what the next boot mounts ---- */
+
+/* systemd has skipped such a unit, and will probably do so again. */
+static bool has_failed_condition(sd_bus *bus, const char *path) {
+        uint64_t tested;
+        int passed;
+
+        if (sd_bus_get_property_trivial(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit",
+                                        "ConditionTimestamp", NULL, 't', &tested) < 0)
+                return false;
+        if (sd_bus_get_property_trivial(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit", "ConditionResult",
+                                        NULL, 'b', &passed) < 0)
+                return false;
+        return tested > 0 && !passed;
+}
+
+static int add_unit_file(sd_bus *bus, const char *unit, BootMounts *mounts) {
+        bool automount = streq(strrchr(unit, '.'), ".automount");
+        _cleanup_free_ char *path = NULL, *where = NULL;
+        int r;
+
+        if (strchr(unit, '@')) /* A template cannot be a mount unit. */
+                return 0;
+
+        r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
+        if (r < 0)
+                return r;
+
+        r = sd_bus_get_property_string(bus, SYSTEMD_SERVICE, path,
+                                       automount ? "org.freedesktop.systemd1.Automount"
+                                                 : "org.freedesktop.systemd1.Mount",
+                                       "Where", NULL, &where);
+        if (r < 0)
+                return r;
+        if (where[0] != '/' || has_failed_condition(bus, path))
+                return 0;
+
+        return boot_mounts_add(mounts, &(BootMount){ .where = where, .unit = unit });
+}
+
+/* snapd enables a unit for every revision of every snap, and none of them concerns etcd. */
+static bool is_of_snap(const char *unit) {
+        return strncmp(unit, "snap-", strlen("snap-")) == 0;
+}
+
+static int add_enabled_units(sd_bus *bus, BootMounts *mounts) {
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *reply = NULL;
+        int r;
+
+        r = sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitFilesByPatterns", NULL,
+                               &reply, "asas", 1, "enabled", 2, "*.mount", "*.automount");
+        if (r < 0)
+                return r;
+
+        r = sd_bus_message_enter_container(reply, 'a', "(ss)");
+        if (r < 0)
+                return r;
+
+        for (;;) {
+                const char *file, *state, *unit;
+
+                r = sd_bus_message_read(reply, "(ss)", &file, &state);
+                if (r <= 0)
+                        return r;
+
+                unit = strrchr(file, '/') ? strrchr(file, '/') + 1 : file;
+                if (is_of_snap(unit))
+                        continue;
+
+                r = add_unit_file(bus, unit, mounts);
+                if (r < 0)
+                        return r;
+        }
+}
+
+/* systemd reads a new line of fstab only at its next reload, so the file itself is read. */
+static int list_boot_mounts(sd_bus *bus, BootMounts *mounts, Error **reterr) {
+        int r;
+
+        r = boot_mounts_read_fstab(mounts, FSTAB_PATH);
+        if (r < 0)
+                return fail(reterr, r, FSTAB_PATH " cannot be read: %s", strerror(-r));
+
+        r = add_enabled_units(bus, mounts);
+        if (r < 0)
+                return fail(reterr, r, "systemd does not list its mount units: %s", strerror(-r));
+        return 0;
+}
+
+/* ---- a file system that the next boot lacks ---- */
+
+/* Returns the real path of the nearest folder that exists, or NULL. */
+static char *resolve_existing(const char *path) {
+        _cleanup_free_ char *at = strdup(path);
+
+        while (at && strchr(at, '/')) {
+                char *real = realpath(at, NULL);
+
+                if (real || errno != ENOENT)
+                        return real;
+                *strrchr(at, '/') = '\0';
+        }
+        return NULL;
+}
+
+/* Shortens a real path to the top of its file system. The root file system leaves "". */
+static void cut_to_mount_point(char *path) {
+        struct stat own, parent;
+        char *slash;
+
+        while ((slash = strrchr(path, '/')) && stat(path, &own) >= 0) {
+                *slash = '\0';
+                if (stat(*path ? path : "/", &parent) < 0 || parent.st_dev != own.st_dev) {
+                        *slash = '/';
+                        return;
+                }
+        }
+}
+
+static bool is_mounted_by_hand(sd_bus *bus, const BootMounts *mounts, const char *mount_point) {
+        _cleanup_free_ char *unit = unit_name_of(mount_point, ".mount"), *state = NULL, *file = NULL, *source = NULL;
+        const BootMount *at_boot = boot_mounts_find(mounts, mount_point);
+
+        if (!unit || (at_boot && streq(at_boot->where, mount_point)))
+                return false;
+
+        /* A subvolume of btrfs has a device number of its own, but no active mount unit. */
+        state = unit_read_property(bus, unit, "ActiveState");
+        if (!streq(state, "active"))
+                return false;
+
+        /* The unit comes from a line that has "noauto", or that was deleted. */
+        source = unit_read_property(bus, unit, "SourcePath");
+        if (streq(source, FSTAB_PATH))
+                return true;
+
+        file = unit_read_property(bus, unit, "FragmentPath");
+        return file && (!*file || path_is_below(file, "/run/systemd/transient"));
+}
+
+static void add_data_mount(sd_bus *bus, const BootMounts *mounts, HostFacts *facts) {
+        _cleanup_free_ char *path = resolve_existing(facts->data_directory.path ?: DH_ETCD_DATA_PARENT);
+        struct statfs fs;
+
+        /* ZFS mounts its file systems without fstab. */
+        if (!path || statfs(path, &fs) < 0 || fs.f_type == ZFS_MAGIC)
+                return;
+
+        cut_to_mount_point(path);
+        if (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC)
+                facts->next_boot.data_in_memory = pool_text(&facts->pool, *path ? path : "/");
+        else if (*path && is_mounted_by_hand(bus, mounts, path))
+                facts->next_boot.data_not_mounted = pool_text(&facts->pool, path);
+}
+
+/* ---- a file system that the next boot adds ---- */
+
+/* Returns 1 if the mount is not in place now, and 0 if it is, or if its unit is masked. An active automount counts as
+ * in place, because the first access mounts the file system. */
+static int is_pending(sd_bus *bus, const BootMount *mount, Error **reterr) {
+        _cleanup_free_ char *unit = unit_name_of(mount->where, ".mount");
+        _cleanup_free_ char *automount = unit_name_of(mount->where, ".automount");
+        _cleanup_free_ char *load = NULL, *state = NULL, *automount_state = NULL;
+
+        if (!unit || !automount)
+                return -ENOMEM;
+
+        state = unit_read_property(bus, unit, "ActiveState");
+        if (streq(state, "active") || streq(state, "reloading"))
+                return 0;
+
+        load = unit_read_property(bus, unit, "LoadState");
+        automount_state = unit_read_property(bus, automount, "ActiveState");
+        if (!state || !load || !automount_state)
+                return fail(reterr, -EIO, "systemd does not report the state of %s", SHORT(unit));
+
+        return !streq(load, "masked") && !streq(automount_state, "active");
+}
+
+/* Finds the mount that will hide a path after the next boot. Returns 1 if there is one, else 0. A bind mount that is in
+ * place will show other files too, if a mount will hide its source. */
+static int find_cover_of_path(sd_bus *bus, const BootMounts *mounts, const char *path, const BootMount **ret,
+                              Error **reterr) {
+        for (unsigned binds = 0; path && binds <= BINDS_MAX; binds++) {
+                const BootMount *mount = boot_mounts_find(mounts, path);
+                int r;
+
+                if (!mount)
+                        return 0;
+
+                r = is_pending(bus, mount, reterr);
+                if (r != 0) {
+                        *ret = mount;
+                        return r;
+                }
+                path = mount->bind_from;
+        }
+        return 0;
+}
+
+/* A mount may hide the database or the log alone. It may also hide a symbolic link that leads to them, so the directory
+ * is looked up both by its real path and by the one that etcd uses. */
+static int find_cover(sd_bus *bus, const BootMounts *mounts, const char *directory, const BootMount **ret,
+                      Error **reterr) {
+        static const char *const parts[] = { "member/snap", "member/wal" };
+        _cleanup_free_ char *real = NULL;
+
+        /* Another check reports a directory that cannot be resolved. */
+        if (untrusted_path_resolve(directory, &real, NULL) < 0 && copy_optional(directory, &real) < 0)
+                return -ENOMEM;
+
+        for (size_t i = 0; i < ELEMENTSOF(parts); i++) {
+                _cleanup_free_ char *path = format("%s/%s", real, parts[i]);
+                int r;
+
+                if (!path)
+                        return -ENOMEM;
+
+                r = find_cover_of_path(bus, mounts, path, ret, reterr);
+                if (r != 0)
+                        return r;
+        }
+
+        if (streq(real, directory))
+                return 0;
+        return find_cover_of_path(bus, mounts, directory, ret, reterr);
+}
+
+/* A new node does not know the name of its future data directory. It reports the parent directory, which stands for all
+ * that do not exist yet, and each directory in it that exists or contains a mount point. */
+static int list_directories(const BootMounts *mounts, const HostFacts *facts, char ***list) {
+        const char *const known[] = { DH_ETCD_DATA_PARENT, facts->data_directory.path, facts->config.wal_dir };
+        _cleanup_free_ char *parent = NULL;
+        const char *name;
+        json_t *value;
+
+        for (size_t i = 0; i < ELEMENTSOF(known); i++)
+                if (known[i] && strv_append_once(list, known[i]) < 0)
+                        return -ENOMEM;
+
+        json_object_foreach ((json_t *) facts->data_directories, name, value) {
+                _cleanup_free_ char *path = format(DH_ETCD_DATA_PARENT "/%s", name);
+
+                if (!path || strv_append_once(list, path) < 0)
+                        return -ENOMEM;
+        }
+
+        if (untrusted_path_resolve(DH_ETCD_DATA_PARENT, &parent, NULL) < 0)
+                return 0;
+
+        FOREACH_ITEM (mount, mounts, items) {
+                _cleanup_free_ char *path = NULL;
+
+                if (!path_is_below(mount->where, parent) || streq(mount->where, parent))
+                        continue;
+
+                name = mount->where + strlen(parent) + 1;
+                path = format(DH_ETCD_DATA_PARENT "/%.*s", (int) strcspn(name, "/"), name);
+                if (!path || strv_append_once(list, path) < 0)
+                        return -ENOMEM;
+        }
+        return 0;
+}
+
+static int add_covers(sd_bus *bus, const BootMounts *mounts, HostFacts *facts, Error **reterr) {
+        _cleanup_strv_ char **directories = NULL;
+        int r;
+
+        r = list_directories(mounts, facts, &directories);
+        if (r < 0)
+                return r;
+
+        facts->covers = pool_calloc(&facts->pool, strv_length(directories), sizeof(CoverFacts));
+        if (!facts->covers)
+                return -ENOMEM;
+
+        STRV_FOREACH (directory, directories) {
+                const BootMount *mount = NULL;
+
+                r = find_cover(bus, mounts, *directory, &mount, reterr);
+                if (r < 0)
+                        return r;
+                if (r == 0)
+                        continue;
+
+                facts->covers[facts->n_covers++] = (CoverFacts){
+                        .directory = pool_text(&facts->pool, *directory),
+                        .mount_point = pool_text(&facts->pool, mount->where),
+                        .unit = pool_text(&facts->pool, mount->unit),
+                };
+        }
+        return 0;
+}
+
+static int add_facts(sd_bus *bus, HostFacts *facts, Error **reterr) {
+        _cleanup_(boot_mounts_done) BootMounts mounts = {};
+        int r;
+
+        r = list_boot_mounts(bus, &mounts, reterr);
+        if (r < 0)
+                return r;
+
+        add_data_mount(bus, &mounts, facts);
+        return add_covers(bus, &mounts, facts, reterr);
+}
+
+void boot_mounts_add_facts(sd_bus *bus, HostFacts *facts) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = add_facts(bus, facts, &why);
+        if (r < 0)
+                facts->next_boot.mounts_error = pool_text(&facts->pool, error_first_cause(why, r));
+}

@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+/* Whether the next boot mounts a file system over etcd's data. A member then starts without data, and several such
+ * members form an empty cluster without authentication. */
+
+#include "basic/advice.h"
+#include "subjects.h"
+
+static bool is_new(const ViewHost *h) {
+        return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
+}
+
+static const CoverFacts *find_cover(const HostFacts *facts, const char *directory) {
+        FOREACH_ITEM (cover, facts, covers)
+                if (streq(cover->directory, directory))
+                        return cover;
+        return NULL;
+}
+
+static const CoverFacts *find_cover_of_new_node(const HostFacts *facts, const char *id) {
+        _cleanup_free_ char *directory = format(DH_ETCD_DATA_PARENT "/%s", id);
+        const CoverFacts *cover = find_cover(facts, directory);
+
+        /* A directory that exists has been looked up itself, and may have its own file system. */
+        if (cover || host_facts_directory(facts, id).state)
+                return cover;
+        return find_cover(facts, DH_ETCD_DATA_PARENT);
+}
+
+static Finding *add_cover(Examiner *e, const ViewHost *h, const CoverFacts *cover) {
+        return finding_add(e, h->address, NULL,
+                           "%s is not mounted, but %s mounts it at the next boot, which hides the etcd data in %s",
+                           SHORT(cover->mount_point), SHORT(cover->unit ?: "/etc/fstab"), SHORT(cover->directory));
+}
+
+static Advice *advise_on_unwanted_mount(const CoverFacts *cover) {
+        if (cover->unit)
+                return advise_text("If the mount is not wanted, disable %s", SHORT(cover->unit));
+        return advise_text("If the mount is not wanted, remove its line from /etc/fstab");
+}
+
+static Advice *advise_mounting(const ViewHost *h, const CoverFacts *cover) {
+        const char *where = SHELL_QUOTED(cover->mount_point);
+
+        if (cover->unit)
+                return advise_on(h->address, "To mount it, run", "systemctl start %s", SHELL_QUOTED(cover->unit));
+        return advise_on(h->address, "To mount it, run", "mkdir -p %s && mount %s", where, where);
+}
+
+void check_new_node_covered(Examiner *e, const ViewHost *h) {
+        const CoverFacts *cover = find_cover_of_new_node(&h->facts, e->view->job.vendor_cluster_id ?: "");
+        Finding *f;
+
+        if (!is_new(h) || !cover)
+                return;
+
+        f = add_cover(e, h, cover);
+        if (f)
+                finding_message(f, "%s: %s", h->address, f->evidence, advise_mounting(h, cover),
+                                advise_on_unwanted_mount(cover));
+}
+
+/* Mounting the file system now would hide the data at once, so the command only shows the mount. */
+void check_data_covered(Examiner *e, const ViewHost *h) {
+        const CoverFacts *cover = find_cover(&h->facts, h->facts.data_directory.path);
+        Finding *f;
+
+        cover = cover ?: find_cover(&h->facts, h->facts.config.wal_dir);
+        if (!cover || !view_member_at(e->view, h->address))
+                return;
+        if (is_new(h) || h->role == ROLE_LEAVING || h->role == ROLE_LEFT)
+                return;
+
+        f = add_cover(e, h, cover);
+        finding_command(f, h->address, "%s %s", cover->unit ? "systemctl cat" : "cat",
+                        SHELL_QUOTED(cover->unit ?: "/etc/fstab"),
+                        advise_text("before any reboot, remove this mount, or stop etcd and move its data to that file "
+                                    "system"));
+}
+
+void check_mounts_unknown(Examiner *e, const ViewHost *h) {
+        if (h->facts.next_boot.mounts_error && (is_new(h) || view_member_at(e->view, h->address)))
+                add_unchecked(e, h->address, "the mounts of the next boot", PLAIN(h->facts.next_boot.mounts_error));
+}
