@@ -98,11 +98,13 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	  replaced
 	- traffic between members would go through HTTPS_PROXY
 
-	The network is tested with full-sized packets. Port 2380 must be open in both directions between each
-	new node and every other host, and port 2379 must be reachable from the job's host. For this test, a
-	temporary listener runs on each new node for up to 7 seconds. If a port is blocked, the error includes
-	the firewalld or ufw command that opens it. If a host replies so late that it may have missed the
-	listener, the test is repeated once, and then only produces a warning (_not-checked_).
+	The network is tested with full-sized packets. Ports 2379 and 2380 must be open in both directions
+	between each new node and every other future member. Port 2379 must also be reachable from the job's
+	host. It need not be reachable from another member that has no client directories, and is not tested on
+	a member that advertises it only at another address. For this test, a temporary listener runs on each
+	new node for up to 7 seconds. The error lists every blocked connection, and the firewalld or ufw command
+	that opens the ports. If a host replies so late that it may have missed the listener, the test is
+	repeated once, and then only produces a warning (_not-checked_).
 
 	Each host measures its disk by syncing an unnamed file 5 to 15 times, in the etcd data directory or
 	its nearest existing parent. A new node gets the warning _disk-slow_ if its median exceeds both 30 ms

@@ -68,8 +68,25 @@ static int add_port_of_new_node(SurveyRequest *request, const View *v, const Vie
         return 0;
 }
 
-static bool tries_client_ports(const Survey *s, const ViewHost *h) {
-        return h->this_host || (s->flags & SURVEY_CLIENT_PORTS);
+/* A member may serve its clients only at another address, which a new node need not reach from its own. */
+static void add_client_port_of_member(SurveyRequest *request, const View *v, const ViewMember *m) {
+        const EtcdMember *entry = etcd_members_find_id(v->cluster.list, m->id);
+        const ViewHost *host = view_host(v, m->address);
+
+        if (!entry || !host || host->role != ROLE_MEMBER || !host_facts_listens(&host->facts, DH_ETCD_CLIENT_PORT))
+                return;
+
+        STRV_FOREACH (url, entry->client_urls) {
+                char address[ADDRESS_MAX];
+                uint16_t port;
+
+                if (address_from_url(*url, address, &port) < 0)
+                        continue;
+                if (streq(address, m->address) && port == DH_ETCD_CLIENT_PORT) {
+                        request->peers[request->n_peers++] = (SurveyPeer){ .url = *url };
+                        return;
+                }
+        }
 }
 
 static bool measures_speed(const Survey *s, const ViewHost *h) {
@@ -87,19 +104,28 @@ static bool is_peer(const Survey *s, const ViewHost *h) {
         return runs(view_member_at(s->view, h->address)) && h->facts.has_config;
 }
 
-/* Each present or future member tries the peer port of every other. This host, which asks etcd, also tries the client
- * port of the new nodes. */
+static bool tries_client_ports(const Survey *s, const ViewHost *h) {
+        return h->this_host || is_peer(s, h);
+}
+
+/* Each present or future member tries the peer port of every other. The client port is tried in both directions between
+ * each new node and the others, and from this host, which sends the job's requests to etcd. */
 static int list_peers(const Survey *s, const ViewHost *from, SurveyRequest *request) {
         const View *v = s->view;
         int r;
 
-        request->peers = pool_calloc(&request->pool, v->cluster.n_members + 2 * v->n_hosts, sizeof(SurveyPeer));
+        request->peers = pool_calloc(&request->pool, 2 * (v->cluster.n_members + v->n_hosts), sizeof(SurveyPeer));
         if (!request->peers)
                 return -ENOMEM;
 
-        FOREACH_VIEW_MEMBER (m, v)
-                if (is_peer(s, from) && runs(m))
-                        add_member_as_peer(request, v, from, m);
+        FOREACH_VIEW_MEMBER (m, v) {
+                if (!is_peer(s, from) || !runs(m))
+                        continue;
+
+                add_member_as_peer(request, v, from, m);
+                if (has_not_started(v, from))
+                        add_client_port_of_member(request, v, m);
+        }
 
         FOREACH_VIEW_HOST (node, v) {
                 if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))

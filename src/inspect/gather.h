@@ -127,11 +127,10 @@ typedef enum SurveyFlags {
         SURVEY_KNOWN_LOGINS =
                 1 << 4, /* a folder that has logged in before does so again only if its files have changed */
         /* With SURVEY_NEW_NODES: */
-        SURVEY_LINK_SPEED = 1 << 5,   /* the leader's host measures how fast it sends to each of them */
-        SURVEY_CLIENT_PORTS = 1 << 6, /* every host tries their client port */
+        SURVEY_LINK_SPEED = 1 << 5, /* the leader's host measures how fast it sends to each of them */
 
-        SURVEY_INSTALLED_ETCD = 1 << 7, /* also members tell the version of their installed etcd */
-        SURVEY_NO_PEERS = 1 << 8,       /* no host tries the peer ports */
+        SURVEY_INSTALLED_ETCD = 1 << 6, /* also members tell the version of their installed etcd */
+        SURVEY_NO_PEERS = 1 << 7,       /* no host tries the peer ports */
 } SurveyFlags;
 
 /* Has all hosts of the view that answered try their client folders and their peers, at once. Replaces an earlier

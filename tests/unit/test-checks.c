@@ -1237,6 +1237,38 @@ static void test_late_reply_is_no_wrong_clock(void **state) {
         assert_int_equal(call_clock_skew(call, INT64_MIN), -1000);
 }
 
+#define BLOCKED(url) "{'url':'https://10.0.0." url "','error':'no route'}"
+
+static void test_blocked_paths(void **state) {
+        static const struct {
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "10.0.0.3: port 2380 is unreachable from 10.0.0.1 (no route), so etcd could not connect either. "
+                  "Also blocked: port 2380 from 10.0.0.2, and port 2379 from 10.0.0.1 and 10.0.0.2. Open ports 2379 "
+                  "and 2380 in the firewalls for connections to 10.0.0.3 from 10.0.0.1 and 10.0.0.2",
+                  { { "hosts.0.survey.peers", "[" BLOCKED("3:2380") "," BLOCKED("3:2379") "]" },
+                    { S "peers", "[" BLOCKED("3:2380") "," BLOCKED("3:2379") "]" },
+                    { NEW "firewall", "'firewalld'" } } },
+                { "10.0.0.2: port 2379 is unreachable from 10.0.0.3",
+                  { { "hosts.2.survey.peers.0", BLOCKED("2:2379") } } },
+                { "10.0.0.3: port 2379 is unreachable from 10.0.0.2", { { S "peers.1", BLOCKED("3:2379") } } },
+                /* A member without client directories does not need the client port. */
+                { NULL, { { S "peers.1", BLOCKED("3:2379") }, { S "clients", "[]" } } },
+        };
+        const Change client[CHANGES_MAX] = {
+                { S "clients.0.endpoints.0", "{'url':'https://10.0.0.1:2379','error':'no route','silent':true}" },
+        };
+        _cleanup_free_ char *broken = messages_of("client-broken", MOMENT_PREFLIGHT, client);
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("node-unreachable", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+        assert_refusal(0, broken, "open port 2379 in the firewalls for connections from 10.0.0.2");
+}
+
 static void test_late_reply_is_no_firewall(void **state) {
         static const struct {
                 const char *caller_seconds, *listener_seconds;
@@ -1960,6 +1992,7 @@ int main(void) {
                 cmocka_unit_test(test_jobs),
                 cmocka_unit_test(test_slow_disk),
                 cmocka_unit_test(test_late_reply_is_no_wrong_clock),
+                cmocka_unit_test(test_blocked_paths),
                 cmocka_unit_test(test_late_reply_is_no_firewall),
                 cmocka_unit_test(test_node_of_other_side),
                 cmocka_unit_test(test_schedule_leaves),

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "basic/firewall.h"
 #include "inspect/rejection.h"
 #include "inspect/site-facts.h"
 #include "subjects.h"
@@ -20,6 +21,7 @@ typedef struct Faults {
         json_t *folders; /* { "TEXT": [FOLDER] }, of the faults that are new and of those that are known */
         json_t *known;
         json_t *removed; /* { "TEXT": ADDRESS }, of the faults that are about a member that a job has removed */
+        json_t *cut_off; /* { "TEXT": URL }, of the faults that are about a member that this host cannot connect to */
         Error *quoted;   /* has the evidence of all faults, and no words */
 } Faults;
 
@@ -109,6 +111,22 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
                 e->out_of_memory = true;
 }
 
+/* The member has answered the job's host, so the files of the client directory are not the cause. */
+static void advise_on_firewall(const Faults *faults, Finding *f, const char *url) {
+        char address[ADDRESS_MAX];
+        const ViewHost *to;
+        uint16_t port;
+
+        if (!url || address_from_url(url, address, &port) < 0)
+                return;
+
+        to = view_host(faults->examiner->view, address);
+        finding_command(
+                f, address, "nft list ruleset",
+                advise_text("open port %u in the firewalls for connections from %s", port, faults->host->address),
+                to && to->facts.firewall ? firewall_advise(address, to->facts.firewall, port) : NULL);
+}
+
 static void report_faults(const Faults *faults, json_t *group, const char *advice) {
         const char *text, *address = faults->host->address;
         json_t *folders;
@@ -124,6 +142,7 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
                                 shell_word(json_string_value(json_array_get(folders, 0)), "FOLDER"),
                                 advise_text("%s", advice));
+                advise_on_firewall(faults, f, json_get_string(faults->cut_off, text));
                 if (json_object_get(faults->removed, text))
                         finding_fix(f, &(FindingFix){ .removed = json_get_string(faults->removed, text) });
                 if (f)
@@ -134,7 +153,8 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
 static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faults *faults, const ClientResult *client),
                             const char *advice) {
         _cleanup_json_ json_t *folders = json_object(), *known = json_object(), *removed = json_object();
-        Faults faults = { e, h, folders, known, removed };
+        _cleanup_json_ json_t *cut_off = json_object();
+        Faults faults = { e, h, folders, known, removed, cut_off };
 
         for (size_t i = 0; i < h->survey.n_clients; i++)
                 examine(&faults, h->survey.clients + i);
@@ -146,12 +166,19 @@ static void examine_folders(Examiner *e, const ViewHost *h, void (*examine)(Faul
 
 /* ---- broken ---- */
 
-static Error *describe_failed_endpoint(const Faults *faults, const EndpointResult *at) {
+static void add_failed_endpoint(Faults *faults, const ClientResult *client, const EndpointResult *at) {
+        const ViewMember *m = member_of_endpoint(faults->examiner->view, at);
         _cleanup_free_ Error *rejection = NULL;
+        Error *text;
 
         if (!at->silent)
                 rejection = view_rejection(faults->examiner->view, faults->host, at->url);
-        return error_new("%s cannot be used (%s)%s%s", at->url, at->error, rejection ? ". " : "", rejection);
+
+        text = error_new("%s cannot be used (%s)%s%s", at->url, at->error, rejection ? ". " : "", rejection);
+        if (text && at->silent && m && member_answers(m) && !streq(m->address, faults->host->address) &&
+            json_object_set_new(faults->cut_off, error_first_cause(text, 0), json_string(at->url)) < 0)
+                faults->examiner->out_of_memory = true;
+        add_fault(faults, client, at->url, text);
 }
 
 static void examine_broken(Faults *faults, const ClientResult *client) {
@@ -174,7 +201,7 @@ static void examine_broken(Faults *faults, const ClientResult *client) {
                                   error_new("%s answers for cluster %" PRIx64 ", and is not a member of this one",
                                             at->url, etcd_id_from_text(at->cluster_id)));
                 else if (at->error && !(any_works && is_left_over(e->view, at)))
-                        add_fault(faults, client, at->url, describe_failed_endpoint(faults, at));
+                        add_failed_endpoint(faults, client, at);
         }
 }
 

@@ -28,11 +28,18 @@ static bool may_have_missed_listener(const View *v, const ViewHost *from, const 
         return !surveys_overlap(to->survey_times, from->survey_times);
 }
 
+/* A member needs the client port of the others only for its client directories, and only if it stays. */
+static bool needs_client_ports(const ViewHost *h) {
+        return h->this_host || h->role == ROLE_JOINING || (h->role != ROLE_LEAVING && h->survey.n_clients > 0);
+}
+
 /* Returns the host that `from` cannot reach by this attempt, if either of them is a new node; else NULL. */
 static const ViewHost *find_blocked(const View *v, const ViewHost *from, const PeerResult *peer, uint16_t *ret_port) {
         const ViewHost *to = host_of_peer(v, peer, ret_port);
 
         if (!peer->error || !to || (!has_not_started(v, from) && !has_not_started(v, to)))
+                return NULL;
+        if (*ret_port == DH_ETCD_CLIENT_PORT && !needs_client_ports(from))
                 return NULL;
         /* Without a listener there, a refusal says nothing. The gate tries the running etcd. */
         if (peer->refused && has_not_started(v, to) && !to->survey.listened)
@@ -42,34 +49,98 @@ static const ViewHost *find_blocked(const View *v, const ViewHost *from, const P
         return to;
 }
 
-static const PeerResult *first_blocked_attempt(const View *v, const ViewHost *to) {
+static uint16_t peer_port_of(const View *v, const ViewHost *h) {
+        const ViewMember *m = view_member_at(v, h->address);
+        char address[ADDRESS_MAX];
         uint16_t port;
 
-        FOREACH_VIEW_HOST (from, v)
-                FOREACH_ITEM (peer, &from->survey, peers)
-                        if (host_facts_known(&from->facts) && find_blocked(v, from, peer, &port) == to)
-                                return peer;
-        return NULL;
+        if (has_not_started(v, h) || !m || !m->peer_url || address_from_url(m->peer_url, address, &port) < 0)
+                return DH_ETCD_PEER_PORT;
+        return port;
 }
 
-/* Before a new node has started, the way to and from it is tried without TLS. */
+/* The blocked connections to one host. */
+typedef struct BlockedPaths {
+        const ViewHost *first_source;
+        const char *first_error;
+        uint16_t first_port;
+        char **sources; /* of all paths */
+        char **others;  /* "port 2379 from A and B", for the paths other than the first */
+        bool both_ports;
+} BlockedPaths;
+
+static void blocked_paths_done(BlockedPaths *paths) {
+        strv_free(paths->sources);
+        strv_free(paths->others);
+}
+
+static int collect_port(const View *v, const ViewHost *to, uint16_t wanted, BlockedPaths *paths) {
+        _cleanup_free_ char *names = NULL, *text = NULL;
+        _cleanup_strv_ char **sources = NULL;
+
+        FOREACH_VIEW_HOST (from, v)
+                FOREACH_ITEM (peer, &from->survey, peers) {
+                        uint16_t port;
+
+                        if (!host_facts_known(&from->facts) || find_blocked(v, from, peer, &port) != to)
+                                continue;
+                        if (port != wanted)
+                                continue;
+
+                        if (strv_append_once(&paths->sources, from->address) < 0)
+                                return -ENOMEM;
+
+                        if (!paths->first_source) {
+                                paths->first_source = from;
+                                paths->first_error = peer->error;
+                                paths->first_port = port;
+                        } else if (strv_append(&sources, from->address) < 0)
+                                return -ENOMEM;
+                }
+        if (!sources)
+                return 0;
+
+        paths->both_ports |= wanted != paths->first_port;
+        names = strv_join_and(sources);
+        text = names ? format("port %u from %s", wanted, names) : NULL;
+        return text ? strv_append(&paths->others, text) : -ENOMEM;
+}
+
+/* Before a new node has started, the connections to and from it are tried without TLS. A refusal shows only a few
+ * findings, so one finding lists all blocked connections to a host. */
+static int report_blocked_paths(Examiner *e, const ViewHost *to) {
+        _cleanup_(blocked_paths_done) BlockedPaths paths = {};
+        _cleanup_free_ char *sources = NULL, *others = NULL;
+        uint16_t peer_port = peer_port_of(e->view, to);
+        int r;
+
+        r = collect_port(e->view, to, peer_port, &paths);
+        if (r < 0)
+                return r;
+
+        r = collect_port(e->view, to, DH_ETCD_CLIENT_PORT, &paths);
+        if (r < 0 || !paths.first_source)
+                return r;
+
+        sources = strv_join_and(paths.sources);
+        others = strv_join(paths.others, ", and ");
+        if (!sources || !others)
+                return -ENOMEM;
+
+        finding_add(e, to->address, NULL, "port %u is unreachable from %s (%s), so etcd could not connect either%s%s",
+                    paths.first_port, paths.first_source->address, paths.first_error, *others ? ". Also blocked: " : "",
+                    others,
+                    advise_text("Open %s in the firewalls for connections to %s from %s",
+                                paths.both_ports ? PURPOSE("ports %u and %u", DH_ETCD_CLIENT_PORT, peer_port)
+                                                 : PURPOSE("port %u", paths.first_port),
+                                to->address, sources),
+                    firewall_advise(to->address, to->facts.firewall, paths.first_port));
+        return 0;
+}
+
 void check_new_node_paths(Examiner *e, const ViewHost *h) {
-        FOREACH_ITEM (peer, &h->survey, peers) {
-                uint16_t port;
-                const ViewHost *to = find_blocked(e->view, h, peer, &port);
-
-                if (!to)
-                        continue;
-                /* One command opens both ports of a known firewall to all hosts, so one finding is enough. */
-                if (to->facts.firewall && peer != first_blocked_attempt(e->view, to))
-                        continue;
-
-                finding_add(
-                        e, to->address, NULL, "port %u is unreachable from %s (%s), so etcd could not connect either",
-                        port, h->address, peer->error,
-                        advise_text("Open port %u in the firewalls between %s and %s", port, h->address, to->address),
-                        firewall_advise(to->address, to->facts.firewall, port));
-        }
+        if (report_blocked_paths(e, h) < 0)
+                e->out_of_memory = true;
 }
 
 bool view_may_have_missed_listener(const View *v, const ViewHost *from) {

@@ -57,11 +57,7 @@ static int choose_port(Work *w, View *v, Error **reterr) {
                 return r;
 
         work_progress(w, "the scratch cluster will listen on port %u, which no client uses", port);
-        r = view_gather_survey(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
-        if (r < 0)
-                return r;
-
-        return preflight_survey_again(w, SURVEY_NEW_NODES | SURVEY_CLIENT_PORTS, v);
+        return 0;
 }
 
 static int collect_problems(Work *w, Examined *x, Error **reterr) {

@@ -89,8 +89,11 @@ class Gate(ChecksCase):
         self.assert_unchanged(self.before, self.list_before)
 
     def test_new_nodes_clients_cannot_reach_a_member(self):
-        with self.filtered("dh1", "input", f"ip saddr {address(2)} tcp dport 2379 reject"):
-            said = self.add(address(2), expect=ROLLED_BACK)
+        self.addCleanup(self.unfilter, "dh1")
+        rule = f"ip saddr {address(2)} tcp dport 2379 reject"
+        cut = At(self, "run.backup.before-intent", lambda: self.filter("dh1", "input", rule))
+        said = self.add(address(2), expect=ROLLED_BACK)
+        cut.done()
         self.assertRegex(said, f"{address(2)}: client folders .*schema.* https://{address(1)}:2379 cannot be used")
         self.assert_unchanged(self.before, self.list_before)
 

@@ -186,7 +186,7 @@ class Verdicts(RehearseCase):
         with self.filtered("dh2", "input", "tcp dport 2380 meta length > 1000 drop"):
             self.same_verdict(address(2), expect=REFUSED, words="full-sized packets do not arrive")
         with self.filtered("dh1", "input", f"ip saddr {address(2)} tcp dport 2379 reject"):
-            self.same_verdict(address(2), expect=ROLLED_BACK, words=f"https://{address(1)}:2379 cannot be used")
+            self.same_verdict(address(2), expect=REFUSED, words=f"port 2379 is unreachable from {address(2)}")
 
     def test_files(self):
         self.lab.set_switch("dh1", authority="new")
