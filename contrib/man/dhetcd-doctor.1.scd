@@ -134,6 +134,10 @@ means that something is likely to stop working, or could not be checked. A _note
 	A member is short of disk space. It needs space for seven WAL files of 64 MiB, and for at least two
 	more than it has now. The database must also be able to grow by a quarter or by 64 MiB.
 
+*room-in-run* (warning)
+	A member has less than 16 MiB free in _/run_, so systemd refuses to reload. Jobs that stop etcd and the
+	Deephaven installer may need a reload. Such a host is refused as a new node.
+
 *database-full* (warning)
 	A database has reached 90% of its quota.
 

@@ -94,6 +94,7 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	  *dhetcd-doctor*(1))
 	- a new node is missing etcd or the etcd user (_etcd-missing_). This is only a warning if the node has
 	  *WritePaths=* set, because a script might then install them.
+	- a new node has less than 16 MiB free in _/run_, so that systemd would refuse to reload
 	- a host has a masked *dh-etcd*, a wrong clock, too little disk space, or files that cannot be
 	  replaced
 	- traffic between members would go through HTTPS_PROXY

@@ -98,7 +98,8 @@ typedef struct HostFacts {
         char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */
         char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
-        struct { /* where [backup] Directory= is set; else NULL */
+        int64_t run_free_bytes; /* of /run/systemd; -1 from dhetcd 1.10 */
+        struct {                /* where [backup] Directory= is set; else NULL */
                 const char *path;
                 int64_t free_bytes;
                 bool with_data;

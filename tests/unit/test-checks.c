@@ -1237,6 +1237,25 @@ static void test_late_reply_is_no_wrong_clock(void **state) {
         assert_int_equal(call_clock_skew(call, INT64_MIN), -1000);
 }
 
+static void test_room_in_run(void **state) {
+        static const struct {
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "refused: 10.0.0.3: /run has 15 MiB free", { { NEW "run_free_bytes", "16777215" } } },
+                { "refused: 10.0.0.3: /run has 0 MiB free", { { NEW "run_free_bytes", "0" } } },
+                { NULL, { { NEW "run_free_bytes", "16777216" } } },
+                { "warned: 10.0.0.2: /run has 1 MiB free", { { F "run_free_bytes", "1048576" } } },
+                { NULL, { { F "run_free_bytes", "null" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("room-in-run", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
 #define BLOCKED(url) "{'url':'https://10.0.0." url "','error':'no route'}"
 
 static void test_blocked_paths(void **state) {
@@ -1992,6 +2011,7 @@ int main(void) {
                 cmocka_unit_test(test_jobs),
                 cmocka_unit_test(test_slow_disk),
                 cmocka_unit_test(test_late_reply_is_no_wrong_clock),
+                cmocka_unit_test(test_room_in_run),
                 cmocka_unit_test(test_blocked_paths),
                 cmocka_unit_test(test_late_reply_is_no_firewall),
                 cmocka_unit_test(test_node_of_other_side),

@@ -610,6 +610,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         add_config(ret, &unit);
         (void) (set_aside_find(ret, /* with_displaced= */ true) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
+        ret->run_free_bytes = free_bytes("/run/systemd");
         add_unit(ret, &unit);
         if (unit_list_dependents(c->bus, DH_ETCD_UNIT, &dependents, NULL) >= 0)
                 ret->unit.dependents = pool_texts(&ret->pool, dependents);

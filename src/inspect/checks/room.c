@@ -14,7 +14,8 @@
 #define WAL_FILES_KEPT 7U  /* five old ones, the present one, and the next, which etcd makes ahead */
 #define WAL_FILES_AHEAD 2U /* old ones are purged only now and then */
 #define NEW_NODE_MARGIN (256 * MIB)
-#define UNUSED_MIN (32 * MIB) /* of a database whose defragmentation is advised */
+#define RELOAD_ROOM_MIN (16 * MIB) /* systemd refuses to reload with less free space in /run */
+#define UNUSED_MIN (32 * MIB)      /* of a database whose defragmentation is advised */
 
 static uint64_t larger(uint64_t a, uint64_t b) {
         return a > b ? a : b;
@@ -175,6 +176,32 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
                             advise_text("Free some space on the file system of %s%s%s", DH_ETCD_DATA_PARENT,
                                         place.state ? "/" : "", place.state ? id : ""),
                             advise_on(h->address, "For details, run", "df -h"));
+}
+
+/* Only earlier releases do not report the space, and the finding dhetcd-version covers those hosts. */
+static void check_run_room(Examiner *e, const ViewHost *h) {
+        int64_t free_bytes = h->facts.run_free_bytes;
+        Finding *f;
+
+        if (free_bytes < 0 || bytes_of(free_bytes) >= RELOAD_ROOM_MIN)
+                return;
+
+        f = finding_add(e, h->address, NULL, "/run has %" PRIu64 " MiB free, and systemd needs %" PRIu64 " MiB there",
+                        bytes_of(free_bytes) / MIB, RELOAD_ROOM_MIN / MIB);
+        finding_command(f, h->address, "du -xh --max-depth=2 /run",
+                        advise_text("free some space, or enlarge /run with \"mount -o remount,size=SIZE /run\""));
+}
+
+/* Enabling etcd on a new node always needs a reload. */
+void check_new_node_run_room(Examiner *e, const ViewHost *h) {
+        if (h->role == ROLE_JOINING)
+                check_run_room(e, h);
+}
+
+/* An addition reloads systemd on a member only if its unit files have changed. */
+void check_member_run_room(Examiner *e, const ViewHost *h) {
+        if (h->role != ROLE_JOINING && view_member_at(e->view, h->address))
+                check_run_room(e, h);
 }
 
 void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {

@@ -62,7 +62,8 @@ HostCheck check_schedule_missed, check_timer_settings, check_schedule_stopped, c
         check_schedule_unknown, check_schedule_leaves, check_timer_of_leaving, check_journal_persistent;
 
 /* room.c */
-HostCheck check_backup_room, check_new_node_room, check_room_afterwards, check_set_aside;
+HostCheck check_backup_room, check_new_node_room, check_room_afterwards, check_set_aside, check_new_node_run_room,
+        check_member_run_room;
 MemberCheck check_member_room, check_quota, check_fragmentation;
 /* Adds a finding if a host could not tell its free space. */
 bool room_is_known(Examiner *e, const ViewHost *h, int64_t free_bytes);
