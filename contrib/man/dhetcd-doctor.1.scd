@@ -72,7 +72,8 @@ means that something is likely to stop working, or could not be checked. A _note
 	A learner does not respond. No node can be added until it is removed.
 
 *learner-left* (warning)
-	A learner has not been promoted, and no job is running that would promote it.
+	A learner has not been promoted, and no job is running that would promote it. A promotion by hand does
+	not compare its data with the leader's. To have that checked, remove the learner and add it with dhetcd.
 
 *peer-unreachable* (error)
 	A member cannot send 16 kB to the peer port of another member, using its own certificate and CAs. The
