@@ -361,7 +361,9 @@ tests, plus one second for each directory.
 	A _dhetcd-add@ADDRESS.timer_ will not fire as intended. It has no valid time, its time is in the past,
 	or it must be restarted to use a new time. This finding also reports a random delay that splits
 	several timers into separate jobs, a drop-in that overrides the time set by *dhetcd schedule*, and
-	*Persistent=true*, with which a boot or an edit can start the job immediately.
+	*Persistent=true*, with which a boot or an edit can start the job immediately. If systemd delays the
+	start of the timer, for example until _time-sync.target_ is reached, the finding names the units that it
+	is waiting for.
 
 ## Backups and notifications
 

@@ -1192,6 +1192,10 @@ Unknown values are omitted, except where null is mentioned.
 	- "random-delay": *RandomizedDelaySec=* separates it from other timers
 	- "overridden": a drop-in changes the scheduled time
 	- "blocked": it starts no job, because its node is part of a schedule
+	- "waiting": systemd delays its start until other units have started
+
+*waits_for* (array of strings, optional)
+	With the fault "waiting", up to five of those units, such as "time-sync.target".
 
 *persistent* (boolean, optional)
 	The timer was configured with *systemctl*, and has *Persistent=true*.

@@ -47,6 +47,7 @@ DEFINE_RECORD(ScheduleFacts, schedule_facts,
         FIELD(date, .required = true),
         FIELD(timer),
         FIELD(fault),
+        FIELD(waits_for, .empty = EMPTY_OMIT),
         FIELD(persistent, .empty = EMPTY_OMIT),
         FIELD(job));
 

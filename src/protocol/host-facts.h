@@ -44,7 +44,8 @@ typedef struct ScheduleFacts {
         const char *state;
         const char *date;          /* as the host's clock shows it; of a pending or stopped one, its calendar event */
         const char *job;           /* of a missed one */
-        const char *timer, *fault; /* as in ScheduleEntry, like the next one */
+        const char *timer, *fault; /* as in ScheduleEntry, like the next two */
+        char *const *waits_for;
         bool persistent;
 } ScheduleFacts;
 DECLARE_RECORD_PART(ScheduleFacts, schedule_facts);

@@ -29,6 +29,7 @@ DEFINE_RECORD(ScheduleEntry, schedule_entry,
         FIELD(asked_usec),
         FIELD(armed),
         FIELD(fault),
+        FIELD(waits_for, .empty = EMPTY_OMIT),
         FIELD(persistent, .empty = EMPTY_OMIT),
         FIELD(next_usec));
 
@@ -64,10 +65,29 @@ const TimerFault *timer_fault_find(const char *id) {
                   "edit" },
                 { TIMER_BLOCKED, "starts no job while a schedule names its node, even a missed one", "cat" },
                 { TIMER_OVERRIDDEN, "is not armed for the scheduled time, because a drop-in changes it", "cat" },
+                { TIMER_WAITING, "cannot fire while systemd delays its start", "status" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(faults); i++)
                 if (streq(faults[i].id, id))
                         return faults + i;
         return NULL;
+}
+
+static bool names_awaited_units(const TimerFault *fault, char *const *waits_for) {
+        return streq(fault->id, TIMER_WAITING) && strv_length(waits_for) > 0;
+}
+
+char *timer_fault_text(const TimerFault *fault, const char *timer, char *const *waits_for) {
+        _cleanup_free_ char *units = NULL;
+
+        if (!names_awaited_units(fault, waits_for))
+                return format("%s %s", SHORT(timer), fault->text);
+
+        units = strv_join_and(waits_for);
+        return units ? format("%s %s. It is waiting for %s", SHORT(timer), fault->text, SHORT(units)) : NULL;
+}
+
+const char *timer_fault_unit(const TimerFault *fault, const char *timer, char *const *waits_for) {
+        return names_awaited_units(fault, waits_for) ? waits_for[strv_length(waits_for) - 1] : timer;
 }

@@ -40,6 +40,7 @@ DECLARE_RECORD(ScheduleTurn, schedule_turn);
 #define TIMER_RANDOM_DELAY "random-delay"
 #define TIMER_OVERRIDDEN "overridden"
 #define TIMER_BLOCKED "blocked"
+#define TIMER_WAITING "waiting"
 
 typedef struct TimerFault {
         const char *id;
@@ -49,6 +50,12 @@ typedef struct TimerFault {
 
 /* Returns NULL for NULL and for an unknown ID. */
 const TimerFault *timer_fault_find(const char *id);
+
+/* Returns the sentence that reports the fault. `waits_for` is as in ScheduleEntry. Caller frees; NULL on OOM. */
+char *timer_fault_text(const TimerFault *fault, const char *timer, char *const *waits_for);
+
+/* Returns the unit to which the fault's verb applies: the last one that the timer is waiting for, or else the timer. */
+const char *timer_fault_unit(const TimerFault *fault, const char *timer, char *const *waits_for);
 
 /* The warning for ScheduleEntry.persistent. It is not a fault ID, because a timer can have a fault as well. */
 extern const TimerFault timer_persistent;
@@ -62,6 +69,7 @@ typedef struct ScheduleEntry {
         uint64_t since_usec;      /* when it was made, or else when its file was written */
         const ScheduleTurn *last; /* NULL: no date has got a job */
         const char *fault;        /* the ID of a TimerFault, or NULL */
+        char *const *waits_for;   /* with TIMER_WAITING: the result of unit_list_awaited() for the timer */
         bool persistent;          /* the admin's timer has Persistent=true */
         uint64_t next_usec;       /* 0: no date is left */
         const json_t *asked_usec, *armed; /* 0.1.0 stored these, and they are passed on */

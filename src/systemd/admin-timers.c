@@ -13,6 +13,7 @@
 #include "disk/timer-stamp.h"
 #include "timer-state.h"
 #include "timer-trigger.h"
+#include "unit-queue.h"
 
 #define TIMERS "dhetcd-add@*.timer"
 #define ENABLED_TIMERS "/etc/systemd/system/timers.target.wants/" TIMERS
@@ -88,6 +89,17 @@ static bool has_had_last_run(const char *node, const TimerState *state, const Ti
                TRIGGER_DUE;
 }
 
+/* A timer whose start is still queued looks like a stopped one. Every calendar timer waits for time-sync.target. */
+static void find_delayed_start(sd_bus *bus, const char *timer, Pool **pool, ScheduleEntry *entry) {
+        _cleanup_strv_ char **awaited = NULL;
+
+        if (!streq(entry->fault, TIMER_STOPPED) || unit_list_awaited(bus, timer, &awaited) < 0 || !awaited)
+                return;
+
+        entry->fault = TIMER_WAITING;
+        entry->waits_for = pool_texts(pool, awaited);
+}
+
 /* The list has room for the entry. */
 static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         _cleanup_free_ char *node = node_name_of_unit(timer);
@@ -138,6 +150,7 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
         if (!entry->schedule.nodes || !entry->schedule.on || !entry->timer)
                 return -ENOMEM;
 
+        find_delayed_start(bus, timer, &list->pool, entry);
         list->n_items++;
         return 0;
 }
@@ -165,7 +178,7 @@ int timer_is_overridden(sd_bus *bus, const char *timer, const TimerState *state,
         return state->next_usec / USEC_PER_SEC != wanted / USEC_PER_SEC || settings.accuracy_usec > SCHEDULE_LATE_MAX;
 }
 
-static void inspect_stored(sd_bus *bus, ScheduleEntry *entry) {
+static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
         _cleanup_free_ char *timer = add_timer_of(entry);
         TimerState state;
 
@@ -182,6 +195,7 @@ static void inspect_stored(sd_bus *bus, ScheduleEntry *entry) {
                 entry->fault = TIMER_STOPPED;
         else if (timer_is_overridden(bus, timer, &state, entry->schedule.on) > 0)
                 entry->fault = TIMER_OVERRIDDEN;
+        find_delayed_start(bus, timer, pool, entry);
 }
 
 /* A random delay is harmless unless it separates a timer from another one. */
@@ -202,7 +216,7 @@ int admin_timers_append(sd_bus *bus, ScheduleList *schedules) {
         int r;
 
         FOREACH_ITEM (entry, schedules, items)
-                inspect_stored(bus, entry);
+                inspect_stored(bus, &schedules->pool, entry);
 
         r = list_active(bus, &timers);
         if (r < 0)

@@ -20,6 +20,7 @@ systemd_sources = files(
   'unit-failure.c',
   'unit-io.c',
   'unit-leftovers.c',
+  'unit-queue.c',
   'unit-run.c',
   'unit-state.c',
 )

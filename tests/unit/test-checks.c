@@ -275,6 +275,13 @@ static const struct {
           false,
           { { F "nights",
               "{'schedules':[{'nodes':['10.0.0.9'],'state':'pending','date':'Sat','fault':'not-armed'}]}" } } },
+        { "timer-settings",
+          "10.0.0.2",
+          "It is waiting for time-sync.target and wait.service",
+          "systemctl status 'wait.service'",
+          false,
+          { { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'stopped','date':'Sat','fault':'waiting',"
+                          "'waits_for':['time-sync.target','wait.service']}]}" } } },
         { "schedule-stopped",
           "10.0.0.2",
           "stopped or masked",

@@ -260,14 +260,16 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
 }
 
 static void print_fault(const ScheduleEntry *entry, const TimerFault *fault) {
-        _cleanup_free_ char *timer = add_timer_of(entry);
+        _cleanup_free_ char *timer = add_timer_of(entry), *text = NULL;
 
         if (!fault || !timer)
                 return;
 
+        text = timer_fault_text(fault, timer, entry->waits_for);
         fflush(stdout);
-        say_note("dhetcd: warning: %s %s", SHORT(timer), fault->text,
-                 advise("Run", "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer))));
+        say_note("dhetcd: warning: %s", text ?: fault->text,
+                 advise("Run", "systemctl %s %s", fault->verb,
+                        SHELL_QUOTED(SHORT(timer_fault_unit(fault, timer, entry->waits_for)))));
 }
 
 static void print_remarks(const ScheduleEntry *entry) {

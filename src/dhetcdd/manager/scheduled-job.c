@@ -16,6 +16,7 @@
 #include "protocol/status-text.h"
 #include "request.h"
 #include "systemd/timer-state.h"
+#include "systemd/unit-queue.h"
 #include "transitions.h"
 
 const JobKind *scheduled_kind(const Schedule *schedule) {
@@ -82,12 +83,20 @@ static int enqueue(JobStore *s, const Schedule *schedule, const DueDate *due, co
 
 /* ---- a date that was missed ---- */
 
-static char *describe_miss(ScheduleMiss miss, const DueDate *due, uint64_t since, const char *timer,
+static char *describe_inactive_timer(sd_bus *bus, const char *timer) {
+        _cleanup_strv_ char **awaited = NULL;
+
+        if (unit_list_awaited(bus, timer, &awaited) >= 0 && awaited)
+                return timer_fault_text(timer_fault_find(TIMER_WAITING), timer, awaited);
+        return format("%s is stopped or masked", timer);
+}
+
+static char *describe_miss(sd_bus *bus, ScheduleMiss miss, const DueDate *due, uint64_t since, const char *timer,
                            const TimerState *state) {
         bool booted = state->boot_usec > (due->open ?: due->first) && state->boot_usec > since;
 
         if (miss == MISS_TIMER_OFF)
-                return format("%s is stopped or masked", timer);
+                return describe_inactive_timer(bus, timer);
         if (miss == MISS_TIMER_MOVED)
                 return format("%s did not fire at that time", timer);
         if (booted && due->window_end > 0)
@@ -233,7 +242,7 @@ static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due
         if (miss == MISS_NONE)
                 r = enqueue(s, &entry->schedule, due, unit, ret, reterr);
         else {
-                cause = describe_miss(miss, due, entry->since_usec, timer, &state);
+                cause = describe_miss(s->bus, miss, due, entry->since_usec, timer, &state);
                 r = refuse(s, &entry->schedule, due, unit, cause, ret, reterr);
         }
         if (r == -EBUSY || r == -EXFULL)

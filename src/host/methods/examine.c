@@ -164,6 +164,7 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
         *ret = (ScheduleFacts){ .nodes = pool_texts(pool, entry->schedule.nodes),
                                 .timer = pool_text(pool, entry->timer),
                                 .fault = entry->fault,
+                                .waits_for = entry->waits_for ? pool_texts(pool, entry->waits_for) : NULL,
                                 .persistent = entry->persistent };
         if (!name || timer_read_state(bus, name, &timer) < 0)
                 timer = (TimerState){ .active = true };

@@ -15,6 +15,7 @@
 #include "disk/schedule-dates.h"
 #include "host/method.h"
 #include "systemd/admin-timers.h"
+#include "systemd/unit-queue.h"
 #include "systemd/unit-run.h"
 #include "systemd/unit-state.h"
 
@@ -56,6 +57,28 @@ static int blame_drop_ins(const Call *c, const char *node, const char *timer, co
                     advise("To see them", "systemctl cat %s", timer));
 }
 
+/* Returns -EINVAL only if the settings of the timer may be the cause. */
+static int explain_start_failure(const Call *c, const char *timer, int error, const Error *why, Error **reterr) {
+        _cleanup_strv_ char **awaited = NULL;
+        _cleanup_free_ char *units = NULL;
+
+        if (error != -ETIMEDOUT || unit_list_awaited(c->bus, timer, &awaited) < 0 || !awaited)
+                return fail(reterr, error == -ETIMEDOUT || error == -ECONNRESET ? error : -EINVAL,
+                            "%s could not be started: %s", timer, CAUSE(why, error),
+                            advise("For details, run", "journalctl -e -u %s", timer));
+
+        units = strv_join_and(awaited);
+        if (!units)
+                return -ENOMEM;
+
+        return fail(reterr, error, "Nothing was scheduled, because systemd is waiting for %s before it starts %s",
+                    units, timer,
+                    strv_contains(awaited, "time-sync.target")
+                            ? advise("The clock may not be synchronized yet. To check it, run", "timedatectl")
+                            : NULL,
+                    advise("For details, run", "systemctl status %s", SHELL_QUOTED(awaited[strv_length(awaited) - 1])));
+}
+
 static int arm_timer(const Call *c, const char *timer, const char *on, bool has_elapsed, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         TimerState state;
@@ -64,8 +87,7 @@ static int arm_timer(const Call *c, const char *timer, const char *on, bool has_
         /* An elapsed timer ignores a new time until it is restarted. */
         r = unit_run_verb(c->bus, has_elapsed ? "RestartUnit" : "StartUnit", timer, UNIT_TIMEOUT, &why);
         if (r < 0)
-                return fail(reterr, -EINVAL, "%s could not be started with the time '%s': %s", timer, on, CAUSE(why, r),
-                            advise_on_date(on));
+                return explain_start_failure(c, timer, r, why, reterr);
 
         r = timer_read_state(c->bus, timer, &state);
         if (r < 0)

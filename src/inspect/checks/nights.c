@@ -255,6 +255,8 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
 
                 if (!streq(s->state, "stopped") || never_fires(s) || all_are_members(e->view, s->nodes))
                         continue;
+                if (streq(s->fault, TIMER_WAITING)) /* check_timer_settings() reports this. */
+                        continue;
 
                 f = finding_add(e, h->address, node,
                                 "the addition of %s is scheduled for '%s', but its timer is stopped or masked", node,
@@ -267,14 +269,16 @@ void check_schedule_stopped(Examiner *e, const ViewHost *h) {
 
 static void add_timer_finding(Examiner *e, const ViewHost *h, const ScheduleFacts *s, const TimerFault *fault) {
         const char *node = shell_word(s->nodes[0], "NODE");
-        _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node);
+        _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node), *text = NULL;
         Finding *f;
 
         if (!fault || !timer)
                 return;
 
-        f = finding_add(e, h->address, node, "%s %s", SHORT(timer), fault->text);
-        finding_command(f, h->address, "systemctl %s %s", fault->verb, SHELL_QUOTED(SHORT(timer)));
+        text = timer_fault_text(fault, timer, s->waits_for);
+        f = finding_add(e, h->address, node, "%s", text ?: fault->text);
+        finding_command(f, h->address, "systemctl %s %s", fault->verb,
+                        SHELL_QUOTED(SHORT(timer_fault_unit(fault, timer, s->waits_for))));
 }
 
 void check_timer_settings(Examiner *e, const ViewHost *h) {
