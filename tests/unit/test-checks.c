@@ -264,7 +264,7 @@ static const struct {
           { { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'missed','date':'Sat','job':'0123abcd'}]}" } } },
         { "schedule-missed",
           "10.0.0.2",
-          "has no job",
+          "but has not started",
           "journalctl",
           false,
           { { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'overdue','date':'Sat'}]}" } } },

@@ -237,8 +237,8 @@ void check_schedule_missed(Examiner *e, const ViewHost *h) {
                         finding_command(f, h->address, "dhetcd unschedule %s", node,
                                         advise_text("or schedule the addition again"));
                 } else if (streq(s->state, "overdue")) {
-                        f = finding_add(e, h->address, node, "the addition of %s was due on %s, and has no job", node,
-                                        s->date);
+                        f = finding_add(e, h->address, node,
+                                        "the addition of %s was scheduled for %s, but has not started", node, s->date);
                         finding_command(f, h->address, "journalctl -e -u dhetcd-scheduled@%s -u dhetcd-schedules",
                                         node);
                 }
