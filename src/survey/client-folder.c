@@ -76,12 +76,12 @@ static int read_present(const char *dir, const char *name, char **ret, Error **r
 
         r = geteuid() == 0 ? read_roots_file(path, ret) : untrusted_path_read(path, FILE_SIZE_MAX, ret, NULL, NULL);
         if (r == -EPERM && geteuid() == 0)
-                return fail(
-                        reterr, r,
-                        "the folder is owned by root, but another account can change the file %s, so it is not tested",
-                        name);
+                return fail(reterr, r,
+                            "the directory is owned by root, but another account can change the file %s, so it is not "
+                            "tested",
+                            name);
         if (r < 0)
-                return fail(reterr, r, "the folder's owner cannot read the file %s: %s", name, strerror(-r));
+                return fail(reterr, r, "the directory's owner cannot read the file %s: %s", name, strerror(-r));
         return 0;
 }
 

@@ -98,7 +98,7 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, Error **re
                 if (json_is_null(json_object_get(clients->future, *name)) || find_owner(path, &owner) < 0)
                         continue;
                 if (owners->n_folders == SURVEY_FOLDERS_MAX)
-                        return fail(reterr, -E2BIG, "only the first %u folders are tested", SURVEY_FOLDERS_MAX);
+                        return fail(reterr, -E2BIG, "only the first %u directories are tested", SURVEY_FOLDERS_MAX);
 
                 owners->n_folders++;
                 r = add_folder(owners, owner, *name);
@@ -114,7 +114,7 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
         int r;
 
         r = list_folders(request->clients, &owners, &why);
-        if (r < 0 && answer_add_failure(answer, "the client folders", r, why) < 0)
+        if (r < 0 && answer_add_failure(answer, "the client directories", r, why) < 0)
                 return -ENOMEM;
 
         tasks->deadline = now_boot() + SURVEY_USEC_FOR(owners.n_folders);
@@ -126,7 +126,7 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
                 SurveyFolders clients = *request->clients;
 
                 clients.names = owners.items[i].folders;
-                r = tasks_start(tasks, "the client folders", owners.items[i].account, survey_clients,
+                r = tasks_start(tasks, "the client directories", owners.items[i].account, survey_clients,
                                 &(SurveyRequest){ .clients = &clients });
                 if (r < 0)
                         return r;

@@ -135,8 +135,8 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 _cleanup_free_ char *names = json_join(folders, ", ");
                 Finding *f;
 
-                f = finding_add(faults->examiner, address, NULL, "client folder%s %s%s: %s",
-                                json_array_size(folders) > 1 ? "s" : "", names ?: "?",
+                f = finding_add(faults->examiner, address, NULL, "client %s %s%s: %s",
+                                json_array_size(folders) > 1 ? "directories" : "directory", names ?: "?",
                                 faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text,
                                 advice_of(faults->quoted));
                 finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
@@ -214,8 +214,8 @@ void check_clients_broken(Examiner *e, const ViewHost *h) {
 void check_logins_unknown(Examiner *e, const ViewHost *h) {
         FOREACH_ITEM (client, &h->survey, clients)
                 if (client->login_error && client->login_unknown && !client_was_dead(e, h, client))
-                        return add_unchecked(e, h->address, "the logins of its client folders",
-                                             PLAIN(client->login_error));
+                        return add_unchecked_as(e, h->address, "the logins of its client folders",
+                                                "the logins of its client directories", PLAIN(client->login_error));
 }
 
 void check_endpoints_unknown(Examiner *e, const ViewHost *h) {

@@ -94,7 +94,8 @@ void check_installer_dir(Examiner *e, const ViewHost *h) {
 
 void check_installer_dir_unknown(Examiner *e, const ViewHost *h) {
         if (h->this_host && e->view->installer.denied)
-                add_unchecked(e, h->address, "the installer's folder", e->view->installer.unusable);
+                add_unchecked_as(e, h->address, "the installer's folder", "the installer's directory",
+                                 e->view->installer.unusable);
 }
 
 /* The finding installation-unfinished has its own commands for that file. */

@@ -324,12 +324,16 @@ void check_job_open(Examiner *e, const ViewHost *h) {
 
 /* ---- what could not be checked ---- */
 
-void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why) {
-        Finding *f = finding_add(e, host, what, "%s could not be checked: %s", what, why);
+void add_unchecked_as(Examiner *e, const char *host, const char *subject, const char *what, const Error *why) {
+        Finding *f = finding_add(e, host, subject, "%s could not be checked: %s", what, why);
 
         finding_command(f, NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
         if (f)
                 finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
+}
+
+void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why) {
+        add_unchecked_as(e, host, /* subject= */ what, what, why);
 }
 
 void check_survey_failed(Examiner *e, const ViewHost *h) {

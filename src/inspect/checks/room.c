@@ -156,7 +156,7 @@ void check_backup_room(Examiner *e, const ViewHost *h) {
                             " MiB free. After a backup of %" PRIu64 " MiB, etcd would lack the %" PRIu64
                             " MiB that it needs for its WAL files and for its database to grow",
                             dir, free_bytes / MIB, size / MIB, reserve / MIB,
-                            advise_text("Free some space, or remove the folders of old backups and keep fewer "
+                            advise_text("Free some space, or remove the directories of old backups and keep fewer "
                                         "(KeepBackups= in dhetcd.conf)"),
                             advise("To list the backups, run", "dhetcd backup --list"), room_hint(&h->facts));
 }

@@ -39,6 +39,9 @@ bool a_job_may_be_at_work(const View *v);
 /* Adds a finding of a row "not-checked". */
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why);
 
+/* The same with a separate subject. Jobs and the monitor store the subject, so it must survive a change of wording. */
+void add_unchecked_as(Examiner *e, const char *host, const char *subject, const char *what, const Error *why);
+
 /* members.c */
 ClusterCheck check_quorum_lost, check_login_refused, check_cluster_silent, check_split, check_split_undecided,
         check_alarm, check_auth, check_removal_quorum, check_data, check_data_unknown;

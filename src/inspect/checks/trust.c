@@ -69,7 +69,7 @@ void check_client_trust(Examiner *e, const ViewHost *h) {
 
                         all_known = known;
                         free(whose);
-                        whose = format("the client folder %s on %s", client->folder, other->address);
+                        whose = format("the client directory %s on %s", client->folder, other->address);
                         if (!whose)
                                 e->out_of_memory = true;
                 }

@@ -94,7 +94,7 @@ class Gate(ChecksCase):
         cut = At(self, "run.backup.before-intent", lambda: self.filter("dh1", "input", rule))
         said = self.add(address(2), expect=ROLLED_BACK)
         cut.done()
-        self.assertRegex(said, f"{address(2)}: client folders .*schema.* https://{address(1)}:2379 cannot be used")
+        self.assertRegex(said, f"{address(2)}: client directories .*schema.* https://{address(1)}:2379 cannot be used")
         self.assert_unchanged(self.before, self.list_before)
 
     def test_new_node_has_other_settings(self):
@@ -122,9 +122,9 @@ class Gate(ChecksCase):
             install -m 0600 root/password /root/secret
             runuser -u irisadmin -- sh -ec 'cp -r root lent; ln -sf /root/secret lent/password'""")
         said = self.add(address(2))
-        self.assertRegex(said, "client folder acl-ro: the login fails .*password is wrong")
-        self.assertIn("client folder schema-ro: https://10.128.1.1:9 is not the address of a member", said)
-        self.assertIn("client folder lent: the folder's owner cannot read the file password", said)
+        self.assertRegex(said, "client directory acl-ro: the login fails .*password is wrong")
+        self.assertIn("client directory schema-ro: https://10.128.1.1:9 is not the address of a member", said)
+        self.assertIn("client directory lent: the directory's owner cannot read the file password", said)
         self.assert_voters(2)
 
     def test_clients_break_after_the_promotion(self):
@@ -134,7 +134,7 @@ class Gate(ChecksCase):
         said = self.add(address(2), expect=FAILED)
         spoil.done()
         self.assertEqual(self.newest_job()["state"], "failed")
-        self.assertRegex(said, f"a check now fails: {address(2)}: client folder schema: the login fails")
+        self.assertRegex(said, f"a check now fails: {address(2)}: client directory schema: the login fails")
         self.assert_voters(2)
         self.assert_nothing_left()
 
@@ -155,7 +155,7 @@ class Later(ChecksCase):
                 ("endpoints", f"sed -i /{address(3)}/d {{}}", "client-incomplete", f"the member {address(3)}")):
             path = f"{CLIENTS}/schema/{name}"
             with self.subTest(name=name), self.changed("dh2", path, command.format(path)):
-                self.assertRegex(self.assert_finds((finding, address(2))), f"client folder schema: .*{words}")
+                self.assertRegex(self.assert_finds((finding, address(2))), f"client directory schema: .*{words}")
 
     def test_1_folder_of_root(self):
         """Root's password goes to no endpoint that another account could have chosen."""

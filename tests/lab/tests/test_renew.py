@@ -103,7 +103,7 @@ class RenewThree(Renewing, LabCase):
         with self.lab.writer() as writer:
             said, _ = self.renew("--drop-names", expect=ROLLED_BACK)
         writer.check()
-        self.assertRegex(said, "renew-members: .*client folder acl-ro")
+        self.assertRegex(said, "renew-members: .*client directory acl-ro")
         self.assert_unchanged(before, list_before)
         self.lab.check_clients()
 
