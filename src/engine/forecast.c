@@ -11,6 +11,10 @@
 #define REQUEST_SECONDS 5U             /* etcd's timeout of a request is this, and two election timeouts */
 #define LOAD_BYTES_PER_SEC (10U << 20) /* A start indexes every revision; this rate holds for small values. */
 
+/* How fast a member hashes a database with values of 1 kB, and one with values of 100 bytes. */
+#define HASH_FAST_BYTES_PER_SEC (1024U << 20)
+#define HASH_SLOW_BYTES_PER_SEC (128U << 20)
+
 /* An earlier etcd would start the election while it still replays old changes of its member list. */
 #define EARLY_ELECTION_SINCE "3.5"
 
@@ -198,6 +202,23 @@ static void announce_restarts(Work *w, const Forecast *forecast) {
                 forecast_warn_of_removal(w);
 }
 
+static unsigned hash_seconds(const Work *w, unsigned bytes_per_sec) {
+        return (unsigned) ((w->db_size + bytes_per_sec - 1) / bytes_per_sec);
+}
+
+/* A member applies no writes while it hashes its data. A single member is never hashed. */
+static void announce_hash(Work *w) {
+        if (w->needless || !w->plan->verification || (work_members(w) < 2 && work_members_after(w) < 2))
+                return;
+        if (hash_seconds(w, HASH_SLOW_BYTES_PER_SEC) <= 1)
+                return;
+
+        work_event(w, EVENT_JOB_NOTE, work_risk_priority(w), NULL,
+                   "The job and the doctor compare the data of the members. Each member in turn may pause its clients' "
+                   "writes for roughly %u to %u s, depending on the number of keys and on the load of its host",
+                   hash_seconds(w, HASH_FAST_BYTES_PER_SEC), hash_seconds(w, HASH_SLOW_BYTES_PER_SEC));
+}
+
 int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
         /* After the point of no return only "dhetcd rollback" undoes a step, and that is for additions alone. */
         bool revertible = job_adds_members(w->request->kind) && !w->request->kind->removes, decided = false;
@@ -237,5 +258,6 @@ int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
         ret->members_after =
                 (unsigned) (w->needless && w->roster.examined ? w->roster.examined->n : work_members_after(w));
         announce_restarts(w, ret);
+        announce_hash(w);
         return 0;
 }

@@ -131,6 +131,10 @@ int etcd_move_leader(EtcdClient *c, const char *endpoint, uint64_t target, uint6
  * Returns 0 once the member has received it; -EACCES if it refuses it, as a member of another cluster does. */
 int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t cluster_id, uint64_t member_id,
                               uint64_t timeout, Error **reterr) _must_check_;
+/* Makes the member read its whole database, which brings it into the page cache and blocks no writes. The request is
+ * Hash, whose result is not returned because it cannot be compared between members. */
+int etcd_read_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
+/* The member applies no writes until it has answered. */
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
                  Error **reterr) _must_check_;
 /* Lists the active alarms. The request goes through raft, so a caller that only needs the quorum passes NULL. */

@@ -158,6 +158,19 @@ int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t clus
                     t.what, peer_url, t.http_status);
 }
 
+int etcd_read_database(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) {
+        _cleanup_message_ Pb__Nothing *answer = NULL;
+        Pb__Nothing request = PB__NOTHING__INIT;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = ETCD_MAINTENANCE "Hash",
+                .message = &request.base,
+                .deadline = deadline_after(timeout),
+        };
+
+        return etcd_unary(c, q, &pb__nothing__descriptor, &answer, reterr);
+}
+
 int etcd_hash_kv(EtcdClient *c, const char *endpoint, int64_t revision, uint64_t timeout, EtcdHash *ret,
                  Error **reterr) {
         Pb__HashKVRequest request = PB__HASH_KVREQUEST__INIT;

@@ -9,6 +9,7 @@
 
 #define ROUNDS 4U
 #define HASH_BYTES_PER_SEC (20U << 20) /* what a slow disk still reads */
+#define PRELOAD_SIZE_MIN (16U << 20)   /* A smaller database is read quickly even from the disk. */
 
 typedef struct Hashed {
         ViewMember *member;
@@ -72,6 +73,24 @@ uint64_t hash_timeout(uint64_t db_size) {
         return ETCD_TIMEOUT + db_size / HASH_BYTES_PER_SEC * USEC_PER_SEC;
 }
 
+/* HashKV blocks a member's writes while it runs. That takes many times as long if the kernel has evicted the
+ * database from the page cache, so each member first reads it with a request that blocks nothing. */
+static int preload_databases(const Inspector *in, const View *v, const Round *round, Error **reterr) {
+        uint64_t size = view_db_size(v);
+
+        if (size < PRELOAD_SIZE_MIN)
+                return 0;
+
+        for (const Hashed *voter = round->voters; voter < round->voters + round->n; voter++) {
+                int r;
+
+                r = etcd_read_database(in->etcd, voter->member->endpoint, hash_timeout(size), reterr);
+                if (r < 0 && r != -EOPNOTSUPP)
+                        return r;
+        }
+        return 0;
+}
+
 static int hash_voters(const Inspector *in, const View *v, Round *round, Error **reterr) {
         uint64_t timeout = hash_timeout(view_db_size(v));
         const EtcdHash *first = NULL;
@@ -130,6 +149,10 @@ static void judge_voters(const Round *round) {
  * other round names no revision. */
 static int run_round(const Inspector *in, View *v, unsigned number, Round *round, Error **reterr) {
         int r;
+
+        r = preload_databases(in, v, round, reterr);
+        if (r < 0)
+                return r;
 
         round->revision = 0;
         if (number % 2 == 0) {

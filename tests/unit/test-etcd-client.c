@@ -189,6 +189,7 @@ static void test_calls(EtcdClient *root) {
         CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, &alarms, &why), 0);
         CHECK(alarms.n_items == 0);
         CHECK_CALL(etcd_alarms(root, first.endpoint, PATIENCE, NULL, &why), 0);
+        CHECK_CALL(etcd_read_database(root, first.endpoint, PATIENCE, &why), 0);
         CHECK_CALL(etcd_hash_kv(root, first.endpoint, 0, PATIENCE, &one, &why), 0);
         CHECK(one.hash != 0 && one.revision > 0);
         CHECK_CALL(etcd_put_and_read(root, first.endpoint, "empty", "", PATIENCE, &why), 0);

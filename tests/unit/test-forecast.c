@@ -76,6 +76,33 @@ static void test_restarts_and_outage(void **state) {
         }
 }
 
+static void test_pause_of_the_hash(void **state) {
+        static const struct {
+                const char *kind;
+                unsigned members, mib;
+                const char *words;
+        } table[] = {
+                { "add", 1, 1024, "writes for roughly 1 to 8 s" },
+                { "add", 3, 2049, "writes for roughly 3 to 17 s" },
+                { "add", 3, 128, NULL },
+                { "defrag", 1, 1024, NULL }, /* A single member is not compared. */
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(table); i++) {
+                _cleanup_(work_freep) Work *w = make_job(table[i].kind, NEW, "{}", table[i].members);
+                _cleanup_(forecast_done) Forecast forecast = {};
+                _cleanup_free_ char *said = NULL;
+
+                w->db_size = (uint64_t) table[i].mib << 20;
+                assert_return_code(forecast_job(w, &w->steps, &forecast), 0);
+                said = json_join(w->reporter.warnings, "\n");
+                if (table[i].words)
+                        assert_non_null(strstr(said, table[i].words));
+                else
+                        assert_null(strstr(said, "compare the data"));
+        }
+}
+
 static unsigned outage_with(const char *kind, const char *name, unsigned members, const char *timeout, bool early) {
         _cleanup_json_ json_t *settings = json_pack("{ss}", "election-timeout", timeout);
         _cleanup_(work_freep) Work *w = make_job(kind, NEW, "{}", members);
@@ -213,6 +240,7 @@ static void test_dependents_are_named_where_etcd_stops(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_restarts_and_outage),
+                cmocka_unit_test(test_pause_of_the_hash),
                 cmocka_unit_test(test_the_outage_follows_the_settings),
                 cmocka_unit_test(test_the_pause_follows_version_and_size),
                 cmocka_unit_test(test_a_port_for_grpc_alone_makes_every_version_wait),
