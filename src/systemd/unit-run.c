@@ -219,7 +219,7 @@ const char *unit_infer_job_result(const char *method, bool accepted, const UnitS
 /* Pauses before a failed query is repeated. The event loop keeps running, because it may be reading the unit's output.
  * Returns false if the time is up, or if the bus has not come back. */
 static bool pause_before_query(sd_bus *bus, uint64_t end) {
-        sd_bus *connection = bus_current(bus);
+        _cleanup_(sd_bus_unrefp) sd_bus *connection = sd_bus_ref(bus_current(bus));
 
         if (now_boot() + QUERY_PAUSE >= end || sd_bus_is_open(connection) <= 0)
                 return false;
