@@ -251,7 +251,7 @@ sets *installer_unknown*.
 *grow* repeats a run of _master_install.sh_ that an outage has ended, once for the first run and once for the
 last. Any other failure would only recur. A run is repeated if all of these conditions hold:
 
-- The script has exited by itself with an error, and not at an unanswered prompt.
+- The script has exited by itself with an error, and has shown no unanswered prompt.
 - There is evidence of an outage: the exit status is 255, the output of the run contains one of OpenSSH's
   messages for a failed or lost connection, or a node or an etcd member does not answer directly afterwards.
 - Every node accepts the installer's login and every member serves within 60 seconds.
@@ -338,7 +338,7 @@ After a successful last run
 After a crash or a reboot of the job's host
 	When the job has been recovered on that host.
 
-After a timeout of the installer, or a crash or reboot during its run
+After a timeout or a crash of the installer, or a crash or reboot of the job during its run
 	One minute later, because its commands on other hosts may still be running.
 
 While a rollback waits for a host
@@ -358,7 +358,9 @@ _canceled_
 	A cancellation terminated the installer or prevented its last run.
 
 _installer-killed_
-	The installer, or a program that it ran, was killed by a signal, or its unit was stopped.
+	The installer's unit was stopped, or the installer or a program that it ran was killed with SIGHUP,
+	SIGINT, SIGTERM or SIGKILL. The kernel's OOM killer does not count. A terminated *ssh* exits with
+	status 255, which looks like an outage, so use *dhetcd cancel* to end a run.
 
 _worker-stopped_
 	Somebody stopped the unit of the job's worker.

@@ -69,6 +69,7 @@ else
     'plan-history' : [[], kinds],
     'polkit' : [[], systemd],
     'program-call' : [[], basic],
+    'program-end' : [['../../src/kinds/install/program-end.c'], remote],
     'processes' : [['../../src/dhetcdd/account-deephaven.c'], engine],
     'queue' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c'], [traits, txn]],
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',

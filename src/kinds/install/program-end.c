@@ -2,21 +2,30 @@
 
 #include "program-end.h"
 
+#include <signal.h>
+
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "deephaven/vendor-scripts.h"
 #include "remote/ssh-failure.h"
 
 #define LAST_LINES 8U
+#define SHELL_SIGNAL_BASE 128 /* a shell reports a signal as this exit status plus the signal's number */
 
 void program_end_done(ProgramEnd *end) {
         strv_free(TAKE_PTR(end->lines));
         free(TAKE_PTR(end->output));
 }
 
+static bool is_unanswered_question(const char *line) {
+        return strncmp(line, DIALOG_UNANSWERED, strlen(DIALOG_UNANSWERED)) == 0;
+}
+
 void program_end_add_line(ProgramEnd *end, const char *line) {
         if (ssh_line_reports_outage(line))
                 end->ssh_outage = true;
+        if (is_unanswered_question(line))
+                end->has_asked = true;
 
         if (line[strspn(line, " ")] == '\0' || strv_append(&end->lines, line) < 0 ||
             strv_length(end->lines) <= LAST_LINES)
@@ -26,20 +35,29 @@ void program_end_add_line(ProgramEnd *end, const char *line) {
         memmove(end->lines, end->lines + 1, (LAST_LINES + 1) * sizeof(char *));
 }
 
-/* A shell reports a signal as an exit status above 127. */
 bool program_was_terminated(const ProgramEnd *end) {
-        return end->status < 0 || (end->status > PROGRAM_NOT_FOUND && end->status != PROGRAM_SSH_FAILED);
+        return end->status < 0 || (end->status >= SHELL_SIGNAL_BASE && end->status != PROGRAM_SSH_FAILED);
+}
+
+bool signal_is_sent_by_people(int number) {
+        return number == SIGHUP || number == SIGINT || number == SIGTERM || number == SIGKILL;
+}
+
+bool program_was_killed(const ProgramEnd *end) {
+        if (end->not_started || end->crashed)
+                return false;
+        return end->status < 0 || signal_is_sent_by_people(end->status - SHELL_SIGNAL_BASE);
 }
 
 bool program_ended_at_question(const ProgramEnd *end) {
         STRV_FOREACH (line, end->lines)
-                if (strncmp(*line, DIALOG_UNANSWERED, strlen(DIALOG_UNANSWERED)) == 0)
+                if (is_unanswered_question(*line))
                         return true;
         return false;
 }
 
 bool program_has_given_up(const ProgramEnd *end) {
-        return end->status > 0 && !program_was_terminated(end) && !program_ended_at_question(end);
+        return end->status > 0 && !program_was_terminated(end) && !end->has_asked;
 }
 
 int program_fail_at_question(const char *job, const Error *failure, Error **reterr) {

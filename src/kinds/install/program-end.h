@@ -17,6 +17,8 @@ typedef struct ProgramEnd {
         char *output; /* of a query: all lines, as far as they fit */
         size_t output_size;
         bool ssh_outage;  /* some line reports a failed or lost ssh connection */
+        bool has_asked;   /* some line is a prompt for which dhetcd.conf has no answer */
+        bool crashed;     /* it ran out of memory, or died of a signal that people do not send */
         int status;       /* -1: it has not exited by itself */
         bool not_started; /* the program has certainly not run */
 } ProgramEnd;
@@ -29,10 +31,16 @@ void program_end_add_line(ProgramEnd *end, const char *line);
 /* Returns whether the program, or a program that it has run, was ended by a signal or a timeout. */
 bool program_was_terminated(const ProgramEnd *end);
 
+/* Returns whether people send this signal to end a program. */
+bool signal_is_sent_by_people(int number);
+
+/* Returns whether the program was terminated in a way that a person may have caused. */
+bool program_was_killed(const ProgramEnd *end);
+
 /* Returns whether the last lines show a prompt for which dhetcd.conf has no answer. */
 bool program_ended_at_question(const ProgramEnd *end);
 
-/* Returns whether the program has exited by itself with an error, and not at such a prompt. */
+/* Returns whether the program has exited by itself with an error, and has shown no such prompt on any line. */
 bool program_has_given_up(const ProgramEnd *end);
 
 /* Explains a failure at a prompt, and how to configure the answer. */

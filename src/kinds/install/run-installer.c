@@ -309,6 +309,12 @@ static void release_leftovers(const Run *r) {
                            "Processes that the installer has started may be stopped with its unit: %s", CAUSE(why, k));
 }
 
+static bool has_crashed(const UnitState *state) {
+        if (streq(state->result, "signal"))
+                return !signal_is_sent_by_people(state->exec_main_status);
+        return streq(state->result, "oom-kill") || streq(state->result, "core-dump");
+}
+
 /* `job` is the result of systemd's job for the unit. */
 static int judge_program(const Run *r, const Program *p, int job, Error **reterr) {
         _cleanup_(unit_state_done) UnitState state = {};
@@ -319,6 +325,7 @@ static int judge_program(const Run *r, const Program *p, int job, Error **reterr
                 return k;
 
         r->end->not_started = unit_failed_in_setup(&state);
+        r->end->crashed = !r->canceled && has_crashed(&state);
         if (!r->canceled && !unit_failed_in_setup(&state) &&
             (streq(state.result, "success") || streq(state.result, "exit-code")))
                 r->end->status = state.exec_main_status;

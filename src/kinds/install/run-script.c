@@ -45,9 +45,9 @@ static bool may_have_met_outage(const Work *w, const ScriptRun *run) {
         return w->request->kind->adds && program_has_given_up(&run->end);
 }
 
-/* `result` is that of program_run(). A signal may also come from the kernel, but nothing tells it from a person's. */
+/* `result` is that of program_run(). */
 static bool was_ended_by_person(const ProgramEnd *end, int result) {
-        if (end->not_started || !program_was_terminated(end) || host_goes_down())
+        if (!program_was_killed(end) || host_goes_down())
                 return false;
         return result == -ECANCELED || result == -EREMOTEIO;
 }

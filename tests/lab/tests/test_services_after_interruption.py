@@ -95,6 +95,11 @@ class ServicesComeBack(InterruptionCase):
         self.assertEqual(self.judge(job).down, set())
         self.assert_started_a_minute_after(self.lab.calls()[0].time + 35)
 
+    def test_crash_of_the_installer(self):
+        self.lab.make_ready()
+        self.insert("half_done", "kill -SEGV $$")
+        self.assertEqual((self.judge(self.grow(expect=FAILED)).down, self.lab.installer_runs()), (set(), 1))
+
     def test_monit_forgets_the_order_of_the_installer(self):
         self.lab.make_ready()
         self.typed("sed -i 's|^cd /$|[ $up = no ] \\|\\| exit 0\\n&|' /usr/illumon/latest/bin/dh_monit", "dh2")
