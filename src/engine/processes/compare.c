@@ -436,12 +436,19 @@ static bool was_running(const DeephavenProcess *before) {
         return process_is_alive(before) && (before->active || before->pid > 0);
 }
 
+/* After a boot, monit monitors every service again, but does not start a passive one. */
+static bool is_left_down_by_monit(const DeephavenProcess *now) {
+        return !now->active && !now->other_type && !process_is_alive(now);
+}
+
 PutBack process_put_back(const DeephavenProcess *before, const DeephavenFacts *now) {
         const DeephavenProcess *present = deephaven_find_process(now, before->name);
 
-        if (before->stopped || !present || !present->stopped || !process_name_is_valid(before->name))
+        if (before->stopped || !present || !process_name_is_valid(before->name))
                 return PUT_BACK_NOTHING;
-        return was_running(before) && !before->unreported ? PUT_BACK_START : PUT_BACK_MONITOR;
+        if (was_running(before) && !before->unreported && (present->stopped || is_left_down_by_monit(present)))
+                return PUT_BACK_START;
+        return present->stopped ? PUT_BACK_MONITOR : PUT_BACK_NOTHING;
 }
 
 /* A stopped monit comes back with every service, also with one that a person had stopped. */

@@ -65,6 +65,8 @@ class ServicesComeBack(InterruptionCase):
         self.assertGreater(min(call.time for call in self.own_calls("start")), moment + 60)
 
     def test_power_cut_of_the_jobs_host(self):
+        """Nothing on this site starts a passive service at boot."""
+        self.typed("sed -i /^ExecStartPost=/d /etc/systemd/system/monit.service.d/site.conf; sync")
         self.start_and_hold_addition()
         self.lab.cut_power("dh1")
         self.lab.boot("dh1")
