@@ -216,9 +216,9 @@ static void report(void *world, const TxnReport *report) {
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {
-        int r = work_sleep(world, usec);
-
-        (void) r; /* nothing cancels any more */
+        /* A stop does not end these retries, so a person may lose patience and kill the worker or reboot. */
+        services_heed_stop(world);
+        (void) (work_sleep(world, usec) < 0);
 }
 
 static Error *missing(void *world) {

@@ -183,6 +183,10 @@ bool work_is_canceled(const Work *w) {
         return read_cancel_request(w) != CANCEL_NONE;
 }
 
+bool work_is_canceled_outright(const Work *w) {
+        return read_cancel_request(w) == CANCEL_EVERYTHING;
+}
+
 static bool signal_spares_installer(const Work *w, const struct signalfd_siginfo *si) {
         if (host_goes_down())
                 return false;
@@ -204,7 +208,7 @@ bool work_is_stopped(Work *w) {
                 if (!signal_spares_installer(w, &si))
                         w->stopped = true;
 
-        if (recovery_is_stopped(w) || read_cancel_request(w) == CANCEL_EVERYTHING)
+        if (recovery_is_stopped(w) || work_is_canceled_outright(w))
                 w->stopped = true;
         return w->stopped;
 }

@@ -107,6 +107,10 @@ int work_drop_members(Work *w, Error **reterr) _must_check_;
 /* Returns whether the job's record contains a request to cancel it, from "dhetcd cancel" or "systemctl stop". */
 bool work_is_canceled(const Work *w);
 
+/* Returns whether the request to cancel also terminates the installer. dhetcdd may then have stopped the worker's
+ * unit. */
+bool work_is_canceled_outright(const Work *w);
+
 /* Returns whether the worker must exit even if that terminates the installer. Neither the end of the maintenance
  * window nor a cancel request with JobRecord.spare_installer counts. The call consumes pending signals, so
  * Work.cancel_fd is no longer readable afterwards. */

@@ -29,6 +29,24 @@ bool host_goes_down(void) {
         return r >= 0 && streq(state, "stopping");
 }
 
+bool unit_is_being_stopped(const char *unit) {
+        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *jobs = NULL;
+        const char *name = NULL, *type = NULL;
+
+        if (sd_bus_open_system(&bus) < 0 || sd_bus_set_method_call_timeout(bus, ASK_USEC) < 0)
+                return false;
+        if (sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "ListJobs", NULL, &jobs, NULL) < 0)
+                return false;
+        if (sd_bus_message_enter_container(jobs, 'a', "(usssoo)") < 0)
+                return false;
+
+        while (sd_bus_message_read(jobs, "(usssoo)", NULL, &name, &type, NULL, NULL, NULL) > 0)
+                if (streq(name, unit))
+                        return streq(type, "stop") || streq(type, "restart");
+        return false;
+}
+
 /* What cannot be canceled any more must not hold up the shutdown of this host either. */
 static bool gives_way(int cancel_fd) {
         return cancel_fd < 0 && host_goes_down();

@@ -2,6 +2,7 @@
 
 #include "hands-off.h"
 
+#include "basic/names.h"
 #include "engine/aftermath.h"
 #include "engine/notes.h"
 #include "systemd/host-state.h"
@@ -22,8 +23,16 @@ void services_forbid_start(Work *w, const char *reason) {
         (void) (NOTE(w, engine_notes, start_forbidden, reason, NULL) < 0);
 }
 
+/* The signal alone does not tell. systemd sends none to an ExecStopPost= command, and after a cancellation the worker
+ * takes any signal for that of dhetcdd. */
+static bool worker_is_being_stopped(Work *w) {
+        _cleanup_free_ char *unit = format(DHETCD_JOB_UNIT, w->job);
+
+        return work_is_interrupted(w) || (unit && unit_is_being_stopped(unit) && !work_is_canceled_outright(w));
+}
+
 void services_heed_stop(Work *w) {
-        if (w->plan->gather_start_facts && work_is_interrupted(w) && !host_goes_down())
+        if (w->plan->gather_start_facts && worker_is_being_stopped(w) && !host_goes_down())
                 services_forbid_start(w, WORKER_WAS_STOPPED);
 }
 

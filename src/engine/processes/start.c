@@ -2,6 +2,7 @@
 
 #include "start.h"
 
+#include "hands-off.h"
 #include "systemd/host-state.h"
 
 #define SILENT_HOST_INTERVAL (3 * USEC_PER_SEC)
@@ -146,6 +147,19 @@ static int start_rank(Starter *x, ProcessRank rank) {
         return 1;
 }
 
+static bool person_has_taken_charge(Starter *x) {
+        Work *w = x->watch->work;
+        const char *reason;
+
+        services_heed_stop(w);
+        reason = services_start_is_forbidden(w);
+        if (!reason)
+                return false;
+
+        x->why_not = x->why_not ?: strdup(reason);
+        return true;
+}
+
 /* A rank is looked at again after each wait, because monit may have started to answer on a host that has just
  * booted. */
 static int start_in_order(Starter *x, bool has_waited) {
@@ -155,6 +169,8 @@ static int start_in_order(Starter *x, bool has_waited) {
                 for (bool is_first_look = true;; is_first_look = false) {
                         int r;
 
+                        if (person_has_taken_charge(x))
+                                return 0;
                         if (work_is_interrupted(x->watch->work))
                                 return host_goes_down() ? -ESHUTDOWN : 0;
 

@@ -151,6 +151,15 @@ class AdministratorStaysInCharge(InterruptionCase):
         self.typed(f"systemctl stop dhetcd-job-{self.start_and_hold_addition()}")
         self.assert_nothing_started(self.ended())
 
+    def test_stop_of_the_workers_unit_during_its_recovery(self):
+        """The recovery waits a minute for the installer's commands, and systemd sends it no signal."""
+        job = self.start_and_hold_installer()
+        self.kill_worker(job)
+        self.wait("the installer has ended", lambda: not self.pids("^sleep 2147483647"))
+        time.sleep(10)
+        self.typed(f"systemctl stop --no-block dhetcd-job-{job}")
+        self.assert_nothing_started(self.ended())
+
     def test_crash_after_the_installer_was_killed(self):
         """A stalled etcd delays the end of the job, so that the worker can be killed before it."""
         job = self.start_and_hold_installer()
