@@ -396,7 +396,8 @@ _node-unavailable_
 _started-once_
 	monit does not tell who has stopped a service. The job therefore records each service before it starts
 	it, or as soon as it sees it running, and never starts a recorded service. A service that you stop
-	afterwards stays stopped. So does one that was recorded just before the worker died.
+	afterwards stays stopped. So does one that was recorded just before the worker died. If you stop the
+	configuration server, for example with "dh_monit down", the job starts no further service.
 
 Starting the services does not change the result of the job. After a failure, the installation remains
 unfinished and Deephaven's files may be incomplete, so fix the cause and run the installer again soon.

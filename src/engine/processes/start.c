@@ -11,7 +11,8 @@ typedef struct Starter {
         ServiceWatch *watch;
         HandledService *chosen; /* the services that monit is told about next */
         size_t n_chosen;
-        char *why_not; /* the first reason for leaving a service stopped */
+        bool has_seen_configuration_server; /* monit was running or starting it after the job's first order */
+        char *why_not;                      /* the first reason for leaving a service stopped */
 } Starter;
 
 static void starter_done(Starter *x) {
@@ -32,7 +33,7 @@ static const char *find_host_obstacle(const ServiceWatch *s, size_t index) {
         const DeephavenFacts *before = s->answers.before + index, *now = s->hosts.facts + index;
 
         if (now->monit_down && host_has_handled_service(s, before->host))
-                return "monit was stopped there after the installer had ended";
+                return "monit there was already started once, and either that has failed or a person has stopped it";
         return processes_obstacle(before, now);
 }
 
@@ -69,7 +70,8 @@ static int choose_services(Starter *x, size_t index, ProcessRank rank) {
                         continue;
                 if (service_watch_find_handled(s, before->host, process->name)) {
                         x->why_not = x->why_not
-                                             ?: format("%s on %s was started once, and a person may have stopped it",
+                                             ?: format("%s on %s was already started once, and either that has failed "
+                                                       "or a person has stopped it",
                                                        process->name, before->host);
                         continue;
                 }
@@ -112,6 +114,24 @@ static int choose_on_host(Starter *x, size_t index, ProcessRank rank) {
 
 /* ---- starting ---- */
 
+static bool configuration_server_is_monitored(const Comparison *c) {
+        for (size_t i = 0; i < c->n; i++)
+                FOREACH_ITEM (process, c->now + i, processes)
+                        if (process_rank(process->name) == RANK_CONFIGURATION && !process->stopped)
+                                return true;
+        return false;
+}
+
+/* A person who stops the configuration server wants all of Deephaven down. */
+static void watch_configuration_server(Starter *x) {
+        const ServiceWatch *s = x->watch;
+
+        if (configuration_server_is_monitored(&s->answers))
+                x->has_seen_configuration_server = s->has_started;
+        else if (x->has_seen_configuration_server && configuration_server_was_stopped(&s->answers))
+                services_forbid_start(s->work, "somebody has stopped the configuration server again");
+}
+
 /* Returns 1 if monit was told to start something, and 0 if not. */
 static int start_rank(Starter *x, ProcessRank rank) {
         ServiceWatch *s = x->watch;
@@ -144,6 +164,7 @@ static int start_rank(Starter *x, ProcessRank rank) {
         if (r < 0)
                 return r;
 
+        watch_configuration_server(x);
         return 1;
 }
 
@@ -151,6 +172,7 @@ static bool person_has_taken_charge(Starter *x) {
         Work *w = x->watch->work;
         const char *reason;
 
+        watch_configuration_server(x);
         services_heed_stop(w);
         reason = services_start_is_forbidden(w);
         if (!reason)
