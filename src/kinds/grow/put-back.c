@@ -4,9 +4,11 @@
  * stopped. This file gathers the facts on which that depends. */
 
 #include "engine/cluster/member-query.h"
+#include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/processes/hands-off.h"
 #include "engine/processes/may-start.h"
+#include "engine/recover/takeover.h"
 #include "engine/retry.h"
 #include "grow.h"
 #include "kinds/install/install.h"
@@ -49,6 +51,10 @@ void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         /* An election at this moment must not keep Deephaven down. */
         if (work_retry(w, &retry, list_current_members, &members, /* reterr= */ NULL) < 0)
                 return;
+
+        /* If this host was cut off until a moment ago, no other host could tell it about a takeover. */
+        if (state == TXN_STUCK && others_were_asked(w) && takeover_was_lost(w) > 0)
+                ret->may_be_taken_over = w->may_be_taken_over = true;
 
         ret->interrupted = work_is_interrupted(w);
         ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : cluster_id));
