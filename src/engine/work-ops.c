@@ -301,11 +301,17 @@ static int conclude(void *world, TxnState state, Error **reterr) {
 static bool start_services_early(void *world, uint64_t waited) {
         Work *w = world;
 
-        if (w->started_early || (!w->waited_in_vain && waited < FAULT_PATIENCE))
+        if (now_boot() < w->next_early_start || (!w->waited_in_vain && waited < FAULT_PATIENCE))
                 return false;
 
-        w->started_early = true;
-        return processes_start_early(w);
+        if (processes_start_early(w) && NOTES(w, engine_notes).n_handled_services > 0) {
+                w->next_early_start = UINT64_MAX;
+                return true;
+        }
+
+        /* The obstacle may pass, for example a lost quorum. */
+        w->next_early_start = now_boot() + FAULT_PATIENCE;
+        return false;
 }
 
 static bool is_refusal(void *world) {

@@ -54,7 +54,7 @@ struct Work {
         /* Whether this worker may start Deephaven's services; see processes/may-start.h. */
         bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
         const char *start_forbidden; /* see services_forbid_start() */
-        bool started_early;          /* it has dealt with the services while its rollback was waiting */
+        uint64_t next_early_start; /* CLOCK_BOOTTIME: a waiting rollback does not try to start them before this time */
 
         Pool *cnf_pool;         /* has the results of work_match_cnf() */
         json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */

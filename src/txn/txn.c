@@ -276,7 +276,7 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
 }
 
 static bool use_waiting_time(Txn *t) {
-        return t->back && t->ops->while_waiting && t->ops->while_waiting(t->world, now_boot() - t->since);
+        return txn_is_decided(t) && t->ops->while_waiting && t->ops->while_waiting(t->world, now_boot() - t->since);
 }
 
 /* As often as it takes until the deadline. */

@@ -66,8 +66,8 @@ typedef struct TxnOps {
         bool (*going_down)(void *world);
         /* A sentence on what else to do where the transaction is stuck, or NULL; the caller frees it. May be NULL. */
         Error *(*advice)(void *world);
-        /* Called before the hosts' rollback is tried again, with the time since its first failure. The point of no
-         * return is undone by then. Returns true if it has done something that takes time. May be NULL. */
+        /* Called before a rollback is tried again, with the time since its first failure, if no retry can complete
+         * the transaction instead. Returns true if it has done something that takes time. May be NULL. */
         bool (*while_waiting)(void *world, uint64_t waited);
         /* Called when retries have run out. Returns true if something was given up, so that another try is worthwhile;
          * otherwise the transaction is stuck. May be NULL. */
