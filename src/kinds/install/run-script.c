@@ -263,6 +263,7 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
  * Nothing else is asked between this wait and the run, so the job cannot have seen an outage that it has ignored. */
 static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
+        const bool had_given_up = w->waited_in_vain;
         int logins, r;
 
         logins = installer_ssh_await(w, i, reterr);
@@ -273,6 +274,11 @@ static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **r
                 return logins;
         if (r < 0)
                 return fail_with(reterr, r, why);
+
+        /* A host that is not a member has stopped answering since its login was tested. */
+        if (w->waited_in_vain && !had_given_up)
+                return fail(reterr, -EHOSTUNREACH, "a host of the job has not answered for a minute",
+                            advise("To see which host that is, run", "journalctl -e DHETCD_JOB=%s", w->job));
         return 0;
 }
 
