@@ -115,8 +115,8 @@ class RunIsNotRepeated(OutageCase):
 
     def test_too_late_in_the_window(self):
         """The run ends 10 seconds before the window does, and has taken longer than that."""
-        end = int(time.time()) + 120
-        until = self.lab.exec("dh1", ["date", f"--date=@{end}", "+%F %T"]).stdout.strip()
+        end = int(time.time()) + 150
+        until = self.lab.exec("dh1", ["date", f"--date=@{end}", "+%T"]).stdout.strip()
         self.assert_fails(f"sleep $(({end} - 10 - EPOCHSECONDS)); exit 255", ("install-again", False),
                           options=(f"--until={until}",))
 
@@ -125,7 +125,7 @@ class RunIsNotRepeated(OutageCase):
         job = self.newest_job()["job"]
         with self.stopped("dh4", "ssh"):
             self.disarm()
-            self.wait("the installer has failed", lambda: not self.pids("master_install.sh"))
+            self.wait("the installer has failed", lambda: not self.pids("master_install[.]sh"))
             time.sleep(5)  # the job waits for a minute
             self.lab.exec("dh1", ["dhetcd", "cancel", "--no-block", job])
         job = self.ended()
