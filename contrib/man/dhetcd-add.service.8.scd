@@ -110,8 +110,9 @@ its own node, which starts after the rollback. To avoid this, use *systemctl sto
 job as a stop, except that *it terminates a running installer, so Deephaven may stay down.* The changes that
 the installer has made remain.
 
-A second cancel also prevents or terminates a last run that Deephaven is waiting for, and ends the wait for
-Deephaven's services. *This too may leave Deephaven down.*
+A second cancel also prevents or terminates a last run that Deephaven is waiting for. *This too may leave
+Deephaven down.* It ends the wait for Deephaven's services, unless the job itself is starting them. To end that
+wait too, run *systemctl stop dhetcd-job-*_JOB_.
 
 ## Scheduled runs
 

@@ -281,7 +281,7 @@ unfinished, the services that were expected to run before it are included too.
 
 If such a service is not OK after the job, this is reported first in the summary and in the mail subject,
 unless the service was already failing. None of this affects the job state or the exit status. The subject
-starts with one of these:
+first names any urgent restart or stopped etcd member, and then describes the services with one of these:
 
 "Deephaven is down"
 	The configuration server is stopped, and Deephaven cannot work without it.
@@ -293,7 +293,7 @@ starts with one of these:
 	The services that follow are stopped, failing or still starting.
 
 "Deephaven may not be running", "Deephaven may be down"
-	The job could not confirm that a configuration server runs. The second form means that none was OK even
+	The job could not confirm that the configuration and authentication servers run. The second form means that none was OK even
 	before the job, perhaps because an installer on another host has stopped it.
 
 Downtime is counted from the start of the installer. It ends when the configuration and authentication servers

@@ -280,9 +280,9 @@ _opening-checks_
 
 _installer-failed_
 	An installer run was terminated, or has failed and was not repeated. A single short fault has this
-	result only if the rest of the maintenance window is too short for another run, or with
-	*RepeatAfterOutage=no*. The job fails or is rolled back, and nodes that have all become voters remain
-	members.
+	result only if it leaves no evidence of an outage, if the rest of the maintenance window is too short
+	for another run, or with *RepeatAfterOutage=no*. The job fails or is rolled back, and nodes that have
+	all become voters remain members.
 
 _installer-step_
 	An error, a lasting fault, a crash or a cancellation has ended a step that prepares or runs the

@@ -95,7 +95,7 @@ typedef struct DeephavenNote {
                 uint64_t resumed_usec; /* with EXTENT_PART: when all but the services in question were running again */
         } downtime;
         const char *extent; /* of the trouble; NULL if there is none, if neither value fits, and up to release 1.10.0 */
-        ProcessNote *started; /* by the job, after its rollback or a failed last run */
+        ProcessNote *started; /* by the job, after the installer has left them stopped */
         size_t n_started;
         const char *not_started; /* why a job with the installer has not started the missing ones */
         ProcessNote *unchecked;  /* the hosts of which it is unknown what ran before */
