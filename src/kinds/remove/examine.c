@@ -6,7 +6,9 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "engine/cluster/quorum.h"
 #include "engine/gather.h"
+#include "engine/history/view-history.h"
 #include "engine/judge.h"
 #include "engine/steps/choose-hosts.h"
 #include "remove.h"
@@ -78,10 +80,42 @@ static int leave_out_silent_hosts(Work *w, const View *v, Error **reterr) {
         return 0;
 }
 
+/* A host whose etcd still answers is up, so sshd has probably only dropped one login. */
+static int query_live_hosts_again(Work *w, View *v, Error **reterr) {
+        bool is_needed = false;
+        int r;
+
+        FOREACH_VIEW_HOST (h, v) {
+                const ViewMember *m = view_member_at(v, h->address);
+
+                if (h->error && m && member_works(m) && quorum_peer_answers(w, m->peer_url))
+                        is_needed = true;
+        }
+        if (!is_needed)
+                return 0;
+
+        r = work_sleep(w, USEC_PER_SEC);
+        if (r < 0)
+                return r;
+
+        view_hosts_done(v);
+        r = view_gather_hosts(w, remove_examination.detail, v);
+        if (r < 0)
+                return r;
+
+        return view_align_hosts(w, remove_examination.detail, v, reterr);
+}
+
 static int check_hosts(Work *w, Examined *x, Error **reterr) {
         Host *target = work_old_member(w);
-        const char *id = target->facts.cluster_id;
+        const char *id;
+        int r;
 
+        r = query_live_hosts_again(w, &x->view, reterr);
+        if (r < 0)
+                return r;
+
+        id = target->facts.cluster_id;
         if (id && !streq(id, w->roster.cluster_id)) {
                 target->reach = REACH_LOST;
                 work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, target,
