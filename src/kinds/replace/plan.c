@@ -5,18 +5,16 @@
  * It is never added again, so it leaves as late as possible: before the restarts for a new CA only where that saves
  * the quorum, and in any case after the vendor's scripts have made the new node's files. */
 
+#include "replace.h"
+
 #include "basic/advice.h"
-#include "engine/aftermath.h"
 #include "engine/cluster/cluster.h"
+#include "engine/cluster/member-query.h"
 #include "engine/cluster/quorum.h"
 #include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
 #include "engine/recover/lost-host.h"
 #include "guidance/job-command.h"
-#include "kinds/add/add.h"
-#include "kinds/remove/remove.h"
-
-static const Step step_remove_dead_early;
 
 /* It may only have been off for a while: up to here nothing has left the cluster. */
 static int remove_dead_check(void *world, Error **reterr) {
@@ -62,13 +60,17 @@ static int remove_dead_apply(void *world, Error **reterr) {
         int r;
 
         r = work_wait_out(w, try_removing_dead, old, reterr);
-        if (r < 0 || work_replaces_in_place(w))
+        if (r < 0) {
+                cluster_note_late(w); /* An unanswered request may still remove the member during the rollback. */
                 return r;
+        }
+        if (work_replaces_in_place(w))
+                return 0;
 
         return lost_host_leave_out(w, old, NULL, reterr);
 }
 
-static const Step step_remove_dead = {
+const Step step_remove_dead = {
         .name = "remove-dead",
         .title = "Removing the dead member from the cluster",
         .asks = CHANGES_MEMBERS,
@@ -109,7 +111,7 @@ static void remove_dead_early_foresee(void *world, StepForecast *f) {
                             : "only with a new CA: while the dead member counts, each restart would cost the quorum";
 }
 
-static const Step step_remove_dead_early = {
+const Step step_remove_dead_early = {
         .name = "remove-dead-early",
         .title = "Removing the dead member before the restarts",
         .asks = CHANGES_MEMBERS,
@@ -121,18 +123,45 @@ static const Step step_remove_dead_early = {
 
 /* ---- after a rollback ---- */
 
-static bool replace_removed_dead(Work *w) {
+/* The outcome of the job depends on whether the dead member is gone, so the rollback waits for a pending removal. */
+void replace_recall(Work *w) {
+        recall_nodes(w);
+        if (txn_is_open(w->transaction, &step_remove_dead_early) || txn_is_open(w->transaction, &step_remove_dead))
+                cluster_note_late(w);
+}
+
+/* Returns whether the job has ended in a step that removes the dead member. */
+static bool has_ended_at_removal(const Work *w) {
+        if (work_was_begun(w, &step_remove_dead_early, 0))
+                return !work_was_begun(w, &step_trust_new_ca, 0);
+        return work_was_begun(w, &step_remove_dead, 0) && !work_was_begun(w, &step_add_learner, 1);
+}
+
+/* Only a quorum can tell whether such a job has removed the member. Without one, the job is stuck until it returns. */
+int replace_undo_members(Work *w, Error **reterr) {
+        _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
+        int r;
+
+        r = undo_members(w, reterr);
+        if (r < 0 || !has_ended_at_removal(w))
+                return r;
+
+        return cluster_members(w, &members, reterr);
+}
+
+bool replace_removed_dead(Work *w) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
 
         if (!txn_is_back(w->transaction))
                 return false;
         if (!work_was_begun(w, &step_remove_dead_early, 0) && !work_was_begun(w, &step_remove_dead, 0))
                 return false;
-        return cluster_members(w, &members, NULL) < 0 || !etcd_members_find_id(members, work_old_member(w)->member_id);
+        return cluster_list_members(w, &members) < 0 || !etcd_members_find_id(members, work_old_member(w)->member_id);
 }
 
-static Error *replace_missing(Work *w) {
-        const JobCommand add = { "add", w->request->options, w->request->nodes };
+Error *replace_missing(Work *w) {
+        const JobCommand add = { "add", w->request->options,
+                                 w->request->nodes };
 
         if (!replace_removed_dead(w))
                 return NULL;
@@ -140,37 +169,15 @@ static Error *replace_missing(Work *w) {
                          work_old_member(w)->address, advise_job(/* host= */ NULL, "To add the new node, run", &add));
 }
 
-static void describe_aftermath(Work *w, Aftermath *aftermath) {
+void replace_describe_aftermath(Work *w, Aftermath *aftermath) {
         if (replace_removed_dead(w))
                 aftermath->changed_members = true;
 }
 
-/* clang-format off */
-static const Step *const steps[] = {
-        STEP_PREFLIGHT,
-        STEP_LOCK(.name = "lock"),
-        &step_backup,
-        &step_generate,
-        &step_unpack,
-        &step_remove_dead_early,
-        &step_trust_new_ca,
-        &step_remove_dead,   /* never undone */
-        &step_add_learner,
-        &step_start,
-        &step_sync,
-        &step_promote,       /* the point of no return */
-        &step_remove_member, /* one that is alive */
-        &step_remove_stop,
-        &step_finish,
-        &step_restart,
-        STEP_VERIFY_ADDITION,
-        &step_unlock,
-};
-/* clang-format on */
+static const Step *const steps[] = { REPLACEMENT_STEPS };
 
 const Plan plan_replace = {
         PLAN_STEPS(steps),
-        ADDITION_PLAN,
-        .missing = replace_missing,
-        .describe_aftermath = describe_aftermath,
+        REPLACEMENT_PLAN,
+        .describe_aftermath = replace_describe_aftermath,
 };
