@@ -63,6 +63,7 @@ engine_sources = files(
   'processes/restarts.c',
   'processes/start.c',
   'processes/trouble.c',
+  'processes/unasked.c',
   'processes/watch.c',
   'recover/converge.c',
   'recover/job-recover.c',

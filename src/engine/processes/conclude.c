@@ -8,6 +8,7 @@
 #include "restarts.h"
 #include "start.h"
 #include "systemd/host-state.h"
+#include "unasked.h"
 #include "watch.h"
 
 typedef struct Conclusion {
@@ -109,6 +110,10 @@ static int note_conclusion(Conclusion *c, bool is_final) {
         int r;
 
         r = processes_compare(&s->answers, &s->hosts.pool, &note);
+        if (r < 0)
+                return r;
+
+        r = processes_add_unasked_servers(w, &s->hosts.pool, &note);
         if (r < 0)
                 return r;
 
