@@ -10,6 +10,8 @@ dhetcd-install - run the Deephaven installer, and edit its cluster.cnf
 
 *dhetcd plan*|*rehearse* *--installer-dir=*_DIR_ [_OPTION_...] _NODE_...
 
+*dhetcd* [*plan*] *replace* *--installer-dir=*_DIR_ [_OPTION_...] _OLD_ _NEW_
+
 *dhetcd install* [_OPTION_...]
 
 *dhetcd cnf* *show*|*check*|*add*|*remove* [_OPTION_...] [_HOST_...]
@@ -44,6 +46,9 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 *rehearse --installer-dir=*_DIR_ _NODE_...
 	Run the checks, report how many times the installer will run, and rehearse the addition. The installer
 	itself is not run. See REHEARSING in *dhetcd-steps*(7).
+
+*replace --installer-dir=*_DIR_ _OLD_ _NEW_
+	Like *grow*, but replace the member _OLD_ with the node _NEW_. See REPLACING A MEMBER.
 
 *install*
 	Run the installer once. The job runs the installer jar if _cluster.cnf_ has no generated section, and
@@ -86,7 +91,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 
 *--installer-dir=*_DIR_
 	The installer directory, which contains _cluster.cnf_ and the installer jar. For *grow*, *plan grow*
-	and *install*, the default is *Directory=* in the [install] section of *dhetcd.conf*(5).
+	and *install*, the default is *Directory=* in the [install] section of *dhetcd.conf*(5). *replace* has no
+	default, and runs no installer without this option.
 
 *--no-ssh-check*
 	Do not test the installer's ssh logins and sudo access in advance.
@@ -117,7 +123,8 @@ twice, Deephaven may be down from the start of the first run to the end of the s
 	_NAME_. By default, dhetcd then uses the one key that has a different value for each node.
 
 *--all-roles*
-	With *cnf remove*, delete the node even if it has other roles.
+	With *cnf remove*, delete the node even if it has other roles. With *replace*, delete _OLD_ in that
+	way if its host is unreachable.
 
 *--dry-run*
 	With *cnf add* and *cnf remove*, print the diff without changing the file.
@@ -320,6 +327,9 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 
 *plan* and *rehearse* query these nodes in the same way. A takeover, a later *rollback* and the doctor do not.
 
+While an installation is unfinished, a plain *add* or *replace* cannot query such nodes. Its summary lists them as
+not checked, with the services that were stopped there when the installer's job ended.
+
 ## Starting services after the installer
 
 Once its installer has run, *grow* starts the services that ran before the job and are still stopped, however
@@ -422,6 +432,34 @@ remains stopped.
 
 An addition is refused in advance if monit supervises a member whose etcd binary cannot be identified. See THE
 INSTALLED ETCD in *dhetcd-steps*(7).
+
+# REPLACING A MEMBER
+
+*dhetcd replace --installer-dir=*_DIR_ _OLD_ _NEW_ runs the steps of a replacement between the installer steps of
+*grow*. What this page says about the checks, the installer runs and the services of *grow* also applies to this
+job. Its kind is "replace-install". It needs the polkit actions _org.dhetcd1.install_ and
+_org.dhetcd1.replace-node_, but its plan needs only the first. It cannot be scheduled.
+
+The job makes _NEW_ an etcd node of _cluster.cnf_, and removes the etcd role from _OLD_. If _OLD_ has no other
+role, it is deleted. No role moves to _NEW_; use *cnf add --role=* beforehand for that.
+
+A live member
+	It stays an etcd node of the file until just before the last installer run, and keeps its other roles. If
+	it dies before _NEW_ has become a voter, the job is rolled back.
+
+A dead member whose host answers
+	It loses its etcd role before the first run, and keeps its other roles.
+
+An unreachable host
+	It has to leave the file before the first run, because the installer logs in to every node. If it has
+	other roles, the job is refused unless you pass *--all-roles*. *The site then loses those roles.*
+
+The job is also refused if _OLD_ has the role INFRA, or if _OLD_ and _NEW_ are the same address and the installer
+would have to run first. The refusal says what to do instead.
+
+If the job fails before _master_install.sh_ has started, it restores _cluster.cnf_, unless it was interrupted or
+has already removed the member. While _OLD_ is still a member, the next step after a failure is the same command.
+Once a dead member has been removed, the next steps are *dhetcd doctor --fix* and *dhetcd grow* _NEW_.
 
 # A SEPARATE INSTALLATION HOST
 

@@ -178,7 +178,7 @@ it has only the fields that this host knows.
 
 *kind* (string)
 	The type of job. This is the name of a verb, "repair" for *doctor --fix*, or "verify-backup". An
-	addition that includes the installer has the kind "grow".
+	addition that includes the installer has the kind "grow", and such a replacement "replace-install".
 
 *nodes* (array of strings)
 	The nodes that the job applies to.
@@ -781,6 +781,9 @@ of the changes that a successful job made there:
 *cuts_off* (string, optional)
 	The item of *hazards* that names the running processes which a renewal may cut off from etcd.
 
+*lost_roles* (array of strings, optional)
+	The roles in _cluster.cnf_ that the site loses because a replacement deletes the old host from that file.
+
 *without_etcd* (array of strings, optional)
 	The nodes that are missing etcd or the etcd user, if there is no other reason to refuse the job.
 
@@ -1042,7 +1045,8 @@ The remaining fields are present only if the member responds.
 	never finished.
 
 *installer_unknown* (boolean, optional)
-	A "grow" job added its nodes, but this host has no record of how the last installer run finished.
+	A "grow" or "replace-install" job added its nodes, but this host has no record of how the last installer
+	run finished.
 
 *taken_over* (boolean)
 	Whether another host took over the job.

@@ -374,7 +374,7 @@ RUNS in *dhetcd-install*(1).
 . *remove-member* removes the member from etcd. A leader first transfers its leadership. This is the point of
   no return.
 . *remove-stop* stops and disables etcd on the removed member and moves its data aside, if the host is
-  reachable.
+  reachable. If the data cannot be moved, the job only warns.
 . *finish* updates the member lists and client endpoints.
 . *remove-verify* checks the remaining cluster.
 . *unlock* unlocks the hosts.
@@ -395,6 +395,12 @@ removed depends on its state:
 
 A member with an expired certificate counts as dead, because a new node could not connect to it. If that
 member is the leader, stop it first.
+
+If a job is interrupted while it removes a dead member, its rollback waits until the request can no longer take
+effect. The job has then failed if the member is gone, and is stuck for as long as no quorum can tell.
+
+With *--installer-dir=*, the steps from *examine* to *install* come first, and *install-again* comes last, as in
+*dhetcd grow*. See REPLACING A MEMBER in *dhetcd-install*(1).
 
 # DEFRAGMENTING
 

@@ -160,6 +160,9 @@ _JOB_
 	because etcd rejects additions while it is listed. If the new node then fails to join, the job fails,
 	and the only lasting change is that the dead member is gone.
 
+	With *--installer-dir=*, the same job also edits _cluster.cnf_ and runs the Deephaven installer, which may
+	stop Deephaven. See REPLACING A MEMBER in *dhetcd-install*(1).
+
 	Running clients are checked as for *remove*. To replace the only member of a cluster, run *add*,
 	restart the Deephaven processes, and then run *remove*.
 

@@ -179,7 +179,8 @@ this host.
 	Allows *remove*. Details: _nodes_, _kind_.
 
 *org.dhetcd1.replace-node*
-	Allows *replace*. Details: _old_, _nodes_, _kind_.
+	Allows *replace*. With *--installer-dir=*, the caller also needs *org.dhetcd1.install*, which is the only
+	one of the two that a plan needs. Details: _old_, _nodes_, _kind_.
 
 *org.dhetcd1.backup*
 	Allows *backup*. Details: _nodes_, _kind_.

@@ -26,10 +26,10 @@ methods and *receive_sender* in a policy in _/etc/dbus-1/system.d_.
 *StartJob*(_s_ kind, _as_ nodes, _a{sv}_ options, _t_ flags) → (_s_ job)
 	Requests a job and returns its ID, before anything has been changed.
 
-	_kind_ is the name of a *dhetcd*(1) verb that runs a job, "repair" for *doctor --fix*, or
-	"verify-backup" for *backup --verify*. _nodes_ contains 1 to 16 addresses for "add", "rehearse" and
-	"grow", and one address for "remove", "replace" and "abandon". For other kinds it is empty. For
-	_options_, see JOB OPTIONS. _flags_ must be 0.
+	_kind_ is the name of a *dhetcd*(1) verb that runs a job, "repair" for *doctor --fix*,
+	"replace-install" for *replace --installer-dir=*, or "verify-backup" for *backup --verify*. _nodes_
+	contains 1 to 16 addresses for "add", "rehearse" and "grow", and one address for "remove", "replace",
+	"replace-install" and "abandon". For other kinds it is empty. For _options_, see JOB OPTIONS. _flags_ must be 0.
 
 	If another job is running or queued, the kinds "add", "rehearse", "backup" and "verify-backup" join
 	the queue. So does "grow" with the option *gather*. All other requests fail with *Busy*.
@@ -131,7 +131,7 @@ job.
 
 ## Additions
 
-Unless noted otherwise, these options apply to "add", "rehearse", "grow" and "replace".
+Unless noted otherwise, these options apply to "add", "rehearse", "grow", "replace" and "replace-install".
 
 *wait* (b)
 	If false, fail with *Busy* instead of joining the queue. The default is true.
@@ -166,17 +166,21 @@ Unless noted otherwise, these options apply to "add", "rehearse", "grow" and "re
 	*dhetcd-add@.service*(8).
 
 *old* (s)
-	Required for "replace", and valid only there. The address of the member to remove.
+	Required for "replace" and "replace-install", and valid only there. The address of the member to remove.
+
+*all-roles* (b)
+	For "replace-install". If that member's host is unreachable, delete it from _cluster.cnf_ even if it has
+	other roles.
 
 *retry* (b)
 	Only for the *Schedule* method. Repeat the job at each matching time until it succeeds.
 
 ## The installer
 
-Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
+Unless noted otherwise, these options apply to "install", "grow", "replace-install" and "rehearse".
 
 *installer-dir* (s)
-	The absolute path of the installer directory. It is required for "install" and "grow", and is never
+	The absolute path of the installer directory. It is required except for "rehearse", and is never
 	taken from _dhetcd.conf_.
 
 *no-ssh-check* (b)
@@ -200,7 +204,8 @@ Unless noted otherwise, these options apply to "install", "grow" and "rehearse".
 ## Other jobs
 
 *force* (b)
-	For "remove", "replace", "restore", "defrag" and "renew". Override the same checks as *--force*.
+	For "remove", "replace", "replace-install", "restore", "defrag" and "renew". Override the
+	same checks as *--force*.
 
 *from-snapshot* (s)
 	For "restore", "rescue" and "verify-backup". The ID of the backup. Root can also give an absolute

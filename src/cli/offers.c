@@ -121,7 +121,7 @@ void offer_for_plan(const Typed *typed) {
         const JobKind *named = job_kind_from_string(*typed->arguments);
 
         FOREACH_JOB_KIND (kind)
-                if (!*typed->arguments && !streq(kind->name, DEFAULT_KIND) && kind->previews)
+                if (!*typed->arguments && !streq(kind->name, DEFAULT_KIND) && kind->previews && !kind->variant_of)
                         offer_words(typed, kind->name);
         if (!named || named->nodes_max > 0)
                 offer_nodes(typed);

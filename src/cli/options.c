@@ -77,7 +77,8 @@ static const Option own_options[] = {
         { "role", "cnf", "ROLE[=false]", "With add: a role of the new nodes besides ETCD, such as QUERY",
           .parse = parse_role, .offer = offer_roles },
         { "host-key", "cnf", "KEY", "With add: store the host name in DH_NODE_n_KEY", .text = &args.host_key },
-        { "all-roles", "cnf", NULL, "With remove: remove the node, not only its role ETCD", .set = &args.all_roles },
+        { "all-roles", "cnf", NULL, "With remove: remove the node, not only its role ETCD", .set = &args.all_roles,
+          .kinds = KINDS_WITH_OPTION },
         { "dry-run", "cnf", NULL, "With add, remove: only show what would be changed", .set = &args.dry_run },
         { "json", NULL, "MODE", "Print JSON: \"pretty\", \"short\" or \"off\"", .parse = parse_json_mode,
           .values = "pretty short off" },
@@ -104,6 +105,10 @@ static const struct {
         { "backup", "list", "List the backups" },
         { "trust", "list", "List the known host keys" },
         { "recover", "all", "Recover all unfinished jobs" },
+        { "replace", "all-roles", "With --installer-dir=: delete an unreachable OLD from cluster.cnf" },
+        { "replace", "installer-dir", "Also run the Deephaven installer in this directory" },
+        { "plan", "all-roles", "With replace: delete an unreachable OLD from cluster.cnf" },
+        { "check", "all-roles", "With replace: delete an unreachable OLD from cluster.cnf" },
         { "setup", "all", "With --remove: revoke all keys" },
         { "setup", "installer-dir", "Make dhetcd-add@ run the installer in this local directory" },
         { "setup", "remove", "Revoke the access of a host" },
@@ -145,7 +150,7 @@ static bool kind_takes(const JobKind *kind, const Option *o) {
 static bool verb_takes(const char *verb, const Option *o) {
         const JobKind *own = job_kind_from_string(verb);
 
-        if (has_word(o->verbs, verb) || (own && kind_takes(own, o)))
+        if (has_word(o->verbs, verb) || (own && kind_takes(job_kind_with_installer(own), o)))
                 return true;
         if (o->kinds != KINDS_WITH_OPTION)
                 return false;

@@ -65,10 +65,10 @@ static char *describe_request(const JobView *view) {
                 return strdup("partial rehearsal");
 
         if (order->options.old && !streq(order->options.old, order->nodes[0]))
-                return format("%s %s with %s", kind->name, order->options.old, order->nodes[0]);
+                return format("%s %s with %s", job_verb(kind), order->options.old, order->nodes[0]);
 
         /* Units and schedules choose between "add" and "grow" by themselves. */
-        const char *verb = job_adds_members(kind) && !kind->removes ? "add" : kind->name;
+        const char *verb = job_adds_members(kind) && !kind->removes ? "add" : job_verb(kind);
 
         if (n == 1)
                 return format("%s %s", verb, order->nodes[0]);

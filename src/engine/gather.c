@@ -7,6 +7,7 @@
 #include "engine/steps/finish.h"
 #include "engine/steps/nodes.h"
 #include "hosts.h"
+#include "notes.h"
 
 /* ---- etcd ---- */
 
@@ -37,10 +38,15 @@ int view_list_members(Work *w, const HostFacts *own, bool need_quorum, View *v, 
 }
 
 int view_query_members(Work *w, View *v) {
+        uint64_t dead = etcd_id_from_text(NOTES(w, engine_notes).dead_member);
+
         FOREACH_VIEW_MEMBER (m, v) {
                 const Host *h = work_find_member(w, m->id);
 
-                m->skipped = h && host_is_lost(h) && (host_leaves(h) || h->member_down);
+                if (h)
+                        m->skipped = host_is_lost(h) && (host_leaves(h) || h->member_down);
+                else /* A job has no roster while its first installer step runs. */
+                        m->skipped = dead != 0 && m->id == dead;
         }
         return inspect_members(INSPECTOR(w), v);
 }

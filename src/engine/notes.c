@@ -31,6 +31,8 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(without_etcd, .key = "without-etcd"),
         FIELD(installs),
         FIELD(cuts_off, .key = "cuts-off"),
+        FIELD(lost_roles, .key = "lost-roles"),
+        FIELD(dead_member, .key = "dead-member"),
         FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
         FIELD(first_run_left_out, .key = "first-run-left-out"));
 /* clang-format on */

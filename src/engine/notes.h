@@ -86,6 +86,8 @@ typedef struct EngineNotes {
         bool first_run_left_out;     /* the installer is to run only after the addition */
         char *const *without_etcd;   /* as in PlanAnswer, like the next two */
         const char *installs, *cuts_off;
+        char *const *lost_roles; /* as in PlanAnswer */
+        const char *dead_member; /* the ID of the replaced member, if the checks before the installer found it dead */
         const LeftTask *restart_tasks; /* processes/restarts.h */
         size_t n_restart_tasks;
 } EngineNotes;

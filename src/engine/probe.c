@@ -184,6 +184,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .without_etcd = NOTES(w, engine_notes).without_etcd,
                 .installs = NOTES(w, engine_notes).installs,
                 .cuts_off = NOTES(w, engine_notes).cuts_off,
+                .lost_roles = NOTES(w, engine_notes).lost_roles,
         });
         return *ret ? 0 : -ENOMEM;
 }

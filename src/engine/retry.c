@@ -63,6 +63,8 @@ static uint64_t patience_for_login(void *world, const LoginTarget *target, bool 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 if (!streq(h->address, target->host))
                         continue;
+                if (h->role == ROLE_LEFT && target->user) /* The installer needs a former member with other roles. */
+                        continue;
                 if (host_is_lost(h) || h->role == ROLE_LEFT)
                         needed = false;
                 else if (!target->user)

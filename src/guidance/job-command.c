@@ -5,6 +5,7 @@
 #include "basic/advice.h"
 #include "basic/string-util.h"
 #include "disk/backup/scratch-file.h"
+#include "protocol/job-kind.h"
 
 static void write_word(FILE *f, const char *word) {
         fputs(shell_word(word, NULL) || streq(word, "-") ? word : SHELL_QUOTED(word), f);
@@ -31,9 +32,10 @@ static const char *find_backup(const JobOptions *options) {
 
 static void write_options(FILE *f, const JobCommand *c) {
         const JobOptions *o = &c->options;
-        bool installs = streq(c->verb, "install"), replaces = streq(c->verb, "replace");
-        bool only_etcd = replaces || streq(c->verb, "add");
-        bool adds = only_etcd || streq(c->verb, "grow") || streq(c->verb, "rehearse") || streq(c->verb, "schedule");
+        bool installs = streq(c->verb, "install"), replaces = job_is_replacement(c->verb);
+        bool only_etcd = streq(c->verb, "replace") || streq(c->verb, "add");
+        bool adds = only_etcd || replaces || streq(c->verb, "grow") || streq(c->verb, "rehearse") ||
+                    streq(c->verb, "schedule");
         bool other = !adds && !installs; /* Such a verb only repeats its own job, so it accepts that job's options. */
         const struct {
                 const char *name;
@@ -41,6 +43,7 @@ static void write_options(FILE *f, const JobCommand *c) {
                 const char *value;
         } table[] = {
                 { "no-ssh-check", !only_etcd, o->no_ssh_check },
+                { "all-roles", replaces && !only_etcd, o->all_roles },
                 { "expect", installs, .value = o->expect },
                 { "restart", adds, .value = find_restart(o) },
                 { "move-data-aside", adds, o->move_data_aside },
@@ -85,6 +88,7 @@ static void write_argument(FILE *f, const char *argument) {
 }
 
 char *job_command(const JobCommand *c) {
+        bool replaces = job_is_replacement(c->verb);
         char *text = NULL;
         size_t size;
         FILE *f;
@@ -93,9 +97,9 @@ char *job_command(const JobCommand *c) {
         if (!f)
                 return NULL;
 
-        fprintf(f, "dhetcd %s%s%s", c->verb, c->extra ? " --" : "", c->extra ?: "");
+        fprintf(f, "dhetcd %s%s%s", replaces ? "replace" : c->verb, c->extra ? " --" : "", c->extra ?: "");
         write_options(f, c);
-        write_argument(f, streq(c->verb, "replace") ? c->options.old : NULL);
+        write_argument(f, replaces ? c->options.old : NULL);
         write_argument(f, streq(c->verb, "restore") ? find_backup(&c->options) : NULL);
         write_argument(f, streq(c->verb, "restore") || streq(c->verb, "rescue") ? c->options.ends_job : NULL);
         STRV_FOREACH (node, c->nodes)

@@ -12,7 +12,7 @@
 /* ---- the history ---- */
 
 static int follow_member(View *v, const HistoryEntry *entry, ViewMember *m) {
-        bool adds = streq(entry->kind, "add") || streq(entry->kind, "grow") || streq(entry->kind, "replace");
+        bool adds = streq(entry->kind, "add") || streq(entry->kind, "grow") || job_is_replacement(entry->kind);
         bool is_member = entry_has_member(entry, m->address);
 
         if (!is_member && m->joined.usec > 0)
@@ -96,7 +96,7 @@ static int follow_job(View *v, const HistoryEntry *entry) {
                 return add_change(v, entry, RESTART_ABANDON, /* doubtful= */ false);
 
         /* The new member may have the address of the old one, and still need another CA. */
-        if (streq(entry->kind, "replace"))
+        if (job_is_replacement(entry->kind))
                 return add_change(v, entry, RESTART_ADDITION, /* doubtful= */ true);
         return 0;
 }

@@ -45,7 +45,7 @@ static int read_changes(SiteFacts *site, const History *history, const Installer
                         continue;
                 if (list_removed_by(&entry, &left) < 0)
                         return -ENOMEM;
-                if (number == last && streq(entry.kind, "replace") && entry.back && strv_length(entry.nodes) == 1 &&
+                if (number == last && job_is_replacement(entry.kind) && entry.back && strv_length(entry.nodes) == 1 &&
                     address_check(entry.nodes[0]) >= 0 && !strv_contains(site->members, entry.nodes[0]))
                         site->successor = pool_text(pool, entry.nodes[0]);
         }

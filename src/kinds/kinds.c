@@ -19,6 +19,13 @@ const JobKind *job_kind_from_string(const char *name) {
         return NULL;
 }
 
+const JobKind *job_kind_with_installer(const JobKind *kind) {
+        FOREACH_JOB_KIND (variant)
+                if (streq(variant->variant_of, kind->name))
+                        return variant;
+        return kind;
+}
+
 bool job_runs_installer(const char *kind) {
         const JobKind *found = job_kind_from_string(kind);
 
@@ -26,5 +33,7 @@ bool job_runs_installer(const char *kind) {
 }
 
 bool job_outcome_precedes_installer(const char *kind, const char *outcome) {
-        return streq(kind, kind_grow.name) && streq(outcome, "succeeded");
+        const JobKind *found = job_kind_from_string(kind);
+
+        return found && found->adds && found->runs_installer && streq(outcome, "succeeded");
 }

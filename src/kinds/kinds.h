@@ -14,6 +14,9 @@ extern const JobKind *const job_kinds[JOB_KINDS_COUNT + 1]; /* ends with NULL */
 /* Returns NULL for an unknown name, and for NULL. */
 const JobKind *job_kind_from_string(const char *name);
 
+/* Returns the job type that the verb of `kind` requests if --installer-dir= is given. That may be `kind` itself. */
+const JobKind *job_kind_with_installer(const JobKind *kind);
+
 /* Returns JobKind.runs_installer, or false for an unknown name. */
 bool job_runs_installer(const char *kind);
 

@@ -8,6 +8,7 @@ kind_names = [
   'grow',
   'remove',
   'replace',
+  'replace-install',
   'rehearse',
   'defrag',
   'renew',

@@ -29,6 +29,10 @@ char *job_title(const JobKind *kind, char *const *nodes) {
         return title;
 }
 
+bool job_is_replacement(const char *kind) {
+        return streq(kind, "replace") || streq(kind, KIND_REPLACE_INSTALL);
+}
+
 bool job_step_lasts(const JobKind *kind, const char *step) {
         return streq(step, "backup") || (kind && strv_contains((char *const *) kind->lasting_steps, step));
 }

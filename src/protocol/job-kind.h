@@ -9,6 +9,8 @@
 
 #define JOB_NODES_MAX 16U /* of one job */
 
+#define KIND_REPLACE_INSTALL "replace-install"
+
 /* An option of the request for a job, as org.dhetcd1(5) lists them. */
 typedef struct JobOption {
         const char *name;
@@ -53,6 +55,9 @@ typedef struct JobKind {
         bool takes_backup;    /* the arguments of its verb are BACKUP [JOB] */
         bool local;           /* its verb names files of this host, so it refuses --host */
 
+        /* Set for a job type without a verb of its own: the verb that requests it if --installer-dir= is given. */
+        const char *variant_of;
+
         /* Names of steps in its plan, from which dhetcdd interprets the job log. Each may be NULL. */
         const char *const *lasting_steps; /* those that no rollback undoes, then NULL */
         const char *first_change_step;    /* it is skipped only if the job has nothing to do */
@@ -75,6 +80,14 @@ typedef struct JobKind {
 static inline bool job_adds_members(const JobKind *kind) {
         return kind->adds && !kind->rehearses;
 }
+
+/* Returns the verb of dhetcd(1) that requests such a job. */
+static inline const char *job_verb(const JobKind *kind) {
+        return kind->variant_of ?: kind->name;
+}
+
+/* Returns whether the job type with this name replaces a member, with or without the installer. */
+bool job_is_replacement(const char *kind);
 
 /* Returns whether the result of a step stays after a rollback. `kind` may be NULL. */
 bool job_step_lasts(const JobKind *kind, const char *step);

@@ -38,6 +38,7 @@ typedef struct JobOptions {
         const char *announced_version; /* the only other version that the installer may install; NULL: any */
         const json_t *downgrade;       /* true or false; NULL if the kind of request decides */
         bool no_ssh_check;
+        bool all_roles; /* the replaced host may leave cluster.cnf together with its other roles */
 
         /* Backups, restores and rescues */
         const char *reason;

@@ -99,7 +99,8 @@ DEFINE_UPGRADED_RECORD(PlanAnswer, plan_answer, upgrade_plan,
         FIELD(remarks),
         FIELD(without_etcd, .empty = EMPTY_OMIT),
         FIELD(installs),
-        FIELD(cuts_off));
+        FIELD(cuts_off),
+        FIELD(lost_roles, .empty = EMPTY_OMIT));
 /* clang-format on */
 
 Error *probe_failure_error(const json_t *answer) {

@@ -107,5 +107,6 @@ typedef struct PlanAnswer {
         char *const *without_etcd;    /* the nodes that lack etcd or its account, if nothing else refuses the job */
         const char *installs;         /* the version of Deephaven that the job's installer brings, or NULL */
         const char *cuts_off;         /* the hazard that lists the processes which a renewal may cut off, or NULL */
+        char *const *lost_roles;      /* the roles in cluster.cnf that the site loses with a replaced host */
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

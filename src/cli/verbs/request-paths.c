@@ -7,6 +7,7 @@
 #include "cli/cli.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
+#include "kinds/kinds.h"
 
 /* The caller may be denied a folder that its owner can enter, as root is on NFS. The job then looks at it. */
 int request_path(const char *name, const char *path) {
@@ -17,6 +18,21 @@ int request_path(const char *name, const char *path) {
                 return EXIT_FAILED;
         }
         request_set(name, json_string(real ?: path));
+        return EXIT_DONE;
+}
+
+int request_select_kind(const JobKind **kind) {
+        const JobKind *variant = job_kind_with_installer(*kind);
+
+        if (args.installer_dir)
+                *kind = variant;
+        else if (variant != *kind && (args.all_roles || args.options.no_ssh_check)) {
+                say_error("--%s requires --installer-dir=", args.all_roles ? "all-roles" : "no-ssh-check");
+                return EXIT_USAGE;
+        }
+
+        if (args.all_roles)
+                request_set("all-roles", json_true());
         return EXIT_DONE;
 }
 

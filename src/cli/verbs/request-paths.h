@@ -13,3 +13,7 @@ int request_installer(const JobKind *kind);
 
 /* Tells the user if this command does not run the installer, although dhetcd-add@ would. */
 void note_unused_installer(void);
+
+/* Replaces *kind with its variant that runs the installer, if there is one and --installer-dir= was given. Directory=
+ * never has that effect. Returns an exit code. */
+int request_select_kind(const JobKind **kind);

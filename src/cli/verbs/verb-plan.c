@@ -192,8 +192,18 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
 }
 
-/* If `ret_cuts_off` is not NULL, it receives a copy of PlanAnswer.cuts_off. */
-static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse use, char **ret_cuts_off) {
+/* Returns the sentence that the confirmation adds for what the job may cost the site, or NULL. Caller frees. */
+static char *describe_loss(const PlanAnswer *plan) {
+        _cleanup_free_ char *roles = strv_join(plan->lost_roles, ", ");
+
+        if (strv_length(plan->lost_roles) == 0)
+                return copy_or_null(plan->cuts_off);
+        return format("The old host will be deleted from cluster.cnf, and the site loses its other roles (%s)",
+                      roles ?: "?");
+}
+
+/* If `ret_loss` is not NULL, it receives the result of describe_loss(). */
+static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse use, char **ret_loss) {
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         _cleanup_free_ char *running = NULL;
@@ -216,8 +226,8 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
         if (k != EXIT_DONE)
                 return k;
 
-        if (ret_cuts_off)
-                *ret_cuts_off = copy_or_null(plan.cuts_off);
+        if (ret_loss)
+                *ret_loss = describe_loss(&plan);
 
         r = sd_bus_get_property_string(bus, DHETCD_SERVICE, DHETCD_PATH, DHETCD_MANAGER, "RunningJob", NULL, &running);
         if (use != PLAN_REFUSAL || plan.refused)
@@ -233,24 +243,24 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
 }
 
 int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use) {
-        return request_plan(kind, nodes, window, use, /* ret_cuts_off= */ NULL);
+        return request_plan(kind, nodes, window, use, /* ret_loss= */ NULL);
 }
 
 int plan_and_confirm(const char *kind, char **nodes, const char *what) {
-        _cleanup_free_ char *cuts_off = NULL, *question = NULL;
+        _cleanup_free_ char *loss = NULL, *question = NULL;
         int k;
 
         if (args.yes || !isatty(STDIN_FILENO))
                 return confirm(what);
 
-        k = request_plan(kind, nodes, 0, PLAN_ASK, &cuts_off);
+        k = request_plan(kind, nodes, 0, PLAN_ASK, &loss);
         if (k != EXIT_DONE)
                 return k;
-        if (!cuts_off)
+        if (!loss)
                 return confirm(what);
 
-        text_make_printable(cuts_off);
-        question = format("%s\n%s.", what, cuts_off);
+        text_make_printable(loss);
+        question = format("%s\n%s.", what, loss);
         if (!question)
                 return client_fail(-ENOMEM);
         return confirm(question);
@@ -269,20 +279,25 @@ int verb_plan(int argc, char **argv) {
         const char *default_kind = args.installer_dir ? "grow" : DEFAULT_KIND;
         const JobKind *named = job_kind_from_string(argv[1]), *kind = named ?: job_kind_from_string(default_kind);
         char **words = argv + (named ? 2 : 1);
+        int k;
 
-        if (!kind->previews)
+        if (!kind->previews || kind->variant_of)
                 return plan_usage();
+
+        k = request_select_kind(&kind);
+        if (k != EXIT_DONE)
+                return k;
 
         if (args.installer_dir && !job_find_option(kind, "installer-dir"))
                 return plan_usage();
         if (job_find_option(kind, "installer-dir")) {
-                int k = request_installer(kind);
+                k = request_installer(kind);
                 if (k != EXIT_DONE)
                         return k;
         }
 
         if (kind->takes_backup) {
-                int k = request_backup_and_job(kind->name, words);
+                k = request_backup_and_job(kind->name, words);
                 if (k != EXIT_DONE)
                         return k;
 

@@ -187,29 +187,38 @@ static int print_earlier_removal(char *job, const char *node) {
 
 /* Returns the sentences before the confirmation prompt. `successor` may be NULL. Caller frees. */
 static char *describe_removal(const char *node, const char *successor) {
+        const char *downtime = args.installer_dir ? " Deephaven may be down on every node from the start of the first "
+                                                    "installer run until the end of the last one."
+                                                  : "";
+
         if (streq(node, successor))
                 return format(
-                        "The etcd member on %s will be permanently removed, and the host will join as a new member.",
-                        node);
+                        "The etcd member on %s will be permanently removed, and the host will join as a new member.%s",
+                        node, downtime);
 
         return format("%s will be permanently removed from the etcd cluster%s%s. If %s is reachable, its etcd will be "
-                      "stopped and disabled, and its data moved aside.",
-                      node, successor ? ", and replaced with " : "", successor ?: "", node);
+                      "stopped and disabled, and its data moved aside.%s",
+                      node, successor ? ", and replaced with " : "", successor ?: "", node, downtime);
 }
 
 int verb_start(int argc, char **argv) {
         const JobKind *kind = job_kind_from_string(argv[0]);
         char **nodes = argv + 1;
+        int k;
+
+        k = request_select_kind(&kind);
+        if (k != EXIT_DONE)
+                return k;
 
         if (kind->takes_backup) {
-                int k = request_backup_and_job(kind->name, nodes);
+                k = request_backup_and_job(kind->name, nodes);
                 if (k != EXIT_DONE)
                         return k;
 
                 nodes = NULL;
         }
         if (job_find_option(kind, "installer-dir")) {
-                int k = request_installer(kind);
+                k = request_installer(kind);
                 if (k != EXIT_DONE)
                         return k;
         }
@@ -224,12 +233,12 @@ int verb_start(int argc, char **argv) {
         if (kind->removes) {
                 _cleanup_free_ char *what = describe_removal(argv[1], kind->adds ? nodes[0] : NULL);
 
-                return ask_and_start(argv[0], what ?: argv[1], nodes);
+                return ask_and_start(kind->name, what ?: argv[1], nodes);
         }
         if (kind->confirm)
                 return ask_and_start(argv[0], kind->confirm, nodes);
 
-        int k = start_job_of_kind(argv[0], nodes);
+        k = start_job_of_kind(argv[0], nodes);
         if (kind->rehearses)
                 note_unused_installer();
         if (kind->rehearses && (k == EXIT_DONE || args.json == JSON_OFF))

@@ -128,16 +128,28 @@ static const char *action_to_start(const JobKind *kind, const JobOptions *option
         return kind->action;
 }
 
+static int ask_to_start(Manager *m, sd_bus_message *message, const char *action, const JobRequest *q,
+                        sd_bus_message_handler_t self, sd_bus_error *error) {
+        return manager_ask(m, message, action, q->nodes,
+                           (const char *const[]){ "kind", q->kind->name, "job", q->options.ends_job ?: "", "dir",
+                                                  q->options.installer_dir ?: "", "old", q->options.old ?: "", NULL },
+                           self, error);
+}
+
 int manager_start_job(Manager *m, sd_bus_message *message, JobRequest *q, sd_bus_message_handler_t self,
                       sd_bus_error *error) {
         _cleanup_free_ Error *why = NULL;
         Job *j;
         int r;
 
-        r = manager_ask(m, message, action_to_start(q->kind, &q->options), q->nodes,
-                        (const char *const[]){ "kind", q->kind->name, "job", q->options.ends_job ?: "", "dir",
-                                               q->options.installer_dir ?: "", "old", q->options.old ?: "", NULL },
-                        self, error);
+        /* The right to run the installer includes additions, but not the removal of a member. */
+        if (q->kind->removes && q->options.installer_dir) {
+                r = ask_to_start(m, message, q->kind->action, q, self, error);
+                if (r != 0)
+                        return r;
+        }
+
+        r = ask_to_start(m, message, action_to_start(q->kind, &q->options), q, self, error);
         if (r != 0)
                 return r;
 

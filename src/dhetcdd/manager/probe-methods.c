@@ -5,6 +5,7 @@
 #include "basic/names.h"
 #include "basic/node-name.h"
 #include "dhetcdd/v0/v0-records.h"
+#include "kinds/kinds.h"
 #include "reply.h"
 
 int manager_method_probe(sd_bus_message *message, void *userdata, sd_bus_error *error) {
@@ -65,7 +66,7 @@ int manager_method_plan(sd_bus_message *message, void *userdata, sd_bus_error *e
         /* The checks of the installer run programs as the owner of its folder. */
         dir = q.options.installer_dir;
         if (dir) {
-                r = manager_ask(m, message, q.kind->action, q.nodes,
+                r = manager_ask(m, message, job_kind_from_string("install")->action, q.nodes,
                                 (const char *const[]){ "kind", q.kind->name, "dir", dir, NULL }, manager_method_plan,
                                 error);
                 if (r != 0)

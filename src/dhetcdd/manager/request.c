@@ -44,7 +44,7 @@ static int check_node(const char *node, char **nodes, const JobKind *kind, bool 
                 return 0;
         if (leaves)
                 return fail(reterr, -EINVAL, "%s is this host's own address, and a member cannot %s itself", node,
-                            kind->name, advise_text("Run the command on another member"));
+                            job_verb(kind), advise_text("Run the command on another member"));
         return fail(reterr, -EINVAL, "%s is this host's own address, and a host cannot add itself", node,
                     advise_text("Give the address of the new node, or run the command on a member if this host is the "
                                 "new node"));

@@ -12,6 +12,7 @@
 #include "engine/notes.h"
 #include "engine/retry.h"
 #include "engine/steps/choose-hosts.h"
+#include "guidance/job-command.h"
 #include "inspect/certificate-dates.h"
 #include "preflight.h"
 
@@ -195,6 +196,8 @@ static int refuse_former_members(const Work *w, Error **reterr) {
 /* ---- the member that leaves ---- */
 
 static int plan_without_old(Work *w, View *v, Error **reterr) {
+        const JobCommand addition = { w->request->kind->runs_installer ? "grow" : "add", w->request->options,
+                                      w->request->nodes };
         int r;
 
         r = find_present(w, v, reterr);
@@ -206,7 +209,7 @@ static int plan_without_old(Work *w, View *v, Error **reterr) {
                 return r;
         if (!w->needless)
                 return fail(reterr, -ENOENT, "%s is not a member of the cluster", w->request->old,
-                            advise(PURPOSE("To add %s", w->request->nodes[0]), "dhetcd add %s", w->request->nodes[0]));
+                            advise_job(/* host= */ NULL, PURPOSE("To add %s", w->request->nodes[0]), &addition));
         return 0;
 }
 
@@ -258,6 +261,7 @@ static int plan_old(Work *w, View *v, Error **reterr) {
         const EtcdMembers *members = v->cluster.list;
         const EtcdMember *old = NULL;
         _cleanup_free_ Error *why = NULL;
+        bool was_dead, answers;
         int r;
 
         for (size_t i = 0; i < members->n; i++)
@@ -266,7 +270,18 @@ static int plan_old(Work *w, View *v, Error **reterr) {
         if (!old)
                 return plan_without_old(w, v, reterr);
 
-        if (quorum_peer_answers(w, old->peer_urls[0]) && old_member_has_expired(w))
+        /* A job with the installer has examined the member before, and has prepared cluster.cnf for the result. A
+         * member that was alive then has to be healthy like any other. A dead one is not waited for again, because
+         * Deephaven may be down by now. */
+        was_dead = etcd_id_from_text(NOTES(w, engine_notes).dead_member) == old->id;
+        if (w->request->kind->runs_installer && !w->before_installer && !was_dead &&
+            !streq(w->request->nodes[0], w->request->old))
+                return 0;
+
+        answers = quorum_peer_answers(w, old->peer_urls[0]);
+        if (was_dead && !answers)
+                return plan_as_dead(w, old, "is still dead");
+        if (answers && old_member_has_expired(w))
                 return plan_expired(w, v, old, reterr);
 
         r = wait_for_member(w, v, old, &why);

@@ -117,6 +117,8 @@ static bool nodes_are_members(Work *w) {
 static int examine_installer(Work *w, Error **reterr) {
         _cleanup_(installer_run_done) InstallerRun run = {};
 
+        if (w->request->old)
+                return install_examine_directory(w, reterr);
         if (w->request->options.timer && nodes_are_members(w))
                 return 0;
         if (w->request->options.timer && installation_is_unfinished(&run))
@@ -160,6 +162,10 @@ static int grow_examine_apply(void *world, Error **reterr) {
                 return 0;
 
         return install_note_reinstallation(w, ((const EtcdMembers *) w->state)->cluster_id, reterr);
+}
+
+void grow_free_state(void *state) {
+        etcd_members_free(state);
 }
 
 const Step step_examine = {

@@ -19,19 +19,10 @@ static const Step *const steps[] = {
 };
 /* clang-format on */
 
-static void free_members(void *state) {
-        etcd_members_free(state);
-}
-
 const Plan plan_grow = {
         PLAN_STEPS(steps),
         ADDITION_PLAN,
-        .state_free = free_members,
+        INSTALLER_PLAN,
         .after_rollback = install_undo_cnf,
-        .missing_after_takeover = install_again_missing,
         .describe_aftermath = install_describe_aftermath,
-        .run_on_node = install_run_on_node,
-        .query_addresses = install_query_addresses,
-        .list_nodes = install_list_nodes,
-        .gather_start_facts = grow_gather_start_facts,
 };

@@ -102,13 +102,16 @@ static int read_member_addresses(Work *w, void *ret, Error **reterr) {
 
 int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
         CnfDifference cnf;
-        _cleanup_strv_ char **members = NULL, **lacking = NULL;
+        _cleanup_strv_ char **current = NULL, **members = NULL, **lacking = NULL;
         int r;
 
-        r = work_wait_out(w, read_member_addresses, &members, reterr);
+        r = work_wait_out(w, read_member_addresses, &current, reterr);
         if (r < 0)
                 return r;
 
+        STRV_FOREACH (member, current)
+                if (!streq(*member, w->request->old) && strv_append(&members, *member) < 0)
+                        return -ENOMEM;
         STRV_FOREACH (node, w->request->named)
                 if (strv_append_once(&members, *node) < 0)
                         return -ENOMEM;

@@ -11,6 +11,7 @@
 #include "inspect/installation.h"
 #include "install.h"
 #include "installer-ssh.h"
+#include "old-node.h"
 #include "outcome.h"
 #include "state.h"
 
@@ -52,6 +53,39 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
         return 0;
 }
 
+int future_cnf(const Work *w, const Installer *i, char *const *missing, bool for_last_run, ClusterCnf **ret,
+               Error **reterr) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *added = NULL;
+        _cleanup_free_ char *with_new = NULL, *without_old = NULL;
+        OldNodeEdit edit;
+        int r;
+
+        r = old_node_find_edit(w, i, for_last_run, &edit);
+        if (r < 0)
+                return r;
+
+        if (missing) {
+                r = cluster_cnf_add(i->cnf, &(CnfAddition){ .hosts = missing, .resolver = &cnf_system_resolver },
+                                    &with_new, reterr);
+                if (r < 0)
+                        return fail_prefix(reterr, r, "the nodes cannot be added to %s/" CNF_FILE, i->dir);
+        }
+
+        const char *text = with_new ?: i->cnf->text;
+
+        r = cluster_cnf_parse(text, strlen(text), edit.node ? &added : ret, reterr);
+        if (r < 0 || !edit.node)
+                return r;
+
+        const CnfRemoval removal = { (char *[]){ (char *) edit.node, NULL }, edit.all_roles, &cnf_system_resolver };
+
+        r = cluster_cnf_remove(added, &removal, &without_old, reterr);
+        if (r < 0)
+                return fail_prefix(reterr, r, "%s cannot be removed from %s/" CNF_FILE, edit.node, i->dir);
+
+        return cluster_cnf_parse(without_old, strlen(without_old), ret, reterr);
+}
+
 /* ---- the folder, java, ssh and sudo ---- */
 
 static int check_java(Work *w, const Installer *i, Error **reterr) {
@@ -71,21 +105,12 @@ static int check_java(Work *w, const Installer *i, Error **reterr) {
                                 "[scripts] of dhetcd.conf"));
 }
 
-/* Lists the nodes that cluster.cnf will have when the installer runs. */
-static int list_future_nodes(const Installer *i, char *const *missing, CnfNodes **ret, Error **reterr) {
+/* Lists the nodes that cluster.cnf will have at the next installer run. */
+static int list_future_nodes(const Work *w, const Installer *i, char *const *missing, CnfNodes **ret, Error **reterr) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL;
-        _cleanup_free_ char *text = NULL;
         int r;
 
-        if (!missing)
-                return cluster_cnf_nodes(i->cnf, &cnf_system_resolver, ret);
-
-        r = cluster_cnf_add(i->cnf, &(CnfAddition){ .hosts = missing, .resolver = &cnf_system_resolver }, &text,
-                            reterr);
-        if (r < 0)
-                return fail_prefix(reterr, r, "the nodes cannot be added to %s/" CNF_FILE, i->dir);
-
-        r = cluster_cnf_parse(text, strlen(text), &future, reterr);
+        r = future_cnf(w, i, missing, /* for_last_run= */ w->step == &step_install_again, &future, reterr);
         if (r < 0)
                 return r;
 
@@ -110,6 +135,10 @@ static bool has_node(const CnfNodes *nodes, const CnfNode *node) {
         return false;
 }
 
+static bool is_dropped_by_job(const Work *w, const CnfNode *node) {
+        return old_node_is_dead(w, node) || strv_contains(node->addresses, NOTES(w, install_notes).old_node);
+}
+
 /* The folder's file may be older than the installed one. A node may also have been dropped on purpose. */
 static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *future) {
         _cleanup_(cnf_nodes_freep) CnfNodes *installed = NULL;
@@ -120,7 +149,7 @@ static void warn_of_dropped_nodes(Work *w, const Installer *i, const CnfNodes *f
         for (const CnfNode *node = installed->items; node < installed->items + installed->n; node++) {
                 const char *name = node->host && cnf_host_is_valid(node->host) ? node->host : "?";
 
-                if (!has_node(future, node))
+                if (!has_node(future, node) && !is_dropped_by_job(w, node))
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                                    "%s/" CNF_FILE " lacks the node %s (%s) of " CNF_INSTALLED
                                    ", so the installer will not update the member list on that node",
@@ -164,7 +193,7 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (missing || i.jar) {
+        if (missing || i.jar || NOTES(w, install_notes).old_node) {
                 r = find_jar(w, &i, reterr);
                 if (r < 0)
                         return r;
@@ -174,7 +203,7 @@ int install_examine(Work *w, Error **reterr) {
                         return r;
         }
 
-        r = list_future_nodes(&i, missing, &nodes, reterr);
+        r = list_future_nodes(w, &i, missing, &nodes, reterr);
         if (r < 0)
                 return r;
 
@@ -188,21 +217,58 @@ int install_examine(Work *w, Error **reterr) {
 
 /* ---- the installer and the cluster ---- */
 
-static int check_folder_fits(Work *w, Installer *ret, Error **reterr) {
+int install_examine_directory(Work *w, Error **reterr) {
+        _cleanup_(installer_done) Installer i = {};
         int r;
 
-        r = folder_inspect(installer_dir(w), /* need_jar= */ false, ret, reterr);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
         if (r < 0)
                 return r;
 
-        return cnf_check_after_addition(w, ret, reterr);
+        return old_node_refuse_infrastructure(w, &i, reterr);
+}
+
+/* Fails if cluster.cnf will not list the members that the job leaves. */
+static int check_cnf_fits(Work *w, const Installer *i, Error **reterr) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_strv_ char **missing = NULL;
+        Installer future = *i;
+        int r;
+
+        if (!w->request->old)
+                return cnf_check_after_addition(w, i, reterr);
+
+        r = missing_in_cnf(w, i, &missing, reterr);
+        if (r < 0)
+                return r;
+
+        r = future_cnf(w, i, missing, /* for_last_run= */ true, &cnf, reterr);
+        if (r < 0)
+                return r;
+
+        future.cnf = cnf;
+        return cnf_check_after_addition(w, &future, reterr);
 }
 
 int install_examine_cluster(Work *w, Error **reterr) {
         _cleanup_(installer_done) Installer i = {};
         int r;
 
-        r = check_folder_fits(w, &i, reterr);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+
+        if (w->request->old) {
+                r = old_node_decide(w, &i, reterr);
+                if (r < 0)
+                        return r;
+
+                r = install_examine(w, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        r = check_cnf_fits(w, &i, reterr);
         if (r < 0)
                 return r;
 
@@ -213,7 +279,11 @@ int install_examine_again(Work *w, Error **reterr) {
         _cleanup_(installer_done) Installer i = {};
         int r;
 
-        r = check_folder_fits(w, &i, reterr);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
+        if (r < 0)
+                return r;
+
+        r = check_cnf_fits(w, &i, reterr);
         if (r < 0)
                 return r;
 

@@ -18,6 +18,7 @@
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
+#include "old-node.h"
 #include "run-installer.h"
 #include "run-script.h"
 #include "state.h"
@@ -88,6 +89,26 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
         return 0;
 }
 
+/* "dhetcd cnf remove" also runs as the owner of the directory. */
+static int remove_old_node(Work *w, Installer *i, const OldNodeEdit *edit, Error **reterr) {
+        static const char program[] = DHETCD_BIN_DIR "/dhetcd";
+        _cleanup_free_ char *option = format("--installer-dir=%s", i->dir);
+        const char *const argv[] = { program, "cnf",      "remove",
+                                     option,  edit->node, edit->all_roles ? "--all-roles" : NULL,
+                                     NULL };
+        int r;
+
+        if (!option)
+                return -ENOMEM;
+
+        work_progress(w, "removing %s from the etcd nodes of %s/" CNF_FILE, edit->node, i->dir);
+        r = run_in_folder(w, &(Program){ PROGRAM_CNF, i, argv, now_boot() + CNF_TIMEOUT }, i, reterr);
+        if (r < 0)
+                return r;
+
+        return NOTE(w, job_notes, edited_cnf, true, reterr);
+}
+
 /* ---- the installer ---- */
 
 static int run_jar(Work *w, Installer *i, uint64_t deadline, Error **reterr) {
@@ -134,6 +155,8 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         _cleanup_strv_ char **missing = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *own = NULL;
         char original[DIGEST_HEX_SIZE];
+        OldNodeEdit old;
+        bool edits;
         int r;
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
@@ -148,22 +171,40 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         if (r < 0)
                 return r;
 
-        if (missing && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
+        r = old_node_find_edit(w, i, /* for_last_run= */ w->step == &step_install_again, &old);
+        if (r < 0)
+                return r;
+
+        edits = missing || old.node;
+        if (edits && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
                 r = install_note_preparation(w, reterr);
                 if (r < 0)
                         return r;
         }
 
         r = update_cnf(w, i, missing, reterr);
-        if (r < 0 || !i->jar)
+        if (r < 0)
                 return r;
+
+        if (old.node) {
+                r = remove_old_node(w, i, &old, reterr);
+                if (r < 0)
+                        return r;
+
+                /* The node has to be restored even if the jar fails. */
+                r = note_edit(w, original, i, reterr);
+                if (r < 0)
+                        return r;
+        }
+        if (!i->jar)
+                return 0;
 
         r = cluster_cnf_parse(i->cnf->text, strlen(i->cnf->text), &own, reterr);
         if (r < 0)
                 return r;
 
         r = run_jar(w, i, deadline, reterr);
-        if (r < 0 || !missing || !has_only_own_edit(own, i->cnf))
+        if (r < 0 || !edits || !has_only_own_edit(own, i->cnf))
                 return r;
 
         return note_edit(w, original, i, reterr);
@@ -198,6 +239,10 @@ static int run_all(Work *w, bool expects, Error **reterr) {
                 (void) skip_step(reterr, "the job was canceled");
                 return STEP_RESULT_SKIPPED;
         }
+        if (r == -ECANCELED && w->step == &step_install_again) {
+                (void) fail_with(reterr, r, why);
+                return STEP_RESULT_SKIPPED;
+        }
         if (r < 0)
                 return fail_with(reterr, r, why);
 
@@ -219,7 +264,6 @@ static int abandon(void *world, Error **reterr) {
         return 0;
 }
 
-#define NODES_ARE_READY "every new node is ready, so the installer runs only after the addition"
 #define INSTALLER_IS_NOT_COUNTED                                                                                       \
         "the installer's duration is unknown and not counted; a rollback does not undo its changes"
 #define NOT_BY_TIMER "a timer does not run the installer for nodes that are already members"
@@ -227,6 +271,20 @@ static int abandon(void *world, Error **reterr) {
 
 static bool first_run_is_left_out(const Work *w) {
         return NOTES(w, engine_notes).first_run_left_out;
+}
+
+static const char *explain_single_run(const Work *w) {
+        if (w->request->old)
+                return "the new node is ready, so the installer runs only after the replacement";
+        return "every new node is ready, so the installer runs only after the addition";
+}
+
+/* A failure of one of these steps leads to no rollback. A replacement still restores cluster.cnf if master_install.sh
+ * has not started, because the edit may have deleted a node with all of its roles. Returns `result`. */
+static int restore_old_node_after(Work *w, int result) {
+        if (result < 0 && NOTES(w, install_notes).old_node)
+                install_undo_cnf(w);
+        return result;
 }
 
 /* The hosts and the root client may change, so the preflight begins anew. */
@@ -254,7 +312,7 @@ static int prepare_apply(void *world, Error **reterr) {
         r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, reterr);
         if (is_canceled_cleanly(w, r))
                 return STEP_RESULT_SKIPPED;
-        return r;
+        return restore_old_node_after(w, r);
 }
 
 static void prepare_foresee(void *world, StepForecast *f) {
@@ -264,7 +322,7 @@ static void prepare_foresee(void *world, StepForecast *f) {
 
 const Step step_prepare_installer = {
         .name = "prepare-installer",
-        .title = "Adding the nodes to cluster.cnf and generating the installer",
+        .title = "Editing cluster.cnf and generating the installer",
         .foresee = prepare_foresee,
         .check = prepare_check,
         .apply = prepare_apply,
@@ -278,7 +336,7 @@ static int install_check(void *world, Error **reterr) {
         if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
         if (first_run_is_left_out(w))
-                return skip_step(reterr, NODES_ARE_READY);
+                return skip_step(reterr, explain_single_run(w));
 
         if (w->request->kind->adds)
                 r = install_examine_again(w, reterr);
@@ -306,7 +364,7 @@ static int install_apply(void *world, Error **reterr) {
         if (r == STEP_RESULT_SKIPPED && (!w->request->kind->adds || work_is_interrupted(w)))
                 return fail_prefix(reterr, -ECANCELED, "the installer was not started");
         if (r < 0 || r == STEP_RESULT_SKIPPED)
-                return r;
+                return restore_old_node_after(w, r);
         if (w->request->kind->adds) {
                 w->etcd = etcd_client_free(w->etcd); /* The installer may have changed the root client. */
                 return 0;
@@ -325,7 +383,7 @@ static void install_foresee(void *world, StepForecast *f) {
         f->skipped = NOTES(world, install_notes).complete;
         f->why = f->skipped ? "the installation is complete" : INSTALLER_IS_NOT_COUNTED;
         if (first_run_is_left_out(world))
-                *f = (StepForecast){ .skipped = true, .why = NODES_ARE_READY };
+                *f = (StepForecast){ .skipped = true, .why = explain_single_run(world) };
 }
 
 const Step step_install = {

@@ -12,6 +12,10 @@ extern const Step step_prepare_installer, step_install, step_install_again;
  * job's nodes, and its ssh and sudo on every node. Changes nothing. In a probe it has no ssh agent. */
 int install_examine(Work *w, Error **reterr) _must_check_;
 
+/* The first check of a replacement. The rest of install_examine() depends on whether the old member is alive, so
+ * install_examine_cluster() calls that function for a replacement. */
+int install_examine_directory(Work *w, Error **reterr) _must_check_;
+
 /* After the examination of the cluster: fails if cluster.cnf will not have the members that the job leaves, decides
  * how often the installer runs, and says what it will do to Deephaven. */
 int install_examine_cluster(Work *w, Error **reterr) _must_check_;

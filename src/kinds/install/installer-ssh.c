@@ -10,6 +10,7 @@
 #include "folder.h"
 #include "inspect/checks/check.h"
 #include "install.h"
+#include "old-node.h"
 #include "remote/ssh-failure.h"
 #include "state.h"
 
@@ -110,7 +111,13 @@ static Advice *advise_trying(const Login *l, const char *command) {
 static bool is_unlisted(const Login *l) {
         _cleanup_(cnf_nodes_freep) CnfNodes *listed = NULL;
 
-        return cluster_cnf_nodes(l->installer->cnf, /* resolver= */ NULL, &listed) >= 0 && l->node->number > listed->n;
+        if (cluster_cnf_nodes(l->installer->cnf, /* resolver= */ NULL, &listed) < 0)
+                return false;
+
+        STRV_FOREACH (spelling, l->node->spellings)
+                if (cnf_nodes_find(listed, *spelling))
+                        return false;
+        return true;
 }
 
 /* The hint has no command of its own, because the host may be down only for a moment. */
@@ -125,6 +132,8 @@ static Advice *advise_unreachable(const Login *l) {
                 return advise_text("The installer cannot run while a node is unreachable. Bring %s back, or move its "
                                    "roles (%s) to another node before you delete it from cluster.cnf",
                                    l->host, roles ?: "?");
+        if (old_node_is_dead(l->work, l->node) && !l->work->request->options.all_roles)
+                return old_node_advise_all_roles(l->work, l->node);
 
         return advise_text(
                 "The installer cannot run while a node is unreachable. If %s is permanently gone, %sdelete it "

@@ -108,7 +108,7 @@ static int query_members(Work *w, HostFacts *own, View *v, Error **reterr) {
                 return fail_with(reterr, v->cluster.error_code, v->cluster.error);
 
         FOREACH_VIEW_MEMBER (m, v)
-                if (!member_works(m))
+                if (!member_works(m) && !m->skipped)
                         return fail(reterr, -EHOSTDOWN, "etcd on %s is not serving", m->address);
         return 0;
 }

@@ -11,6 +11,7 @@ kind_sources += files(
   'node-queries.c',
   'node-replies.c',
   'obstacles.c',
+  'old-node.c',
   'outcome.c',
   'plan.c',
   'processes.c',

@@ -11,12 +11,17 @@
 #include "examination.h"
 #include "folder.h"
 #include "install.h"
+#include "old-node.h"
 #include "state.h"
 #include "systemd/unit-run.h"
 
 #define DEFAULT_ADMIN_USER "irisadmin"
 
 static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *hosts) {
+        /* The job does not call the host of a dead member. If that host has other roles, the installer still does. */
+        if (old_node_is_dead(w, node))
+                return !node->other_roles || NOTES(w, engine_notes).lost_roles;
+
         return cnf_node_among(node, hosts, w->host_addresses) ||
                (cnf_node_is_in_job(w, node) && !on_installation_host());
 }

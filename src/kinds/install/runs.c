@@ -100,7 +100,8 @@ int installer_refuse_upgrade(const Work *w, const Installer *i, const char *anno
                     "the installer would change Deephaven from %s to %s, but no upgrade was requested", installed,
                     wanted,
                     advise_job(/* host= */ NULL, "To upgrade Deephaven while adding the nodes, run",
-                               &(JobCommand){ "grow", w->request->options, w->request->named }));
+                               &(JobCommand){ w->request->old ? KIND_REPLACE_INSTALL : "grow", w->request->options,
+                                              w->request->named }));
 }
 
 /* Returns why the first run is made, or NULL. Caller frees. */
@@ -156,6 +157,16 @@ static int suggest_installing_etcd(Work *w) {
         return 0;
 }
 
+/* cluster.cnf would already match the member list, so a first run would not end at the installer's check of etcd. */
+static int refuse_first_run_in_place(const Work *w, const char *reason, Error **reterr) {
+        return fail(reterr, -EINVAL, "the installer would have to run while %s is still a member, because %s",
+                    w->request->old, reason,
+                    advise("First remove the dead member, which cannot be rolled back", "dhetcd remove %s",
+                           w->request->old),
+                    advise_job(/* host= */ NULL, "Then set the host up again, and add it, which may stop Deephaven",
+                               &(JobCommand){ "grow", w->request->options, w->request->named }));
+}
+
 int runs_decide(Work *w, const Installer *i, Error **reterr) {
         _cleanup_free_ char *runs = NULL, *version = NULL, *reason = NULL;
         bool adds = roster_next(&w->roster, HOSTS_NEW, NULL);
@@ -167,10 +178,14 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
 
         w->may_upgrade = !keeps_version(i, &version);
         reason = explain_first_run(w);
+        if (reason && work_replaces_in_place(w))
+                return refuse_first_run_in_place(w, reason, reterr);
+
         if (!adds)
                 runs = strdup("The installer runs once, because the nodes are already members");
         else if (reason)
-                runs = format("The installer runs twice, before and after the addition, because %s", reason);
+                runs = format("The installer runs twice, before and after the %s, because %s",
+                              w->request->old ? "replacement" : "addition", reason);
         else
                 runs = strdup("The installer runs once, after the nodes have joined, because every new node is ready");
         if (!runs || !version)

@@ -10,5 +10,7 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(cluster_unknown, .key = "cluster-unknown"),
         FIELD(exit_unconfirmed, .key = "installer-exit-unconfirmed"),
         FIELD(reinstalls_for, .key = "reinstalls-for"),
+        FIELD(old_node, .key = "old-node"),
+        FIELD(old_is_alive, .key = "old-is-alive"),
         FIELD(runs, .key = "installer-runs"));
 /* clang-format on */

@@ -6,10 +6,12 @@
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
         bool exit_unconfirmed;                 /* see install_await_end() */
+        bool old_is_alive;                     /* the replaced member was running when the job started */
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *cluster_unknown;           /* why install_query_cluster() failed last */
         const char *reinstalls_for;            /* see install_reinstalls_for() */
+        const char *old_node;                  /* the label of the replaced member in cluster.cnf; see old-node.h */
 } InstallNotes;
 DECLARE_RECORD_PART(InstallNotes, install_notes);
 

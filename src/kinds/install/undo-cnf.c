@@ -48,7 +48,7 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         /* The generated scripts name the nodes too. */
         r = run_as_owner(w, PROGRAM_JAR, &i, (const char *const[]){ "java", "-jar", i.jar, NULL }, deadline, reterr);
         if (r < 0)
-                return r;
+                return fail_prefix(reterr, r, "the file was restored, but the installer's scripts were not");
 
         installer_done(&i);
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
@@ -79,6 +79,8 @@ void install_undo_cnf(Work *w) {
         const InstallNotes notes = NOTES(w, install_notes);
 
         if (!notes.cnf_edited || NOTES(w, job_notes).installer_began_usec > 0 || txn_is_reverted(w->transaction))
+                return;
+        if (NOTES(w, job_notes).undone_step) /* The step that failed has already restored the file. */
                 return;
 
         if (w->stop_fd < 0) { /* A recovery only ends the programs that the first worker has left. */

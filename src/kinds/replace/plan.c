@@ -13,6 +13,7 @@
 #include "engine/cluster/quorum.h"
 #include "engine/cluster/remove-member.h"
 #include "engine/hosts.h"
+#include "engine/notes.h"
 #include "engine/recover/lost-host.h"
 #include "guidance/job-command.h"
 
@@ -21,14 +22,18 @@ static int remove_dead_check(void *world, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
         Work *w = world;
         const Host *old = work_old_member(w);
-        bool runs;
+        bool runs, has_peer_test_only;
         int r;
 
         if (host_is_member(old))
                 return skip_step(reterr, "the old member is alive, and is removed once the new node votes");
         if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
                 return skip_step(reterr, "the old member was removed before the restarts");
-        r = old->client_url ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL) : -ENOENT;
+
+        /* In a job with the installer, Deephaven may be down, so the short test of the peer port has to be enough. */
+        has_peer_test_only = NOTES(w, engine_notes).dead_member && !work_replaces_in_place(w);
+        r = old->client_url && !has_peer_test_only ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL)
+                                                   : -ENOENT;
         if (r == -ECANCELED)
                 return r;
         runs = (r >= 0 && s.member_id == old->member_id && s.leader != 0) ||
@@ -160,7 +165,7 @@ bool replace_removed_dead(Work *w) {
 }
 
 Error *replace_missing(Work *w) {
-        const JobCommand add = { "add", w->request->options,
+        const JobCommand add = { w->request->kind->runs_installer ? "grow" : "add", w->request->options,
                                  w->request->nodes };
 
         if (!replace_removed_dead(w))

@@ -36,6 +36,7 @@ KINDS = {
     "renew": Kind("renew --yes", "renew-gate.before-intent", prove="has_new_certificates"),
     "repair": Kind("doctor --fix", "repair-verify.applied", prepare="spoil_config", prove="has_mended_config"),
     "replace": Kind("replace --yes {old} {new}", "promote.before-intent"),
+    "replace-install": Kind(f"replace --yes {INSTALLER} {{old}} {{new}}", "promote.before-intent", prepare="write_cnf"),
     "rescue": Kind("rescue --yes-i-lose-quorum", "rescue-start.before-intent", prepare="lose_quorum"),
     "restore": Kind("restore --yes {backup}", "restore-decide.before-intent", prepare="expect_backup"),
     "verify-backup": Kind("backup --verify {backup}", "prove.applied", "refused", prove="is_as_before"),

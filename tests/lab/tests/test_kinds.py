@@ -30,6 +30,11 @@ class KindsThatShrink(BothEnds):
     lab_options = {"hosts": 4, "members": 3, "switches": {"ca": "same"}, **BUILD}
 
 
+class KindsThatReinstall(BothEnds):
+    seconds, kinds = 40, ("replace-install",)
+    lab_options = {"hosts": 3, "members": 2, "switches": {"ca": "same"}, **BUILD}
+
+
 class KindsThatMaintain(BothEnds):
     seconds, kinds = 22, ("backup", "verify-backup", "repair", "defrag", "renew", "restore", "prune-data")
     lab_options = {"hosts": 3, "members": 3, **BUILD}

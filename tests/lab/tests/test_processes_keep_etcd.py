@@ -15,6 +15,7 @@ CLIENTS = {"configuration_server", "authentication_server", "db_acl_write_server
            "db_query_server", "db_merge_server"}
 ALARM = "Deephaven needs a restart"
 CHANGE_NOTHING = {"backup", "verify-backup", "rehearse", "prune-data"}
+TESTED_ELSEWHERE = {"replace-install"}  # Every test of test_replace_with_installer ends with cut_off().
 
 
 class ProcessesCase(NightCase):
@@ -231,7 +232,7 @@ class Disasters(ProcessesCase):
 
 
 # A new job type needs a place in one of the tests above.
-assert set(KINDS) == CHANGE_NOTHING | Renewals.covers | Membership.covers | Disasters.covers
+assert set(KINDS) == CHANGE_NOTHING | TESTED_ELSEWHERE | Renewals.covers | Membership.covers | Disasters.covers
 
 if __name__ == "__main__":
     unittest.main()
