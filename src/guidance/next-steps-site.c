@@ -263,35 +263,13 @@ static void ask_about_former_members(char *const *nodes, Tasks *tasks) {
                   /* command= */ NULL);
 }
 
-/* Adds the first installer run as a separate step. That is needed where "grow" cannot make it: on an installation host,
- * which cannot add nodes, and for a replacement. */
+/* Adds the first installer run as a separate step, for an operator who has chosen the manual procedure. An installation
+ * host has no other way, because it cannot add nodes. */
 static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
-        if (site->replaced || (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check")))
+        if (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check"))
                 add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
                                   command_with_installer(site, "install", "etcd-setup-check", /* nodes= */ NULL),
                                   tasks);
-}
-
-/* Lists the steps up to the first installer run, whose summary has the others. That run cannot log in to a dead host,
- * and is refused while a member in cluster.cnf is down. */
-static void prepare_replacement(const SiteFacts *site, const CnfDifference *cnf, Tasks *tasks) {
-        const char *old = site->replaced, *node = site->requested[0];
-        _cleanup_strv_ char **leaving = NULL;
-
-        STRV_FOREACH (other, cnf->others)
-                if (!is_to_join(site, cnf_host(cnf, *other).address))
-                        append(&leaving, *other, tasks);
-
-        if (streq(old, node))
-                tasks_add_on(tasks, site->member_host, "remove-member",
-                             strdup("Remove the dead member from the cluster, which cannot be rolled back"),
-                             format("dhetcd remove %s", old));
-        if (!strv_contains(cnf->others, cnf_host(cnf, node).label))
-                add_to_cnf(site, site->requested, tasks);
-        if (!streq(old, node) && strv_contains(site->silent, old) && !strv_contains(cnf->missing, old))
-                append(&leaving, old, tasks);
-        remove_from_cnf(site, leaving, "", tasks);
-        prepare_nodes(site, tasks);
 }
 
 /* There is no way to give this up: the installer cannot run while cluster.cnf lists the dead host. */
@@ -339,7 +317,8 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
 static void join_nodes(const SiteFacts *site, const JobOutcome *job, char *const *nodes, Tasks *tasks) {
         bool are_prepared = site->awaits_nodes || is_addition_without_installer(job);
 
-        if (site->edited_by_job && !site->unfinished && job)
+        /* A replacement cannot be repeated once it has removed the dead member. */
+        if (site->edited_by_job && !site->unfinished && job && !site->members_changed)
                 return steps_repeat_job(job, "grow", tasks);
         if (!site->member_host && (site->edited_by_job || !are_prepared))
                 return grow(site, nodes, tasks);
@@ -417,13 +396,46 @@ static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *ne
         give_up_addition(site, give_up);
 }
 
+/* Returns the new node of a replacement with the installer that has ended before it changed the members, or NULL. */
+static char *const *find_open_replacement(const SiteFacts *site, const JobOutcome *job) {
+        const char *old = site->options.old;
+        char *const *nodes = job && streq(job->order->kind, KIND_REPLACE_INSTALL) ? job->order->nodes : site->new_nodes;
+
+        if (!old || !site->options.installer_dir || !nodes || site->member_host)
+                return NULL;
+        if (site->members_changed || site->successor || strv_contains(site->left_since, old))
+                return NULL;
+        if (!site->members)
+                return nodes;
+        if (!streq(old, nodes[0]) && strv_contains(site->members, nodes[0]))
+                return NULL;
+        return strv_contains(site->members, old) ? nodes : NULL;
+}
+
+static void repeat_replacement(const SiteFacts *site, char *const *nodes, Tasks *next, Tasks *give_up) {
+        const char *old = site->options.old;
+
+        tasks_add_on(next, site->dir_host, "repeat", format("Replace %s and complete the installation" MAY_STOP, old),
+                     command_with_installer(site, KIND_REPLACE_INSTALL, /* expect= */ NULL, nodes));
+
+        /* Only a dead member has left cluster.cnf by now, and the installer would fail if it were listed again. */
+        if (site->members && !strv_contains(find_cnf(site)->missing, old))
+                give_up_addition(site, give_up);
+}
+
 void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *next, Tasks *give_up) {
+        char *const *replacement = find_open_replacement(site, job);
         const CnfDifference *cnf = find_cnf(site);
+
+        if (replacement) {
+                repair_files(site, next);
+                return repeat_replacement(site, replacement, next, give_up);
+        }
 
         /* "grow" checks the cluster before it runs the installer, so repeating it is no guess. */
         if (!site->members && site->unfinished && site->new_nodes)
                 return grow(site, /* nodes= */ NULL, next);
-        if (!site->members && site->edited_by_job && !site->unfinished && job)
+        if (!site->members && site->edited_by_job && !site->unfinished && job && !site->members_changed)
                 return steps_repeat_job(job, "grow", next);
         if (!site->members && installer_is_needed(site))
                 return ask_for_members(site, next);
@@ -431,8 +443,6 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
                 return;
 
         repair_files(site, next);
-        if (site->replaced && !cnf->has_errors)
-                return prepare_replacement(site, cnf, next);
         if (cnf_replacement(cnf) && strv_contains(site->silent, cnf->missing[0]) &&
             (!strv_contains(site->former, cnf_replacement(cnf)) || is_to_join(site, cnf_replacement(cnf))))
                 return complete_replacement(site, (char *[]){ (char *) cnf_replacement(cnf), NULL }, next);

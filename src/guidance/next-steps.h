@@ -76,7 +76,6 @@ typedef struct SiteFacts {
 
         /* Only a job knows the remaining facts. */
         char *const *requested; /* the nodes that the job was asked to add, and has not added */
-        const char *replaced;   /* the member in whose place the requested node is to be installed, or NULL */
         bool after_job;         /* the facts are for a summary; at any other time, a host in `gone` may be back */
         bool members_changed;   /* the job has changed the members, and the installer has not completed since */
         bool edited_by_job;     /* the job has added its nodes to cluster.cnf, and was rolled back */

@@ -2,7 +2,7 @@
 
 #include "verdict.h"
 
-#include "basic/error.h"
+#include "basic/advice.h"
 #include "basic/fs.h"
 #include "cli/cli.h"
 #include "deephaven/downgrade.h"
@@ -100,7 +100,12 @@ static void print_next_command(const NextJob *j) {
         _cleanup_free_ char *configured = installer_dir_unless_older(installer_configured_dir()),
                             *installer = copy_or_null(configured) ?: installer_dir_unless_older(find_installer());
 
-        if (j->old && j->bare)
+        if (j->old && installer && !streq(j->old, *j->nodes))
+                fprintf(stderr,
+                        "To replace the member that is down and run the installer, which may stop Deephaven, run:\n  "
+                        "%sdhetcd replace --installer-dir=%s %s\n",
+                        j->sudo, SHELL_QUOTED(installer), j->words);
+        else if (j->old && j->bare)
                 fprintf(stderr, "For the commands that install it, run:\n  %sdhetcd plan replace %s\n", j->sudo,
                         j->words);
         else if (j->old)

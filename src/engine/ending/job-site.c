@@ -11,9 +11,11 @@
 #include "engine/judge.h"
 #include "engine/notes.h"
 #include "engine/steps/nodes.h"
-#include "guidance/next-steps-text.h"
+#include "guidance/job-command.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
+
+#define SEE_MANUAL_REPLACEMENT "see \"Replacing a member step by step\" in runbook.md"
 
 void job_site_done(JobSite *site) {
         installer_run_done(&site->run);
@@ -71,33 +73,67 @@ static bool needs_installer(const Work *w, const View *v) {
         return false;
 }
 
-void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
-        const char *then = "Then repeat this replacement, instead of the addition that the installer's job suggests";
-        char *const old[] = { (char *) w->request->old, NULL };
-        _cleanup_(next_steps_done) NextSteps steps = {};
+/* Returns the roles that the site would lose with the old member's host. It loses none if that host answers. */
+static char *const *find_lost_roles(Work *w, const SiteFacts *site) {
+        char *const *roles = cnf_host(&site->edited, w->request->old).other_roles;
         _cleanup_(host_facts_done) HostFacts facts = {};
-        _cleanup_(job_site_done) JobSite site = {};
-        _cleanup_strv_ char **members = NULL, **gone = NULL;
 
-        if (!refusal || !*refusal || !*old || !work_old_member(w) || !needs_installer(w, v))
+        if (strv_length(roles) == 0 || host_is_member(work_old_member(w)))
+                return NULL;
+        return describe_address(w, w->request->old, &facts) == 0 ? roles : NULL;
+}
+
+static Advice *advise_replacement_with_installer(Work *w, const SiteFacts *site) {
+        JobCommand command = { KIND_REPLACE_INSTALL, w->request->options, w->request->nodes };
+        const char *old = w->request->old;
+        _cleanup_free_ char *roles = NULL;
+        char *const *lost;
+
+        if (!site->dir || !site->edited.known)
+                return advise_text(
+                        "To install the new node too, repeat the command with --installer-dir= on the member "
+                        "that has the Deephaven installer. If no member has it, " SEE_MANUAL_REPLACEMENT);
+
+        command.options.installer_dir = site->dir;
+        if (streq(old, w->request->nodes[0])) {
+                command.verb = "grow";
+                return advice_join(
+                        advise("To use the installer, first remove the dead member, which cannot be rolled back",
+                               "dhetcd remove %s", old),
+                        advise_job(/* host= */ NULL, "Then set the host up again, and add it, which may stop Deephaven",
+                                   &command));
+        }
+        if (strv_contains(cnf_host(&site->edited, old).other_roles, "INFRA"))
+                return advise_text("%s is the infrastructure node. To install the new node, " SEE_MANUAL_REPLACEMENT,
+                                   old);
+
+        lost = find_lost_roles(w, site);
+        if (!lost)
+                return advise_job(/* host= */ NULL, "To install the new node too, which may stop Deephaven, run",
+                                  &command);
+
+        roles = strv_join(lost, ", ");
+        command.options.all_roles = true;
+        return advise_job(
+                /* host= */ NULL,
+                PURPOSE("The installer can prepare the new node, but may stop Deephaven. If %s is permanently "
+                        "lost, and the site can do without its other roles (%s), run",
+                        old, roles ?: "?"),
+                &command);
+}
+
+void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
+        _cleanup_(job_site_done) JobSite site = {};
+        _cleanup_strv_ char **members = NULL;
+
+        if (!refusal || !*refusal || w->request->kind->runs_installer)
+                return;
+        if (!w->request->old || !work_old_member(w) || !needs_installer(w, v))
                 return;
         if (member_addresses(w, &members) < 0 || job_site_gather_with(w, members, /* dir= */ NULL, &site) < 0)
                 return;
 
-        site.facts.replaced = *old;
-        site.facts.requested = w->request->nodes;
-        site.facts.after_job = true;
-        if (!host_is_member(work_old_member(w))) {
-                then = "Then follow the next steps in the summary of that job";
-                site.facts.silent = old;
-                gone = strv_copy(site.facts.gone);
-                if (describe_address(w, *old, &facts) == 0 && strv_append(&gone, *old) >= 0)
-                        site.facts.gone = gone;
-        }
-
-        if (next_steps_find(&(Situation){ .site = &site.facts }, &steps) >= 0)
-                (void) fail(refusal, -ENOENT, "%s", *refusal, advise_steps("To use the installer: ", &steps.next),
-                            advise_text("%s", then));
+        (void) fail(refusal, -ENOENT, "%s", *refusal, advise_replacement_with_installer(w, &site.facts));
 }
 
 /* ---- summaries ---- */

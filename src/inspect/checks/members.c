@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "basic/advice.h"
+#include "guidance/job-command.h"
 #include "inspect/certificate-dates.h"
 #include "inspect/start-failure.h"
 #include "subjects.h"
@@ -396,6 +397,20 @@ void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts)
                             m->error ?: PLAIN("it has no leader"));
 }
 
+/* The command includes the installer if this host has it, unless the member is the infrastructure node. */
+static Advice *advise_replacement(const View *v, const ViewMember *m, const char *purpose) {
+        const SiteFacts *site = &v->site;
+        JobCommand command = { "replace", { .old = m->address }, (char *[]){ (char *) "NEW", NULL } };
+
+        if (!site->dir || !site->edited.known || site->member_host ||
+            strv_contains(cnf_host(&site->edited, m->address).other_roles, "INFRA"))
+                return advise_job(/* host= */ NULL, purpose, &command);
+
+        command.verb = KIND_REPLACE_INSTALL;
+        command.options.installer_dir = site->dir;
+        return advise_job(/* host= */ NULL, PURPOSE("%s (this may stop Deephaven)", purpose), &command);
+}
+
 static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMember *m) {
         const ViewMember *leaving = e->view->job.leaving ? view_member_by_id(e->view, e->view->job.leaving) : NULL;
 
@@ -431,7 +446,7 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
 
         finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence,
                         advise("To diagnose the cluster, run", "dhetcd doctor"),
-                        advise("To put a new node in its place", "dhetcd replace %s NEW", m->address),
+                        advise_replacement(e->view, m, "To put a new node in its place"),
                         advise("If it is permanently lost", "dhetcd remove %s", m->address));
 }
 
@@ -506,7 +521,7 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
         else if (!facts)
                 finding_command(f, NULL, "dhetcd remove %s", m->address,
                                 advise_text("if that host is permanently lost"),
-                                advise("Or, with a new host", "dhetcd replace %s NEW", m->address));
+                                advise_replacement(e->view, m, "Or, with a new host"));
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
         else

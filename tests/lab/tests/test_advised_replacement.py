@@ -2,41 +2,58 @@
 """The printed commands lead from the alert about a dead member to its replacement by a host that has no etcd."""
 
 import re
+import shlex
 import unittest
 import unittest.mock
 
+import test_pages
 from support import REFUSED, address
 from dhlab import by_hand, services
-from test_install import CNF, DIR, INSTALLED
 from test_next_steps import FAILED, StepsCase
+from test_replace_with_installer import NEW, OLD, REPEAT_DEAD, ReplacementCase
 from test_whole_night import AT
 
 
-class NewHostWithoutEtcd(StepsCase):
-    seconds = 300
-    lab_options = {"hosts": 4, "members": 3, "keys": 30, "switches": {"monit": "unit", "installer": "stops"}}
-
+class NewHostWithoutEtcd(ReplacementCase):
     def test_from_the_alert(self):
-        self.typed(f"cat {INSTALLED} >{CNF}")
-        self.typed("mv /usr/bin/etcd /root/etcd", host="dh4")
-        install_etcd = f"on_node {address(4)} '[ -e /usr/bin/etcd ] || mv /root/etcd /usr/bin/etcd'"
-        self.typed(f'sed -i "/^half_done/a {install_etcd}" {DIR}/master_install.sh {DIR}/Installer*.jar')
-        self.off = {"dh3"}
-        self.lab.cut_power("dh3")
+        """It takes three commands: setup, the one from the alert, and that one again with the lost roles confirmed."""
+        self.typed("install -m 0600 /etc/dhetcd/ssh/id_ed25519 /root/.ssh/")
+        self.lose_old_host()
         self.typed("systemctl start dhetcd-doctor.service")
         self.wait("the alert", lambda: "voter-silent" in by_hand.mail(self.lab, "dh1"))
         alert = by_hand.mail(self.lab, "dh1")
-        self.assertRegex(alert, f"(?m)^Subject: .*{address(3)}.*etcd")
+        self.assertRegex(alert, f"(?m)^Subject: .*{OLD}.*etcd")
+        command = re.search(r"dhetcd (replace .*) NEW", alert)[1]
 
-        command = re.search(r"dhetcd (replace \S+) NEW", alert)[1]
-        refusal = self.ends(*command.split(), address(4), "--yes", expect=REFUSED)
-        self.assertEqual(len(refusal["next"]), 1)
-        self.operator.paste(self.lab.host("dh1"), refusal["next"][0]["command"])
+        self.assertIn(f"dhetcd {command} {NEW}", self.said("setup", "--yes", NEW))
+        refusal = self.ends(*shlex.split(command), NEW, "--yes", expect=REFUSED)
+        self.assertEqual((refusal["kind"], self.lab.installer_runs()), ("replace-install", 0))
+        (command,) = [one["command"] for one in refusal["next"] if one["command"].startswith("dhetcd replace")]
+        job = self.ends(*shlex.split(command)[1:], "--yes")
 
-        job = self.shown()
-        self.assertEqual(self.ids(job)[:2], ["replace", "installer"])
-        self.follow(job, voters=3)
-        self.assertEqual(self.lab.installer_runs(), 2)
+        self.assertEqual((self.commands(job), self.lab.installer_runs()), ([], 2))
+        self.assert_replaced(old_stays=False)
+
+    def test_from_a_plain_replacement(self):
+        self.lose_old_host()
+        refusal = self.ends("replace", "--yes", OLD, NEW, expect=REFUSED)
+        self.assertEqual([one["command"] for one in refusal["next"]], [REPEAT_DEAD])
+        page, heading = test_pages.REPLACING_IN_ONE
+        self.assertEqual(shlex.split(test_pages.blocks(page)[heading][0]), shlex.split(REPEAT_DEAD))
+
+    def test_step_by_step(self):
+        """The merge server has no dhetcd, so "replace" knows only from the installer's job that it is down."""
+        self.lose_old_host()
+        self.typed(f"dhetcd cnf add {AT} {NEW} && dhetcd cnf remove --all-roles {AT} {OLD}")
+        first = self.ends("install", AT, "--expect=etcd-setup-check")
+        self.assertEqual(self.ids(first)[:2], ["replace", "installer"])
+
+        job = self.ends("replace", "--yes", OLD, NEW)
+        services_down = [service for service in job["deephaven"]["down"] if service["host"] == address(5)]
+        self.assertEqual({(one["condition"], first["job"] in one["status"]) for one in services_down},
+                         {("stopped", True)})
+        self.ends("install", AT)
+        self.assert_replaced(old_stays=False)
 
 
 class RemovedMember(StepsCase):

@@ -21,7 +21,8 @@ KEY = "/schema/key-000000"
 # These compile, or are for other systems. test_nights runs restic.
 NOT_RUN = {("installing", "Signing the RPM"), ("installing", "Installing from source"), ("installing", "Ports"),
            ("backup-and-restore", "Using restic")}
-REPLACING = ("runbook", "Replacing a dead member")
+REPLACING = ("runbook", "Replacing a member step by step")
+REPLACING_IN_ONE = ("runbook", "Replacing a dead member")  # test_advised_replacement checks this command.
 SAME_ADDRESS = ("runbook", "If the host was reinstalled at the same address")
 UNDOING = ("adding-nodes", "Undoing an addition")
 # test_installation_host runs these.
@@ -259,4 +260,4 @@ class Runbook(PagesCase):
         self.lab.etcdctl("dh1", "del", KEY)
         self.type("backup-and-restore", "Restoring a backup", JOB=self.newest_job()["job"][:4])
         self.assertIn("value 0", self.lab.etcdctl("dh1", "get", KEY).stdout)
-        self.assertEqual(self.untyped("runbook"), {REPLACING, SAME_ADDRESS})
+        self.assertEqual(self.untyped("runbook"), {REPLACING, REPLACING_IN_ONE, SAME_ADDRESS})

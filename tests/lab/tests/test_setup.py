@@ -375,7 +375,8 @@ class LeavingHosts(SetupCase):
         """Setup goes on without it, and it hears of its order although it has lost its key."""
         self.lab.cut_power("dh3")
         self.assertIn(f"{address(3)}: it was left out", self.dhetcd("setup", "--yes").stderr)
-        self.assertIn(f"dhetcd replace {address(3)} {address(4)}\n", self.succeeds("setup", "--yes", "--nights", "dh4"))
+        self.assertIn(f"dhetcd replace --installer-dir='/opt/deephaven/installer' {address(3)} {address(4)}\n",
+                      self.succeeds("setup", "--yes", "--nights", "dh4"))
         self.assertIn(f"The ssh key of {address(3)} was revoked", self.succeeds("replace", "--yes", "dh3", "dh4"))
         self.assertEqual(self.accepted("dh2"), [address(1), address(4)])
 
