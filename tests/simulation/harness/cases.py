@@ -75,7 +75,7 @@ class Sweep(NamedTuple):
             return is_first
 
         def try_faults(worker: Worker, call: Call) -> None:
-            if job.verbs or len(job.hits) < len(job.faults):
+            if job.verbs or len(job.hits) < len(job.faults) or job.site.etcd.is_gone(call.host):
                 return
             for name, fault in FAULTS.items():
                 case = f"{self.base},{call.name}:{name}"

@@ -125,7 +125,7 @@ def other_voter(site: Site, call: Call) -> int | None:
     """A voter fails during the rolling restart, when restarting the next one would cost the quorum."""
     if call.method not in ("Configure", "ManageUnit") or call.stage != "trust-new-ca":
         return None
-    return max(site.etcd.voters() - {site.etcd.leader, call.host}, default=None)
+    return max(site.etcd.voters() - {site.etcd.leader, site.etcd.gone, call.host}, default=None)
 
 
 def stop_voter(network: Network, call: Call) -> Json:
@@ -164,7 +164,7 @@ def outage(host: int, duration: int) -> Fault:
     """Host 0 stands for the leader. A sweep skips the calls that the outage does not affect, because starting it there
     has the same effect as starting a shorter one at the next call."""
     def applies(site: Site, call: Call) -> bool:
-        if host > len(site.deephaven.servers) or site.etcd.outage.since:
+        if host > len(site.deephaven.servers) or site.etcd.outage.since or site.etcd.is_gone(host):
             return False
         if call.host == host or call.is_installer_phase():
             return True
@@ -176,6 +176,8 @@ def outage(host: int, duration: int) -> Fault:
 
     def inject(network: Network, call: Call) -> Json:
         network.etcd.outage = Outage(host, network.etcd.now, network.etcd.now + duration)
+        if host == network.site.scenario.leaves and duration == FOREVER and call.stage in ("examine", "preflight"):
+            network.etcd.found_dead = host
         network.etcd.elect()
         return network.deliver(call)
 
@@ -206,10 +208,11 @@ FAULTS = {
     "crash": Fault("signal", lambda site, call: True, signal=SIGKILL),
     "late-crash": Fault("signal", lambda site, call: call.method in MEMBERSHIP_CHANGES, delay_request, SIGKILL),
     "cancel": Fault("signal", lambda site, call: True, signal=SIGTERM),
-    "stop": Fault("signal", lambda site, call: site.scenario.kind == "grow", signal=SIGINT),
+    "stop": Fault("signal", lambda site, call: site.scenario.installs, signal=SIGINT),
 
     "voter-stops": Fault("short", other_voter, stop_voter),
-    "slow": Fault("short", lambda site, call: call.method in STARTS_ETCD, catch_up_slowly),
+    "slow": Fault("short", lambda site, call: call.method in STARTS_ETCD and call.host in site.etcd.members,
+                  catch_up_slowly),
     "slow-promotion": Fault("short", lambda site, call: call.method == "MemberPromote", apply_promotion_late),
     "slow-recovery": Fault("short", is_query_of_gate, recover_slowly),
     "learner-dies": Fault("defect", running_learner, kill_learner),

@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
-from model import SECOND, Json, Violation, local, require
+from model import SECOND, Json, Violation, address_of, local, require
 from model.site import WINDOW, Scenario, Site
 
 from .calls import Call, identify
@@ -31,7 +31,7 @@ class Hit(NamedTuple):
     kind: Kind
     call: Call
     position: int  # in Job.calls
-    committed: bool  # All new nodes had a vote after this call.
+    committed: bool  # The job was past its point of no return after this call.
     installer_time: int  # what the installer's runs had taken by then
 
 
@@ -85,13 +85,18 @@ class Job:
         self.network.pass_time(60 * SECOND)
         if verb == "revert":
             self.site.etcd.elect(anew=True)
-        local.store_job(self.site.scenario.kind, self.site.nodes, self.options(), revert=verb == "revert")
+        nodes = self.site.nodes or [self.site.scenario.leaves]
+        local.store_job(self.site.scenario.kind, nodes, self.options(), revert=verb == "revert")
         return verb
 
     def options(self) -> Json:
         options: Json = {}
-        if self.site.scenario.kind == "grow":
+        if self.site.scenario.installs:
             options["installer-dir"] = str(local.INSTALLER)
+        if self.site.scenario.leaves and self.site.nodes:
+            options["old"] = address_of(self.site.scenario.leaves)
+        if self.site.scenario.dead and self.site.scenario.installs:
+            options["all-roles"] = True
         if self.site.scenario.scheduled:
             options |= {"scheduled-for": "Sat 02:00", "window": WINDOW, "deadline": self.site.etcd.now + WINDOW}
         return options
@@ -164,6 +169,8 @@ class Job:
             self.violation = str(violation)
             reply = {"signal": signal.SIGKILL}
 
+        if self.site.scenario.leaves:  # A stale list would make the worker call the former member.
+            local.store_endpoints(self.site.hosts[0].files.endpoints)
         if name:
             kind = "short" if (name, call.service) == ("fail", "etcd") else fault.kind  # etcd reports "unavailable".
             if kind == "short" and call.stage in INSTALLER_STEPS and not self.site.installer.is_running():

@@ -43,5 +43,8 @@ def check(job: Job) -> set[str]:
 
     if outcome == "stuck":
         outcome = recover_after_outage(job)
-    rules.check_all_or_nothing(job.site, job.site.nodes_vote() if outcome == "failed" else outcome == "succeeded")
+    added = job.site.nodes_vote() if outcome == "failed" else outcome == "succeeded"
+    data_kept = any((hit.fault, hit.call.stage, hit.call.method) == ("fail", "remove-stop", "PrepareDataDirectory")
+                    for hit in job.hits)
+    rules.check_all_or_nothing(job.site, added, outcome == "failed", outcomes.left_out(job), data_kept)
     return exceptions

@@ -68,7 +68,7 @@ class Network:
         if call.service == "disk":
             return {}
         if self.etcd.is_cut_off(call.host) and (failure := self.wait_for_host(call)):
-            self.etcd.outage.noticed = True
+            self.etcd.outage.noticed |= not self.etcd.is_gone(call.host)
             return failure
         if call.service == "host" and call.host > len(self.site.hosts):
             return failed_login(call, "Host key verification failed.")
@@ -82,7 +82,7 @@ class Network:
         """Packets vanish, and TCP sends them again after ever longer pauses. Returns None if one arrives in time."""
         now, deadline = self.etcd.now, call.message["deadline"]
         arrival, pause = now, SECOND if call.logs_in() else SECOND // 5
-        while arrival < self.etcd.outage.until:
+        while arrival < (deadline + SECOND if self.etcd.is_gone(call.host) else self.etcd.outage.until):
             arrival, pause = arrival + pause, 2 * pause
 
         limit = deadline

@@ -38,21 +38,38 @@ def must_give_up(hit: Hit) -> bool:
 
 
 def is_opening(job: Job, call: Call) -> bool:
-    return call.stage in ("run", "revert", "examine" if job.site.scenario.kind == "grow" else "preflight")
+    return call.stage in ("run", "revert", "remove-probe", "examine" if job.site.scenario.installs else "preflight")
+
+
+def has_passed_no_return(job: Job, calls: list[Call]) -> bool:
+    if not job.site.nodes:
+        return has_called(calls, "remove-member", "MemberRemove")
+    return has_called(calls, "promote-2" if len(job.site.nodes) == 2 else "promote", "MemberPromote")
+
+
+def left_out(job: Job) -> set[int]:
+    """A removal continues without a host that does not answer its opening checks. One dropped login is not enough."""
+    hosts = {hit.call.host if hit.kind == "error" else job.site.etcd.outage.host for hit in job.hits
+             if hit.call.stage == "remove-probe"}
+    return {host.number for host in job.site.hosts if host.number in hosts and not host.knows_plan}
 
 
 def promised(job: Job) -> set[str]:
     """Returns the outcomes that need no exception. The first serious fault decides, and no later one changes that."""
     goal = "rolled-back" if job.site.scenario.rollback else "succeeded"
     hit = next((hit for hit in job.hits if not is_harmless(hit)), None)
+    if job.site.scenario.kind == "remove" and job.hits and is_harmless(job.hits[0]) and not job.hits[0].committed:
+        return UNCHANGED | {goal}  # A removal does not wait for a fault to pass.
     if not hit:
         return {goal}
 
     effective = job.calls[:hit.position + (hit.kind == "signal")]
     if job.site.scenario.rollback:  # "dhetcd rollback" leaves the addition alone until it has logged its decision.
         given_up = {goal if has_called(effective, "revert", "log-revert") else "succeeded"}
-    elif hit.committed or has_called(effective, "promote-2", "MemberPromote"):
+    elif hit.committed or has_passed_no_return(job, effective):
         given_up = {goal}
+    elif job.site.etcd.removed_dead and not job.site.nodes_vote():  # A dead member is never added again.
+        given_up = {"failed"}
     elif any(call.method in CHANGING or call.is_installer_phase() for call in effective):
         given_up = {"rolled-back"}
     else:
@@ -89,7 +106,7 @@ def find_exception(job: Job, outcome: str | None) -> str | None:
         return "past-no-return"
     if any(hit.call.stage in INSTALLER_STEPS for hit in serious):
         return "installer-step"
-    if site.scenario.kind == "grow" and site.nodes_vote() and "complete" not in site.installer.runs:
+    if site.scenario.installs and site.nodes_vote() and "complete" not in site.installer.runs:
         if job.recoveries or any(hit.fault == "cancel" for hit in serious):
             return "installer-step"
         if not site.installer.runs and any(hit.fault == "stop" for hit in serious):
@@ -116,12 +133,21 @@ def check_cancellation(job: Job) -> None:
                     "the installer was started although the job was canceled")
 
 
+def check_dead_member(job: Job) -> None:
+    """While Deephaven is down, the dead member is probed once in the preflight, and once before its removal. After a
+    fault, the etcd client may also try it as one of its endpoints."""
+    if job.site.scenario.installs and not job.hits:
+        stages = [call.stage for call in job.calls if job.site.etcd.is_gone(call.host) and call.stage != "examine"]
+        require(stages in ([], ["preflight", "remove-dead"]), f"the job has waited for the dead member in {stages}")
+
+
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exception that the outcome needs, if any."""
     check_cancellation(job)
+    check_dead_member(job)
     runs = job.site.installer.runs
     require(outcome != "refused" or not runs, "the job was refused after the installer had run")
-    if outcome == "succeeded" and job.site.scenario.kind == "grow":
+    if outcome == "succeeded" and job.site.scenario.installs:
         require(runs[-1:] == ["complete"], "the job has succeeded without a complete installer run")
 
     if outcome in promised(job):

@@ -34,8 +34,24 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
 QUICK = ("1-to-3", "5-back-to-3", "grow", "grow-once", "upgrade", SECOND_FAULTS[2])
 
 GROW_STAGES = ("examine", "prepare-installer", "install", "preflight", "install-again", "conclude")
+LEAVING_STAGES = ("remove-probe", "remove-dead", "remove-member", "remove-stop", "finish")
 FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", "window-ends", "person-stops",
                    "crash-person-stops", *(name for name in FAULTS if "@" in name))
+
+
+def group_of_leaving(scenario: str, call: Call, fault: str) -> Hashable:
+    """The additions cover the steps that a removal or a replacement shares with them."""
+    if call.method in ("MemberRemove", "edit-cnf", "jar") or (scenario == "remove" and fault == "login-dropped"):
+        return call.name
+    if not SCENARIOS[scenario].installs:
+        if call.stage not in LEAVING_STAGES:
+            return call.stage if call.stage in ("preflight", "trust-new-ca", "promote") else None
+        return (call.stage, call.service) if "@" in fault else (call.stage, call.host, call.service, call.method)
+    if scenario == "replace-install-once":
+        return call.stage if call.stage in ("prepare-installer", "generate", "start") else None
+    if call.stage in ("install", "install-again"):
+        return (call.stage, call.is_installer_phase())
+    return call.stage if call.stage in (*GROW_STAGES, "remove-dead", "remove-member", "start") else None
 
 
 def group_of(base: str, call: Call, fault: str) -> Hashable:
@@ -45,6 +61,8 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
     each_service = (call.stage, call.service)
     scenario = base.partition(",")[0]
 
+    if SCENARIOS[scenario].leaves:
+        return group_of_leaving(scenario, call, fault)
     if base in ("1-to-3", "3-back-to-1") or fault not in FREQUENT_FAULTS or call.service == "installer":
         return every_call
     if SCENARIOS[scenario].kind == "add":

@@ -68,11 +68,15 @@ def check_installation(job: Job, outcome: str) -> None:
         require(bool(local.logged_note("unfinished-installation")) == (runs[-1] != "complete"),
                 "the summary is wrong about whether the installation is finished")
 
-    edited = installer.etcd_nodes(installer.CNF.read_text())[-1] in job.site.nodes
+    cnf = installer.CNF.read_text()
+    edited = any(node in installer.etcd_nodes(cnf) for node in job.site.nodes)
     require(not edited or not local.logged_note("undone-step"), "the summary claims that cluster.cnf was restored")
     require(not edited or outcome != "refused", "the job was refused after it had edited cluster.cnf")
     if outcome == "rolled-back" and not runs and not job.recoveries and len(job.hits) == 1:
         require(not edited, "cluster.cnf was not restored although the installer has not run")
+    has_ended_early = outcome != "stuck" and not runs and not job.recoveries and len(job.hits) == 1
+    if has_ended_early and job.site.scenario.leaves in job.site.etcd.members:
+        require(job.site.scenario.leaves in installer.etcd_nodes(cnf), "the old member was not restored in cluster.cnf")
 
 
 def check_etcd(job: Job, outcome: str) -> None:
@@ -86,6 +90,19 @@ def check_etcd(job: Job, outcome: str) -> None:
         require(job.hits[-1].call.stage == "conclude", "the summary omits that etcd has no quorum")
 
 
+def check_replacement_steps(job: Job, outcome: str) -> None:
+    """Before the removal, the next step is the same command. Afterwards it is to add the new node."""
+    site = job.site
+    steps = (local.logged_note("next-steps") or {}).get("next") or []
+    verbs = {step["command"].split()[1] for step in steps if (step.get("command") or "").startswith("dhetcd ")}
+    if outcome not in ("failed", "rolled-back") or site.nodes_vote() or not steps or len(job.hits) > 1:
+        return
+    if site.scenario.leaves in site.etcd.members:
+        require(verbs & {"replace", "grow", "add"} == {"replace"}, f"the next steps are {verbs} instead of replace")
+    elif site.etcd.has_quorum():
+        require(verbs & {"replace", "grow", "add"} == {"grow"}, f"the next steps are {verbs} instead of grow")
+
+
 def check(job: Job, outcome: str) -> None:
     if any(hit.fault == "fail" and hit.call.method.startswith("log-note") and hit.call.stage == "conclude"
            for hit in job.hits):
@@ -93,8 +110,10 @@ def check(job: Job, outcome: str) -> None:
 
     if outcome != "stuck":
         check_etcd(job, outcome)
-    if job.site.scenario.kind == "grow":
+    if job.site.scenario.installs:
         check_installation(job, outcome)
+    if job.site.scenario.kind == "replace-install":
+        check_replacement_steps(job, outcome)
     if job.site.installer.runs:
         note = local.logged_note("deephaven")
         require(note, "the summary says nothing about Deephaven")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A model of everything that the worker calls during an addition. site.py shows its parts."""
+"""A model of everything that the worker calls during a change of the members. site.py shows its parts."""
 
 from typing import Any
 

@@ -60,13 +60,16 @@ class NoLeader(Exception):
 class Cluster:
     """Members and processes are indexed by the number of their host."""
 
-    def __init__(self, size: int, now: int) -> None:
+    def __init__(self, numbers: list[int], now: int) -> None:
         self.now = now
-        self.members = {number: Member(0x100 + number) for number in range(1, size + 1)}
+        self.members = {number: Member(0x100 + number) for number in numbers}
         self.processes = {number: Process(now - 600 * SECOND, "old", frozenset({"old"})) for number in self.members}
         self.leader = 1  # 0 without a quorum
         self.leader_is_news = False  # The leader was elected after the worker's last status request.
         self.outage = Outage()
+        self.gone = 0  # the host that was lost before the job, if any
+        self.found_dead = 0  # the member to be replaced, if it was lost before the job had examined it
+        self.removed_dead = False  # That member has been removed.
         self.defects: dict[int, str] = {}  # by host: "firewall", "bad-clients", "cannot-restart" or "lost-write"
         self.keys = dict(INITIAL_KEYS)
         self.mod_revisions: dict[bytes, int] = {}
@@ -80,7 +83,10 @@ class Cluster:
         return {number for number, member in self.members.items() if not member.learner}
 
     def is_cut_off(self, number: int) -> bool:
-        return self.outage.host == number and self.now < self.outage.until
+        return self.is_gone(number) or (self.outage.host == number and self.now < self.outage.until)
+
+    def is_gone(self, number: int) -> bool:
+        return number > 0 and number == self.gone
 
     def connected(self) -> set[int]:
         return {number for number in self.processes if not self.is_cut_off(number)}
@@ -145,11 +151,14 @@ class Cluster:
         self.elect()
 
     def stop(self, number: int) -> None:
-        """Stops etcd at the worker's request. An outage is unavoidable only if this is the only voter."""
+        """Stops etcd at the worker's request. An outage is unavoidable only if this is the only voter, or if the
+        quorum depends on every member that was alive at the start of the job."""
         others = self.voters() - {number}
         if others and number in self.voters():
             self.require_handover(number, "stopped")
-            require(self.is_majority(self.seem_alive() - {number}), f"stopping dh{number} has cost the quorum")
+            unavoidable = self.found_dead in others and not self.is_majority(others - {self.found_dead})
+            require(unavoidable or self.is_majority(self.seem_alive() - {number}),
+                    f"stopping dh{number} has cost the quorum")
             require(not others & self.behind(), f"dh{number} was stopped while another voter was catching up")
         self.die(number)
 
@@ -217,6 +226,7 @@ class Cluster:
     def member_remove(self, at: int, request: Json) -> None:
         """A learner can always leave. A running voter can leave if the others have a healthy majority."""
         number = self.find(request["id"])
+        require(self.backed_up, "the member list was changed without a backup")
         others = self.voters() - {number}
         votes = number in self.voters() and number in self.connected()
         if votes and len(others) > 1 and len(self.healthy_voters(at)) - 1 <= len(others) // 2:
@@ -224,6 +234,7 @@ class Cluster:
         self.require_handover(number, "removed")
 
         self.commit()
+        self.removed_dead |= number == self.found_dead
         del self.members[number]
         self.die(number)  # A removed member exits.
         require(self.is_majority(self.seem_alive()), f"removing dh{number} has cost the quorum")

@@ -60,13 +60,17 @@ class Host:
             raise Refusal(f"job {JOB} has not locked this host")
         if method in CHANGING and self.undone:
             raise Refusal(f"job {JOB} is being rolled back on this host")
-        if method in REPLAYED and (request["step"], method) in self.completed:
+        key = (request.get("step", ""), method + request.get("verb", ""))
+        if method in REPLAYED and key in self.completed:
             return {}
 
         answer = self.METHODS[method](self, request) or {}
         if method in REPLAYED:
-            self.completed.add((request["step"], method))
+            self.completed.add(key)
         return answer
+
+    def has_left(self) -> bool:
+        return self.original.enabled and self.number not in self.etcd.members
 
     def lock_holder(self) -> Json:
         return {"job": "feedf00d", "coordinator": address_of(2)} if self.etcd.now < self.busy_until else self.lock
@@ -74,9 +78,10 @@ class Host:
     def change(self, request: Json, **changes: object) -> None:
         """Before a step first changes the files, its snapshot has to contain them as they are.
 
-        With a new CA, the work of "unpack" is done ahead of that step, and relies on the snapshot of "lock"."""
+        With a new CA, the work of "unpack" is done ahead of that step, and relies on the snapshot of "lock". The
+        removal of a member is never undone, so its host needs no snapshot afterwards."""
         step = request["step"]
-        if (step, "change") not in self.completed:
+        if (step, "change") not in self.completed and not self.has_left():
             saved = self.snapshots.get("lock" if step == "unpack" else step)
             require(saved == self.files, f"the step {step} has changed dh{self.number} without a snapshot")
         self.completed.add((step, "change"))
@@ -119,7 +124,9 @@ class Host:
         self.edit_config(request)
 
     def prepare_data_directory(self, request: Json) -> None:
-        require(self.files.data != "in-use", f"the data directory of dh{self.number} was prepared while in use")
+        moves_aside = request.get("move_aside") and self.has_left()
+        require(self.files.data != "in-use" or moves_aside,
+                f"the data directory of dh{self.number} was prepared while in use")
         self.change(request, data="empty")
 
     def edit_config(self, request: Json) -> None:
@@ -142,6 +149,10 @@ class Host:
         return {"changed": self.files != before}
 
     def manage_unit(self, request: Json) -> None:
+        if request["verb"] in ("stop", "disable"):
+            require(self.has_left(), f"etcd was retired on the member dh{self.number}")
+            self.change(request, enabled=self.files.enabled and request["verb"] == "stop")
+            return
         require(request["verb"] == "restart", f"the model lacks the verb {request['verb']}")
         self.etcd.stop(self.number)
         self.start_etcd()
@@ -216,4 +227,5 @@ class Host:
                "Unpack": unpack, "PrepareDataDirectory": prepare_data_directory,
                "Configure": configure, "ManageUnit": manage_unit, "Enable": enable, "Undo": undo,
                "ReadHistory": read_history, "WriteHistory": write_history, "Unlock": unlock, "Recall": recall,
-               "Compare": compare, "StartProcesses": start_processes, **facts.METHODS}
+               "Compare": compare, "StartProcesses": start_processes,
+               "RevokeKey": lambda host, request: None, **facts.METHODS}

@@ -21,15 +21,20 @@ def describe_node(index: int, number: int, *roles: str) -> str:
 
 
 def etcd_nodes(cnf: str) -> list[int]:
-    return sorted(map(number_of, re.findall(r'_HOST="(.*)"\n.*_ROLE_ETCD=', cnf)))
+    return sorted(map(number_of, re.findall(r'_HOST="(.*)"\n.*_ROLE_ETCD="true"', cnf)))
+
+
+def all_nodes(cnf: str) -> list[int]:
+    return sorted(map(number_of, re.findall(r'_HOST="(.*)"', cnf)))
 
 
 class Installer:
-    def __init__(self, deephaven: Deephaven, hosts: list[Host], version: str) -> None:
+    def __init__(self, deephaven: Deephaven, hosts: list[Host], version: str, leaves: int) -> None:
         self.deephaven = deephaven
         self.etcd = deephaven.etcd
         self.hosts = hosts
         self.version = version
+        self.leaves = leaves  # the member that the job replaces, or 0
         self.original = ""  # cluster.cnf before the job, without its generated part
         self.phase = 0  # the next one
         self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
@@ -43,8 +48,8 @@ class Installer:
     def create_directory(self) -> None:
         members = list(self.etcd.members)
         self.original = f'DH_CLUSTER_NAME="site"\nDH_VERSION="{self.version}"\nDH_SSH_USER="dh_service"\n'
-        for number in members:
-            self.original += describe_node(number, number, "ETCD", "INFRA" if number == 1 else "QUERY")
+        for index, number in enumerate(members, 1):
+            self.original += describe_node(index, number, "ETCD", "INFRA" if number == 1 else "QUERY")
         self.original += describe_node(len(members) + 1, len(self.deephaven.servers), "QUERY")
 
         local.write(CNF, self.original.encode())
@@ -62,8 +67,10 @@ class Installer:
     def serve(self, method: str, argv: list[str]) -> Json:
         """The reply has a status once the program has exited."""
         if method in PHASES:
-            return self.run_phase(list(self.deephaven.servers))
-        if method == "edit-cnf":
+            return self.run_phase(all_nodes(CNF.read_text()))
+        if method == "edit-cnf" and argv[2] == "remove":
+            self.remove_node(number_of(argv[4]), "--all-roles" in argv)
+        elif method == "edit-cnf":
             self.add_nodes(argv[4:])
         elif method == "undo-cnf":
             require(not self.runs, "cluster.cnf was restored although the installer had run")
@@ -82,6 +89,20 @@ class Installer:
             text += describe_node(text.count("_HOST=") + 1, number_of(address), "ETCD")
         local.write(CNF, text.encode())
 
+    def remove_node(self, number: int, all_roles: bool) -> None:
+        """Every member has another role, so only --all-roles deletes its node."""
+        require(number == self.leaves, f"dh{number} was removed from cluster.cnf")
+        require(self.etcd.is_gone(number) or not (all_roles or number in self.etcd.members),
+                f"the live member dh{number} was removed from cluster.cnf")
+        text = CNF.read_text().partition(GENERATED)[0]
+        index = int(re.findall(rf'DH_NODE_(\d+)_HOST="{address_of(number)}"', text)[0])
+        if all_roles:
+            text = re.sub(rf"DH_NODE_{index}_.*\n", "", text)
+            text = re.sub(r"(?<=DH_NODE_)\d+", lambda found: str(int(found[0]) - (int(found[0]) > index)), text)
+        else:
+            text = text.replace(f'DH_NODE_{index}_ROLE_ETCD="true"', f'DH_NODE_{index}_ROLE_ETCD="false"')
+        local.write(CNF, text.encode())
+
     def run_jar(self) -> None:
         text = CNF.read_text()
         require(GENERATED not in text, "the jar was run on a cluster.cnf that has a generated part")
@@ -98,11 +119,15 @@ class Installer:
         require(self.etcd.backed_up, "the installer was run without a backup")
         require(not self.etcd.defects, f"the installer was run for a job that cannot succeed: {self.etcd.defects}")
         require(not any(host.lock_holder() for host in hosts), "the installer was run while a host was locked")
-        require(GENERATED in cnf and len(etcd_nodes(cnf)) == len(self.hosts), "the installer was not prepared")
         require(not self.deephaven.started_by_job(), "the installer was run after the job had started services")
         require("terminated" not in self.runs, "the installer was run after a terminated run")
 
-        is_last_step = len(self.etcd.voters()) == len(self.hosts)
+        is_last_step = all(host.number in self.etcd.voters() for host in self.hosts if not host.original.enabled)
+        has_left = self.leaves if is_last_step or self.etcd.gone else 0
+        require(GENERATED in cnf and etcd_nodes(cnf) == [host.number for host in self.hosts if host.number != has_left],
+                "the installer was not prepared")
+        require(self.etcd.gone not in all_nodes(cnf), "the installer was run while cluster.cnf listed the dead host")
+
         earlier = self.runs_of_step.count(is_last_step)
         require(earlier < 2, "the installer was run a third time in one step")
         require(not earlier or self.met_outage, "the installer was run again although no outage had ended its run")
@@ -136,7 +161,7 @@ class Installer:
                 message = f"ssh: connect to host {address_of(number)} port 22: No route to host"
                 return self.end_in_outage(1, f"[dh{number}] {message}")
             self.change_server(phase, number)
-        if len(numbers) < len(self.deephaven.servers):
+        if len(numbers) < len(all_nodes(CNF.read_text())):
             return self.end("failed", 1, "No space left on device")
 
         if phase == "check" and self.hosts[0].files.initial_cluster != initial_cluster(etcd_nodes(CNF.read_text())):

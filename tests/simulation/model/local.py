@@ -5,7 +5,7 @@ import json
 import os
 import pathlib
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from . import JOB, Json, address_of, client_url
@@ -36,13 +36,17 @@ def write_record(path: pathlib.Path, record: Json) -> None:
     write(path, json.dumps({"format": 1, **record}).encode())
 
 
+def store_endpoints(members: Iterable[int]) -> None:
+    write(ROOT_CLIENT / "endpoints", "\n".join(map(client_url, members)).encode())
+
+
 def install(members: list[int]) -> None:
     shutil.rmtree(STATE, ignore_errors=True)
     write(pathlib.Path("/etc/dhetcd/dhetcd.conf"), b"")
     write(pathlib.Path("/etc/passwd"), b"root:x:0:0::/:/bin/sh\n")
     write(ROOT_CLIENT / "user", b"root\n")
     write(ROOT_CLIENT / "password", b"secret\n")
-    write(ROOT_CLIENT / "endpoints", "\n".join(map(client_url, members)).encode())
+    store_endpoints(members)
     for link, target in LINKS.items():
         if not os.path.islink(link):
             os.symlink(target, link)

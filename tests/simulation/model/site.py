@@ -25,6 +25,16 @@ class Scenario(NamedTuple):
     stops_monit: bool = False  # The installer stops monit itself on dh2.
     stops_etcd: bool = False  # The installer stops the existing members.
     locked: bool = False  # Another job holds dh2 for the first two minutes.
+    leaves: int = 0  # the member that the job removes or replaces
+    dead: bool = False  # That member's host was lost before the job.
+
+    @property
+    def installs(self) -> bool:
+        return self.kind in ("grow", "replace-install")
+
+    def initial_members(self) -> list[int]:
+        """The member that leaves is on the last host, so that a new node gets the name that matches its own host."""
+        return [*range(1, self.members), self.leaves or self.members]
 
 
 SCENARIOS = {
@@ -38,32 +48,46 @@ SCENARIOS = {
     "grow-monit": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, stops_monit=True, stops_etcd=True),
     "grow-once": Scenario(1, 3, "grow", scheduled=True),
     "upgrade": Scenario(1, 3, "grow", upgrade=True),
+    "remove": Scenario(3, 3, "remove", leaves=3),
+    "remove-dead": Scenario(3, 3, "remove", leaves=3, dead=True),
+    "replace": Scenario(3, 4, "replace", leaves=4),
+    "replace-dead": Scenario(3, 4, "replace", leaves=4, dead=True),
+    "replace-install": Scenario(3, 4, "replace-install", leaves=4, lacks_etcd=True),
+    "replace-install-dead": Scenario(3, 4, "replace-install", leaves=4, dead=True, lacks_etcd=True),
+    "replace-install-once": Scenario(3, 4, "replace-install", leaves=4, dead=True),
 }
 
 
 class Site:
     def __init__(self, scenario: Scenario, now: int) -> None:
         """A site with an installer has monit, and one more server, which has neither etcd nor dhetcd."""
-        servers = scenario.hosts + (scenario.kind == "grow")
+        servers = scenario.hosts + scenario.installs
         self.scenario = scenario
-        self.etcd = Cluster(scenario.members, now)
+        self.etcd = Cluster(scenario.initial_members(), now)
         self.deephaven = Deephaven(self.etcd, servers)
         if scenario.bare:
             for number in range(scenario.members + 1, scenario.hosts + 1):
                 self.deephaven.make_bare(number)
         self.hosts = [Host(number, self.etcd, self.deephaven) for number in range(1, scenario.hosts + 1)]
-        self.nodes = list(range(scenario.members + 1, scenario.hosts + 1))
-        self.installer = Installer(self.deephaven, self.hosts, NEXT_VERSION if scenario.upgrade else VERSION)
+        self.nodes = [host.number for host in self.hosts if host.number not in self.etcd.members]
+        self.installer = Installer(self.deephaven, self.hosts, NEXT_VERSION if scenario.upgrade else VERSION,
+                                   scenario.leaves)
 
         local.install(list(self.etcd.members))
         for number in self.nodes:
             self.deephaven.servers[number].has_etcd = not scenario.lacks_etcd
-        if scenario.kind == "grow":
+        if scenario.installs:
             self.deephaven.servers[servers].endpoints = tuple(self.etcd.members)
             self.deephaven.run_services()
             self.deephaven.servers[2].monit_stops = scenario.stops_monit
             self.installer.stops_etcd = scenario.stops_etcd
             self.installer.create_directory()
+        if scenario.dead:
+            self.etcd.gone = self.etcd.found_dead = scenario.leaves
+            self.etcd.die(scenario.leaves)
+            self.deephaven.servers[scenario.leaves].services.clear()
+        elif scenario.leaves:
+            self.etcd.leader = scenario.leaves  # The job has to hand the leadership over.
         if scenario.locked:
             self.hosts[1].busy_until = now + 180 * SECOND
         if scenario.passive_service:
@@ -71,5 +95,7 @@ class Site:
             self.deephaven.servers[1].services["log_aggregator_service"] = service
 
     def nodes_vote(self) -> bool:
-        """Returns whether the addition has passed its point of no return."""
+        """Returns whether the job has passed its point of no return. For a removal, that is the removal itself."""
+        if not self.nodes:
+            return self.scenario.leaves not in self.etcd.members
         return self.etcd.voters() >= set(self.nodes)
