@@ -653,8 +653,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 		a service was still down when the job finished.
 
 	*downtime.resumed_usec* (number, optional)
-		When Deephaven was running again, apart from the services in *down*. It is present only if
-		*extent* is "part" and *until_usec* is absent.
+		When Deephaven was running again, apart from one host, one service, or hosts that did not
+		answer. It is present if *extent* is "part", or was while the job was waiting for a host.
 
 	*upgrade.from* (string, optional)
 		The previous Deephaven version. The object *upgrade* is present only if the installer changed

@@ -273,6 +273,9 @@ static int add_downtime(JobView *view) {
                                          account_period(view));
         if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0)
                 return add_downtime_until(view, note->downtime.resumed_usec, ", apart from the services listed above");
+        if (note->downtime.resumed_usec > 0)
+                return add_downtime_until(view, note->downtime.resumed_usec,
+                                          ", apart from services that returned later");
 
         return add_downtime_until(view, note->downtime.until_usec,
                                   note->n_unasked > 0 ? ", on the nodes that answer" : "");

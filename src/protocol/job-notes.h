@@ -92,7 +92,7 @@ typedef struct DeephavenNote {
         size_t n_unasked;
         struct { /* a bound of the time in which the installer had Deephaven stopped; equal if it has stopped nothing */
                 uint64_t from_usec, until_usec; /* 0: no such time is known; a service was still stopped at the end */
-                uint64_t resumed_usec; /* with EXTENT_PART: when all but the services in question were running again */
+                uint64_t resumed_usec; /* when the trouble had shrunk to EXTENT_PART; 0 if it never had that extent */
         } downtime;
         const char *extent; /* of the trouble; NULL if there is none, if neither value fits, and up to release 1.10.0 */
         ProcessNote *started; /* by the job, after the installer has left them stopped */

@@ -656,6 +656,18 @@ static void test_downtime_is_over_although_a_host_is_in_question(void **state) {
         assert_non_null(strstr(text, ", apart from the services listed above\n"));
 }
 
+static void test_downtime_does_not_grow_when_a_lost_host_returns(void **state) {
+        DeephavenNote note = { DEEPHAVEN_AS_BEFORE, .running = 1,
+                               .downtime = { .from_usec = USEC_PER_SEC,
+                                             .until_usec = 3000 * USEC_PER_SEC,
+                                             .resumed_usec = 42 * USEC_PER_SEC } };
+        _cleanup_(job_view_done) JobView view = { .deephaven = &note };
+        _cleanup_free_ char *text = account_of_view(&view, "");
+
+        assert_non_null(strstr(text, "Downtime: Deephaven was down for at most 42s, starting at "));
+        assert_non_null(strstr(text, ", apart from services that returned later\n"));
+}
+
 static void test_outage_of_the_installer(void **state) {
         const InstallerOutage outages[] = { { "install", "ssh failed" },
                                             { "install-again", "etcd was down", "the job was canceled" } };
@@ -675,6 +687,7 @@ int main(void) {
                 cmocka_unit_test(test_outdated_first_member_blocks_nothing),
                 cmocka_unit_test(test_extent_of_an_outage),
                 cmocka_unit_test(test_downtime_is_over_although_a_host_is_in_question),
+                cmocka_unit_test(test_downtime_does_not_grow_when_a_lost_host_returns),
                 cmocka_unit_test(test_outage_of_the_installer),
                 cmocka_unit_test(test_shutdown_file),
                 cmocka_unit_test(test_as_before),

@@ -73,9 +73,10 @@ static void add_downtime(const Conclusion *c, DeephavenNote *note) {
 
         if (!c->were_stopped)
                 note->downtime.until_usec = note->downtime.from_usec;
-        else if (all_services_are_back(note))
+        else if (all_services_are_back(note)) {
                 note->downtime.until_usec = earlier->downtime.until_usec ?: c->ended_usec ?: now_real();
-        else if (streq(note->extent, EXTENT_PART))
+                note->downtime.resumed_usec = earlier->downtime.resumed_usec;
+        } else if (streq(note->extent, EXTENT_PART))
                 note->downtime.resumed_usec =
                         earlier->downtime.resumed_usec ?: earlier->downtime.until_usec ?: c->watch.resumed_usec;
 }
