@@ -210,6 +210,13 @@ static int explain_command(const Login *l, const char *command, const ProgramEnd
                     advise_other_user(l));
 }
 
+static int explain_hanging_login(const Login *l, const char *command, const Error *why, Error **reterr) {
+        return fail(reterr, -ETIME, "the installer's login to %s@%s did not finish: %s", l->user, l->host, why,
+                    advise_trying(l, command),
+                    advise_text("If the login waits at a prompt, remove the prompt for this user, because the "
+                                "installer would wait there too"));
+}
+
 static int try_login(const Login *l, Error **reterr) {
         const char *command = streq(l->user, "root") ? "true" : "sudo -n true";
         _cleanup_(program_end_done) ProgramEnd end = {};
@@ -224,10 +231,7 @@ static int try_login(const Login *l, Error **reterr) {
         if (end.status > 0)
                 return explain_command(l, command, &end, reterr);
         if (r == -ETIME)
-                return fail(reterr, r, "the installer's login to %s@%s did not finish: %s", l->user, l->host,
-                            CAUSE(why, r), advise_trying(l, command),
-                            advise_text("If the login waits at a prompt, remove the prompt for this user, because the "
-                                        "installer would wait there too"));
+                return explain_hanging_login(l, command, CAUSE(why, r), reterr);
 
         return fail(reterr, r, "the installer's ssh to %s could not be checked: %s", l->host, CAUSE(why, r));
 }
@@ -297,6 +301,8 @@ static void await_login(void *item) {
         r = run_ssh(l, "true", &end, &why);
         if (end.status == PROGRAM_SSH_FAILED)
                 awaited->result = explain_login(l, &end, CAUSE(why, r), &awaited->why);
+        else if (r == -ETIME)
+                awaited->result = explain_hanging_login(l, "true", CAUSE(why, r), &awaited->why);
 }
 
 int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
