@@ -54,6 +54,14 @@ class DelayedTimer(LabCase):
         self.sh(f"systemctl stop time-wait; dhetcd schedule --no-check {NODE} --on=2098-01-01")
         self.assertEqual(self.timer_findings(), [])
 
+    def test_recovery_does_not_wait_for_the_clock(self):
+        self.lab.write("dh1", "/etc/systemd/system/time-wait.service", TIME_WAIT)
+        self.sh("systemctl stop dhetcd-recover.timer time-sync.target; systemctl start --no-block time-wait")
+        self.sh("timeout 30 systemctl start dhetcd-recover.timer dhetcd-recover.service")
+        states = self.lab.exec("dh1", ["systemctl", "is-active", "dhetcd-recover.timer", "time-sync.target"],
+                               check=False)
+        self.assertEqual(states.stdout.split(), ["active", "inactive"])
+
 
 if __name__ == "__main__":
     unittest.main()
