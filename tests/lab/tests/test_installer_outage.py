@@ -127,7 +127,7 @@ class RunIsNotRepeated(OutageCase):
             self.disarm()
             self.wait("the installer has failed", lambda: not self.pids("master_install[.]sh"))
             time.sleep(5)  # the job waits for a minute
-            self.lab.exec("dh1", ["dhetcd", "cancel", "--no-block", job])
+            self.dhetcd("cancel", job)
         job = self.ended()
         self.assertEqual((job["state"], self.lab.installer_runs()), ("failed", 1))
         self.assert_outages(job, ("install-again", False))
