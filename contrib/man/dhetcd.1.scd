@@ -414,13 +414,13 @@ the certificates into use.
 For details of these options, see *dhetcd-install*(1).
 
 *--installer-dir=*_DIR_
-	With *setup*, *cnf*, *install*, *grow*, *plan*, *rehearse* and *schedule*, use the Deephaven installer
-	in _DIR_.
+	With *setup*, *cnf*, *install*, *grow*, *replace*, *plan*, *rehearse* and *schedule*, use the Deephaven
+	installer in _DIR_.
 
 *--no-ssh-check*
-	With *install*, *grow*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh logins and
-	sudo access in advance, or the connections to etcd from the other Deephaven servers. See SERVERS THAT
-	ARE ONLY CLIENTS in *dhetcd-steps*(7).
+	With *install*, *grow*, *replace*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh
+	logins and sudo access in advance, or the connections to etcd from the other Deephaven servers. See
+	SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
 
 *--expect=*_RESULT_
 	With *install*, "etcd-setup-check" counts it as a success if the installer fails because the new nodes
@@ -436,7 +436,8 @@ For details of these options, see *dhetcd-install*(1).
 	With *cnf add*, write the host name to _DH_NODE_n_KEY_.
 
 *--all-roles*
-	With *cnf remove*, remove the whole node instead of only its etcd role.
+	With *cnf remove*, remove the whole node instead of only its etcd role. With *replace* and
+	*--installer-dir=*, remove the old member's node in that way if its host is unreachable.
 
 *--dry-run*
 	With *cnf add* and *cnf remove*, print the diff without changing the file.
