@@ -99,7 +99,7 @@ static int add_entry(BootMounts *mounts, const struct mntent *entry) {
         }
 
         /* A directory that is bound onto itself keeps its contents. */
-        if (streq(where, "/") || streq(where, source))
+        if (strcmp(where, "/") == 0 || (source && strcmp(where, source) == 0))
                 return 0;
 
         return boot_mounts_add(mounts, &(BootMount){ .where = where, .bind_from = source });
