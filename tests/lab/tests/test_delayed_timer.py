@@ -21,13 +21,15 @@ ExecStart=/bin/sleep infinity
 """
 
 
-class DelayedTimer(LabCase):
+class TimerCase(LabCase):
     seconds = 60
     lab_options = {"hosts": 2, "members": 1, "keys": 10, "switches": {"ca": "same"}}
 
     def sh(self, script):
         self.lab.exec("dh1", ["sh", "-ec", script], timeout=120)
 
+
+class DelayedTimer(TimerCase):
     def json_of(self, *argv):
         return json.loads(self.dhetcd("--json=short", *argv).stdout)
 
@@ -54,6 +56,8 @@ class DelayedTimer(LabCase):
         self.sh(f"systemctl stop time-wait; dhetcd schedule --no-check {NODE} --on=2098-01-01")
         self.assertEqual(self.timer_findings(), [])
 
+
+class RecoveryTimer(TimerCase):
     def test_recovery_does_not_wait_for_the_clock(self):
         self.lab.write("dh1", "/etc/systemd/system/time-wait.service", TIME_WAIT)
         self.sh("systemctl stop dhetcd-recover.timer time-sync.target; systemctl start --no-block time-wait")
