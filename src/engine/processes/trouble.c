@@ -79,9 +79,9 @@ static const char *ask_cluster(Work *w, char ***silent, json_t *errors) {
 /* If the job has already waited for a host in vain, a missing member is no reason to keep Deephaven down for longer.
  * It is still asked twice, so that one lost reply is not reported as a dead member. */
 static bool may_pass(const Work *w, const char *state, unsigned n_queries) {
-        if (streq(state, ETCD_DEGRADED))
-                return !w->waited_in_vain || n_queries < 2;
-        return streq(state, ETCD_DOWN);
+        if (!state || streq(state, ETCD_UNKNOWN))
+                return false;
+        return streq(state, ETCD_DOWN) || !w->waited_in_vain || n_queries < 2;
 }
 
 void etcd_note_trouble(Work *w) {
