@@ -14,8 +14,12 @@ const char *services_start_is_forbidden(const Work *w) {
         return w->start_forbidden ?: NOTES(w, engine_notes).start_forbidden;
 }
 
+static bool can_forbid_start(Work *w) {
+        return w->plan->gather_start_facts && job_has_run_installer(w) && !services_start_is_forbidden(w);
+}
+
 void services_forbid_start(Work *w, const char *reason) {
-        if (!w->plan->gather_start_facts || !job_has_run_installer(w) || services_start_is_forbidden(w))
+        if (!can_forbid_start(w))
                 return;
 
         /* This worker obeys even if the note cannot be written. */
@@ -32,7 +36,7 @@ static bool worker_is_being_stopped(Work *w) {
 }
 
 void services_heed_stop(Work *w) {
-        if (w->plan->gather_start_facts && worker_is_being_stopped(w) && !host_goes_down())
+        if (can_forbid_start(w) && worker_is_being_stopped(w) && !host_goes_down())
                 services_forbid_start(w, WORKER_WAS_STOPPED);
 }
 
