@@ -199,7 +199,9 @@ int earlier_login_is_needed(Action *a, Error **reterr) {
         if (absent) {
                 r = action_note(a, "It keeps its earlier login until %s is set up too, or is no longer a member",
                                 absent);
-                return r < 0 ? r : 1;
+                if (r < 0)
+                        return r;
+                return 1;
         }
 
         r = config_load(NULL, &current, NULL, reterr);
@@ -224,5 +226,7 @@ int earlier_login_is_needed(Action *a, Error **reterr) {
 
         /* The operator has named no hosts, so future members that setup cannot know about may depend on the login. */
         r = action_note(a, "It keeps its earlier login. To switch to the key of setup, name the hosts in the command");
-        return r < 0 ? r : 1;
+        if (r < 0)
+                return r;
+        return 1;
 }
