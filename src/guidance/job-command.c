@@ -115,3 +115,11 @@ Advice *advise_job(const char *host, const char *purpose, const JobCommand *comm
 
         return text ? advise_on(host, purpose, "%s", text) : NULL;
 }
+
+Advice *advise_removal_then_growth(const char *old, const JobOptions *options, char *const *nodes) {
+        return advice_join(advise("To use the installer, first remove the dead member, which cannot be rolled back",
+                                  "dhetcd remove %s", old),
+                           advise_job(/* host= */ NULL,
+                                      "Then set the host up again, and add it, which may stop Deephaven",
+                                      &(JobCommand){ "grow", *options, nodes }));
+}

@@ -19,3 +19,6 @@ char *job_command(const JobCommand *command);
 
 /* As advise_on(), with job_command(). */
 Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) _must_check_;
+
+/* Advises removing a dead member, and then adding its rebuilt host at the same address with "dhetcd grow". */
+Advice *advise_removal_then_growth(const char *old, const JobOptions *options, char *const *nodes) _must_check_;

@@ -95,14 +95,8 @@ static Advice *advise_replacement_with_installer(Work *w, const SiteFacts *site)
                         "that has the Deephaven installer. If no member has it, " SEE_MANUAL_REPLACEMENT);
 
         command.options.installer_dir = site->dir;
-        if (streq(old, w->request->nodes[0])) {
-                command.verb = "grow";
-                return advice_join(
-                        advise("To use the installer, first remove the dead member, which cannot be rolled back",
-                               "dhetcd remove %s", old),
-                        advise_job(/* host= */ NULL, "Then set the host up again, and add it, which may stop Deephaven",
-                                   &command));
-        }
+        if (streq(old, w->request->nodes[0]))
+                return advise_removal_then_growth(old, &command.options, command.nodes);
         if (strv_contains(cnf_host(&site->edited, old).other_roles, "INFRA"))
                 return advise_text("%s is the infrastructure node. To install the new node, " SEE_MANUAL_REPLACEMENT,
                                    old);

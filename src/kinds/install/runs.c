@@ -161,10 +161,7 @@ static int suggest_installing_etcd(Work *w) {
 static int refuse_first_run_in_place(const Work *w, const char *reason, Error **reterr) {
         return fail(reterr, -EINVAL, "the installer would have to run while %s is still a member, because %s",
                     w->request->old, reason,
-                    advise("First remove the dead member, which cannot be rolled back", "dhetcd remove %s",
-                           w->request->old),
-                    advise_job(/* host= */ NULL, "Then set the host up again, and add it, which may stop Deephaven",
-                               &(JobCommand){ "grow", w->request->options, w->request->named }));
+                    advise_removal_then_growth(w->request->old, &w->request->options, w->request->named));
 }
 
 int runs_decide(Work *w, const Installer *i, Error **reterr) {
