@@ -387,7 +387,10 @@ void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is running", m->id);
         finding_command(f, NULL, "%s member promote %" PRIx64, DH_ETCDCTL, m->id,
-                        advise_text("or, if it has not caught up: member remove %" PRIx64, m->id));
+                        advise_text("This does not compare the learner's data with the leader's. To have that checked, "
+                                    "or if the learner has not caught up, run \"member remove %" PRIx64
+                                    "\" instead, and add the node with dhetcd",
+                                    m->id));
 }
 
 /* A learner that the job has added and started has to answer for its clients and peers to be checked. */
