@@ -148,7 +148,8 @@ int work_retry(Work *w, const Retry *retry, Attempt attempt, void *userdata, Err
                 if (!is_worth_retrying(retry, r))
                         return fail_with(reterr, r, why);
 
-                /* The attempt itself has waited for a host in vain, so another one would only cost more timeouts. */
+                /* The attempt has already waited for a host that did not return. Repeating it would only add more
+                 * timeouts. */
                 if (!had_given_up && w->waited_in_vain && etcd_error_is_transient(r))
                         return fail_with(reterr, r, why);
 

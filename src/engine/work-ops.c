@@ -216,7 +216,8 @@ static void report(void *world, const TxnReport *report) {
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {
-        /* A stop does not end these retries, so a person may lose patience and kill the worker or reboot. */
+        /* Stopping the unit does not end the retries of a rollback. The stop is recorded now, because the person may go
+         * on to kill the worker or reboot the host. */
         services_heed_stop(world);
         (void) (work_sleep(world, usec) < 0);
 }
@@ -297,7 +298,7 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         return 0;
 }
 
-/* The rollback has to wait for an unreachable host, but Deephaven does not. */
+/* While the rollback waits for an unreachable host, Deephaven's services can be started on the others. */
 static bool start_services_early(void *world, uint64_t waited) {
         Work *w = world;
 
@@ -309,7 +310,7 @@ static bool start_services_early(void *world, uint64_t waited) {
                 return true;
         }
 
-        /* The obstacle may pass, for example a lost quorum. */
+        /* Try again later, because whatever prevents the start, such as a lost quorum, may be temporary. */
         w->next_early_start = now_boot() + FAULT_PATIENCE;
         return false;
 }

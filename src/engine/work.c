@@ -193,7 +193,8 @@ static bool signal_spares_installer(const Work *w, const struct signalfd_siginfo
         return si->ssi_code == SI_TIMER || (si->ssi_signo == SIGINT && work_is_canceled(w));
 }
 
-/* A recovery blocks SIGTERM like any worker, but has no descriptor for it, because nothing may interrupt its calls. */
+/* Returns whether a worker that recovers a job has received SIGTERM. Such a worker blocks the signal and never reads
+ * it, so that nothing interrupts its calls. */
 static bool recovery_is_stopped(const Work *w) {
         sigset_t pending;
 

@@ -263,8 +263,8 @@ static void ask_about_former_members(char *const *nodes, Tasks *tasks) {
                   /* command= */ NULL);
 }
 
-/* Adds the first installer run as a separate step, for an operator who has chosen the manual procedure. An installation
- * host has no other way, because it cannot add nodes. */
+/* Adds the first installer run as a separate next step. This applies if the operator runs the steps one by one instead
+ * of using "dhetcd grow", and on an installation host, which cannot add nodes itself. */
 static void prepare_nodes(const SiteFacts *site, Tasks *tasks) {
         if (!site->awaits_nodes && streq(site->options.expect, "etcd-setup-check"))
                 add_for_installer(site, "repeat", "Install Deephaven on the new nodes" MAY_STOP,
@@ -418,7 +418,8 @@ static void repeat_replacement(const SiteFacts *site, char *const *nodes, Tasks 
         tasks_add_on(next, site->dir_host, "repeat", format("Replace %s and complete the installation" MAY_STOP, old),
                      command_with_installer(site, KIND_REPLACE_INSTALL, /* expect= */ NULL, nodes));
 
-        /* Only a dead member has left cluster.cnf by now, and the installer would fail if it were listed again. */
+        /* If the old member is missing from cluster.cnf at this point, it is dead. Giving up is then not offered,
+         * because it would list that host again, and the installer would fail to log in to it. */
         if (site->members && !strv_contains(find_cnf(site)->missing, old))
                 give_up_addition(site, give_up);
 }

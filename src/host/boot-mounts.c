@@ -128,7 +128,7 @@ static int list_boot_mounts(sd_bus *bus, BootMounts *mounts, Error **reterr) {
 
 /* ---- a file system that the next boot lacks ---- */
 
-/* Returns the real path of the nearest folder that exists, or NULL. */
+/* Returns the real path of the nearest directory that exists, or NULL. */
 static char *resolve_existing(const char *path) {
         _cleanup_free_ char *at = strdup(path);
 

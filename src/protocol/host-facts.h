@@ -99,7 +99,7 @@ typedef struct HostFacts {
         char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */
         char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
-        int64_t run_free_bytes; /* of /run/systemd; -1 from dhetcd 1.10 */
+        int64_t run_free_bytes; /* of /run/systemd; -1 if the host has release 1.10.0 or earlier */
         struct {                /* where [backup] Directory= is set; else NULL */
                 const char *path;
                 int64_t free_bytes;
@@ -163,7 +163,7 @@ typedef struct HostFacts {
                 const char *link;    /* a symbolic link in it, by its path below it; NULL: there is none */
                 const char *denied;  /* likewise, an entry that etcd needs and unit.user cannot use */
                 int64_t used_bytes, free_bytes;
-                bool has_raft_snapshot; /* never set by dhetcd 1.10 */
+                bool has_raft_snapshot; /* always false if the host has release 1.10.0 or earlier */
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */
@@ -198,7 +198,7 @@ typedef struct HostFacts {
                 bool no_recovery;             /* dhetcd-recover.service is disabled or masked */
                 const char *mounts_error;     /* why the mounts of the next boot are unknown */
         } next_boot;
-        CoverFacts *covers; /* none from dhetcd 1.10 */
+        CoverFacts *covers; /* empty if the host has release 1.10.0 or earlier */
         size_t n_covers;
         const char *firewall; /* FIREWALL_FIREWALLD or FIREWALL_UFW, if that one is active; else NULL */
 

@@ -56,7 +56,7 @@ typedef struct SetupRequest {
         size_t n_settings;
         const SetupPeer *peers; /* all other hosts */
         size_t n_peers;
-        bool keep_login;      /* the new key does not open all peers */
+        bool keep_login;      /* not all peers accept the new key */
         bool has_named_hosts; /* the operator has named at least one host in the command */
         const char *notify;   /* the text for a host that has no notify.conf, or NULL */
         const char *mail;

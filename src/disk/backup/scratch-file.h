@@ -8,7 +8,7 @@
 
 #include "basic/error.h"
 
-/* Begins the name of a temporary copy of a backup, such as one that was read from a pipe. */
+/* The prefix of the file name of a temporary copy of a backup, such as one that was read from a pipe. */
 #define SCRATCH_FILE_PREFIX ".scratch.dhetcd-"
 
 typedef struct ScratchFile {

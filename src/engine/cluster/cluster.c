@@ -35,8 +35,8 @@ static bool is_timeout(int result) {
         return result == -ETIMEDOUT || result == -EHOSTUNREACH;
 }
 
-/* Each question to a lost member costs a timeout, and Deephaven may be down meanwhile. A question that any voter can
- * answer therefore goes to such a member only if no other one has answered it. */
+/* Records whether a request to this member has timed out. Each request to a lost member costs a timeout, during which
+ * Deephaven may be down. Requests that any voter can answer therefore go to the other voters first. */
 static void note_reply(Host *h, int result) {
         h->etcd_timed_out = is_timeout(result) ? now_boot() : 0;
 }
@@ -154,8 +154,8 @@ static int members_of(Work *w, const Host *voter, EtcdMembers **ret, Error **ret
         return 0;
 }
 
-/* The order in which the hosts are asked for the member list. A new node may have got its vote since the newest
- * list. */
+/* The order in which the hosts are queried for the member list. Hosts that are not known as voters are included,
+ * because a new node may have been promoted since the job last read the list. */
 typedef enum SourceRank { SOURCE_VOTER, SOURCE_SLOW_VOTER, SOURCE_OTHER, _SOURCE_END } SourceRank;
 
 static SourceRank rank_as_source(const Host *h) {
@@ -296,8 +296,9 @@ int cluster_check_members(Work *w, const EtcdMembers *m, bool with_new, Error **
 
 /* ---- how far they are ---- */
 
-/* A member that is loading a large database may not answer for minutes, but its host does. A lost host gets only the
- * job's patience, which the call applies, because Deephaven may be down. */
+/* Checks that the host of a member that does not answer is still reachable. etcd may need minutes to load a large
+ * database, and the job waits for that. It waits for an unreachable host only as for any short fault, because Deephaven
+ * may be down. */
 static int check_host_is_up(Work *w, const Host *h, Error **reterr) {
         _cleanup_(host_facts_done) HostFacts facts = {};
         _cleanup_free_ Error *why = NULL;

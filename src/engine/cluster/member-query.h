@@ -9,11 +9,12 @@
 /* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
 bool cluster_is_queried_elsewhere(const Work *w);
 
-/* Gets what "dhetcd cluster" shows, with or without a quorum, and judges one member of that result. */
+/* cluster_query_status() gets what "dhetcd cluster" shows, with or without a quorum. member_is_seen_down() returns
+ * whether one member of that result is known to be down. */
 int cluster_query_status(Work *w, ClusterStatus *ret) _must_check_;
 bool member_is_seen_down(Work *w, const MemberStatus *member);
 
-/* The member list that a quorum gives now, and its addresses. These connect to etcd if the job has not done so. A list
- * from Plan.query_cluster has only the peer URLs and `learner`. */
+/* Return the current members according to a quorum, or only their addresses. Both functions connect to etcd if
+ * necessary. A list that comes from Plan.query_cluster contains only the peer URLs and `learner`. */
 int cluster_list_members(Work *w, EtcdMembers **ret) _must_check_;
 int member_addresses(Work *w, char ***ret) _must_check_;

@@ -141,8 +141,8 @@ static int start_once(Work *w, const ProcessHost *host, Error **reterr) {
         return host_start_processes(host->client, w->job, &host->start, reterr);
 }
 
-/* The services are already recorded as started, so no later attempt would follow. The host has just answered, and a
- * repeated request does no harm. */
+/* Repeats the start request for a while if it does not reach the host. The job log already lists the services as
+ * started, so no later worker would try again. Sending the request twice is harmless. */
 static int start_persistently(Work *w, const ProcessHost *host, Error **reterr) {
         for (uint64_t end = now_boot() + FAULT_PATIENCE;; sleep(1)) {
                 _cleanup_free_ Error *why = NULL;

@@ -431,7 +431,8 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
 
 /* ---- putting back ---- */
 
-/* A passive service counts only if it had a process ID. Its other tests may pass because another host provides it. */
+/* A service in monit's passive mode counts as running only if it had a process ID. A test of its port may pass because
+ * another host provides the service. */
 static bool was_running(const DeephavenProcess *before) {
         return process_is_alive(before) && (before->active || before->pid > 0);
 }
@@ -472,7 +473,8 @@ const char *processes_obstacle(const DeephavenFacts *before, const DeephavenFact
 }
 
 bool versions_are_as_before(const Comparison *c, bool reinstalls, char **ret_why) {
-        /* The installer's version was compared with that of the job's host. Any other host may be outdated. */
+        /* The job has compared the installer's version with the Deephaven on its own host, so that version is the
+         * reference. Other hosts may have had an older one. */
         const char *usual = c->n > 0 ? c->before[c->own_host].version : NULL;
 
         for (size_t i = 0; i < c->n; i++)

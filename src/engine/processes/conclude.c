@@ -154,7 +154,7 @@ static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts
 
         if (facts && processes_may_start(facts, &s->answers, &c->not_started))
                 r = services_start(s, /* has_waited= */ is_complete, &c->not_started);
-        else if (state == TXN_STUCK) /* The report must not be delayed. */
+        else if (state == TXN_STUCK) /* A stuck job is reported without waiting for the services. */
                 return 0;
         else
                 r = is_complete ? 0 : service_watch_await(s, RANK_OTHERS);
@@ -263,7 +263,7 @@ bool processes_start_early(Work *w) {
         if (host_goes_down() || service_watch_open(w, &c.watch) < 0)
                 return false;
 
-        /* The rules are those for a job that becomes stuck, since this rollback is incomplete too. */
+        /* The rollback is incomplete, so the services are started under the same conditions as for a stuck job. */
         if (look_and_start(&c, TXN_STUCK, /* skip_silent= */ true) >= 0 && c.ended_usec > 0)
                 (void) (note_conclusion(&c, /* is_final= */ false) < 0);
         return true;

@@ -22,13 +22,13 @@ void services_forbid_start(Work *w, const char *reason) {
         if (!can_forbid_start(w))
                 return;
 
-        /* This worker obeys even if the note cannot be written. */
+        /* The flag keeps this worker from starting services even if the job log cannot be written. */
         w->start_forbidden = reason;
         (void) (NOTE(w, engine_notes, start_forbidden, reason, NULL) < 0);
 }
 
-/* The signal alone does not tell. systemd sends none to an ExecStopPost= command, and after a cancellation the worker
- * takes any signal for that of dhetcdd. */
+/* Returns whether somebody is stopping the worker's unit. Waiting for SIGTERM is not enough: systemd sends none to an
+ * ExecStopPost= command, and a canceled worker assumes that any SIGTERM comes from dhetcdd. */
 static bool worker_is_being_stopped(Work *w) {
         _cleanup_free_ char *unit = format(DHETCD_JOB_UNIT, w->job);
 
@@ -51,7 +51,8 @@ void services_heed_interruption(Work *w, const TxnRecords *records) {
         if (records->n_items == 0 || txn_stuck_since(w->transaction) > 0)
                 return;
 
-        /* systemd sets this variable for the ExecStopPost= command. The worker's unit has only a stop timeout. */
+        /* systemd sets SERVICE_RESULT for the ExecStopPost= command. The worker's unit has no timeout other than that
+         * of a stop, so "timeout" means that somebody has stopped the unit. */
         if (streq(getenv("SERVICE_RESULT"), "timeout") && !work_is_canceled(w) && !host_goes_down())
                 services_forbid_start(w, WORKER_WAS_STOPPED);
 

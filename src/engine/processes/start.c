@@ -146,7 +146,8 @@ static int start_rank(Starter *x, ProcessRank rank) {
         if (x->n_chosen == 0)
                 return 0;
 
-        /* Deephaven stays down without the note, so a failed write is worth a second attempt. */
+        /* A service is started only after it has been recorded in the job log. A failed write would leave Deephaven
+         * down, so it is tried twice. */
         r = service_watch_note_handled(s, x->chosen, x->n_chosen);
         if (r < 0)
                 r = service_watch_note_handled(s, x->chosen, x->n_chosen);
@@ -182,8 +183,8 @@ static bool person_has_taken_charge(Starter *x) {
         return true;
 }
 
-/* A rank is looked at again after each wait, because monit may have started to answer on a host that has just
- * booted. */
+/* Each group of services in the start order is checked again after a wait, because monit may have started to answer on
+ * a host that has just booted. */
 static int start_in_order(Starter *x, bool has_waited) {
         free(TAKE_PTR(x->why_not));
 
@@ -212,7 +213,8 @@ static int start_in_order(Starter *x, bool has_waited) {
 
 /* ---- hosts that did not answer ---- */
 
-/* A host that has failed to answer the job's own steps has had its time. */
+/* Selects the unreachable hosts that are queried again. A host that the job has already waited for in one of its steps
+ * is not waited for a second time. */
 static size_t choose_silent_hosts(ServiceWatch *s) {
         size_t n = 0;
 

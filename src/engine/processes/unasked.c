@@ -28,7 +28,7 @@ static bool has_stopped_service(const DeephavenNote *note) {
         return false;
 }
 
-/* The new entry borrows nothing from `entry`, whose texts belong to the log of the other job. */
+/* Appends a copy of `entry`. The strings are copied too, because the originals are freed with the other job's log. */
 static int append_entry(Pool **pool, ProcessNote **list, size_t *n, const ProcessNote *entry) {
         ProcessNote *longer = pool_calloc(pool, *n + 1, sizeof(ProcessNote));
 

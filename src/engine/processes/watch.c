@@ -115,13 +115,14 @@ int service_watch_ask(ServiceWatch *s) {
         else
                 s->resumed_usec = 0;
 
-        /* After a failed write, the next answer leads to another attempt. */
+        /* If the job log cannot be written, the write is tried again after the next query. */
         if (s->notes_running)
                 (void) (note_running_services(s) < 0);
         return 0;
 }
 
-/* A lost host costs a timeout, which only its services are worth. Only the installer brings new services. */
+/* Querying a lost host costs a timeout. A host that had no services before the job is therefore queried only if the
+ * installer has run, and may have added some. */
 int service_watch_ask_first(ServiceWatch *s, bool skip_silent) {
         for (size_t i = 0; i < s->hosts.n; i++) {
                 const DeephavenFacts *before = s->answers.before + i;
@@ -171,13 +172,13 @@ static uint64_t choose_awaited(ServiceWatch *s, ProcessRank up_to) {
                         longest = patience;
         }
 
-        /* No other process comes up without it. */
+        /* No other process can start while the configuration server is stopped, so a long wait would be useless. */
         if (longest > PROCESSES_GRACE && configuration_server_was_stopped(&s->answers))
                 return PROCESSES_GRACE;
         return longest;
 }
 
-/* The questions become rarer as time goes by, since each may cost a login. */
+/* The interval between the queries grows, because each query may need an ssh login. */
 int service_watch_await(ServiceWatch *s, ProcessRank up_to) {
         uint64_t since = now_boot();
 

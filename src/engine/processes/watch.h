@@ -13,7 +13,7 @@ typedef struct ServiceWatch {
         Comparison answers;    /* the last ones of `hosts`, and those from before the job in the same order */
         uint64_t deadline;     /* CLOCK_BOOTTIME: of all waiting */
         uint64_t resumed_usec; /* CLOCK_REALTIME: since when deephaven_is_mostly_up() has been true, or 0 */
-        bool has_started;      /* the job has told monit to start something, so a cancellation ends no wait */
+        bool has_started;      /* the job has told monit to start something; it then waits even if canceled */
         bool notes_running;    /* each answer adds the services that are running to `handled` */
 
         /* A copy of EngineNotes.handled_services. */

@@ -132,7 +132,7 @@ void check_etcd_missing(Examiner *e) {
         if (warns)
                 finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it",
                                 list ?: "?");
-        else if (e->view->job.leaving != 0) /* job_site_advise_replacement() has the other way. */
+        else if (e->view->job.leaving != 0) /* The summary of a replacement suggests the exact command. */
                 finding_message(f, "%s", list ?: "?",
                                 advise_text("Install etcd by hand, or with the Deephaven installer"));
         else

@@ -21,7 +21,8 @@ static const CoverFacts *find_cover_of_new_node(const HostFacts *facts, const ch
         _cleanup_free_ char *directory = format(DH_ETCD_DATA_PARENT "/%s", id);
         const CoverFacts *cover = find_cover(facts, directory);
 
-        /* A directory that exists has been looked up itself, and may have its own file system. */
+        /* The host has checked the mounts of each data directory that exists. The result for the parent directory
+         * applies only to a data directory that does not exist yet. */
         if (cover || host_facts_directory(facts, id).state)
                 return cover;
         return find_cover(facts, DH_ETCD_DATA_PARENT);

@@ -39,7 +39,8 @@ bool a_job_may_be_at_work(const View *v);
 /* Adds a finding of a row "not-checked". */
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why);
 
-/* The same with a separate subject. Jobs and the monitor store the subject, so it must survive a change of wording. */
+/* Like add_unchecked(), but the finding's subject is given separately from the text. Jobs and the monitor store the
+ * subject, so it must stay the same when the text is reworded. */
 void add_unchecked_as(Examiner *e, const char *host, const char *subject, const char *what, const Error *why);
 
 /* members.c */

@@ -106,8 +106,8 @@ static Advice *advise_upgrade(const EtcdStatus *learner) {
                            "joined, upgrade etcd to 3.4.22 or 3.5.6 or later, or add the node while no client writes");
 }
 
-/* This count causes exactly one raft snapshot. With a low count, a snapshot may be the last entry of the log, and the
- * next start then revives the entries that force-new-cluster has discarded. */
+/* Advises a snapshot-count that causes exactly one raft snapshot. With a low count, a snapshot may become the last
+ * entry of the log, and the next start then restores the entries that force-new-cluster has discarded. */
 static Advice *advise_raft_snapshot(const EtcdStatus *learner) {
         return advice_join(
                 advise_text("After a rescue or force-new-cluster, the etcd log may lack writes that the database "

@@ -27,7 +27,7 @@ static int list_current_members(Work *w, void *ret, Error **reterr) {
 void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMembers *before = w->state; /* Only the first worker has this list. */
+        const EtcdMembers *before = w->state; /* NULL in a worker that recovers the job */
         uint64_t cluster_id = install_reinstalls_for(w);
 
         *ret = (StartFacts){
@@ -52,7 +52,8 @@ void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         if (work_retry(w, &retry, list_current_members, &members, /* reterr= */ NULL) < 0)
                 return;
 
-        /* If this host was cut off until a moment ago, no other host could tell it about a takeover. */
+        /* Check again whether another host has taken the job over. This host may have been disconnected until a moment
+         * ago, and would not have heard of it. */
         if (state == TXN_STUCK && others_were_asked(w) && takeover_was_lost(w) > 0)
                 ret->may_be_taken_over = w->may_be_taken_over = true;
 

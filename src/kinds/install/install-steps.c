@@ -176,7 +176,8 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
                 return r;
 
         edits = missing || old.node;
-        if (edits && !installation_is_unfinished(&earlier)) { /* The record leads the doctor to this folder. */
+        /* The doctor finds the edited directory through this record. */
+        if (edits && !installation_is_unfinished(&earlier)) {
                 r = install_note_preparation(w, reterr);
                 if (r < 0)
                         return r;
@@ -191,7 +192,8 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
                 if (r < 0)
                         return r;
 
-                /* The node has to be restored even if the jar fails. */
+                /* Record the edit now, so that the removed node can be restored in cluster.cnf if the installer's jar
+                 * fails. */
                 r = note_edit(w, original, i, reterr);
                 if (r < 0)
                         return r;
@@ -426,7 +428,7 @@ static int install_again_check(void *world, Error **reterr) {
         if (NOTES(w, install_notes).complete)
                 return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
 
-        /* install_run_script() asks again, because the checks below take time. */
+        /* install_run_script() repeats this check just before the run, because the checks below take time. */
         obstacle = install_find_run_obstacle(w);
         if (obstacle)
                 return not_started(w, PLAIN(obstacle), reterr);

@@ -12,8 +12,8 @@ extern const Step step_prepare_installer, step_install, step_install_again;
  * job's nodes, and its ssh and sudo on every node. Changes nothing. In a probe it has no ssh agent. */
 int install_examine(Work *w, Error **reterr) _must_check_;
 
-/* The first check of a replacement. The rest of install_examine() depends on whether the old member is alive, so
- * install_examine_cluster() calls that function for a replacement. */
+/* Checks only the installer directory. A replacement starts with this instead of install_examine(), whose other checks
+ * depend on whether the old member is alive. install_examine_cluster() runs those checks later. */
 int install_examine_directory(Work *w, Error **reterr) _must_check_;
 
 /* After the examination of the cluster: fails if cluster.cnf will not have the members that the job leaves, decides

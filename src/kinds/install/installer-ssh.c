@@ -327,7 +327,7 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
                 if (cnf_node_is_this_host(node) || !find_login(w, i, node, &logins[n].login))
                         continue;
 
-                /* Only a query may run in a thread, because any other program reads the worker's signals. */
+                /* Only a Program with is_query may run in a thread. Any other one reads the worker's signals. */
                 logins[n++].login.is_query = true;
         }
 

@@ -10,7 +10,8 @@
 /* Tries ssh and sudo on every node. Only warns where cluster.cnf does not tell how the installer logs in. */
 int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Error **reterr) _must_check_;
 
-/* Waits until every other node accepts the login, for as long as the job has patience. Logs in to all at once. */
+/* Waits until every other node accepts the installer's login, but no longer than for any short fault. Logs in to all
+ * nodes at once. */
 int installer_ssh_await(Work *w, const Installer *i, Error **reterr) _must_check_;
 
 /* Returns 1 if the path exists on the node, 0 if not, and an error if that cannot be found out. */

@@ -37,7 +37,8 @@ const char *installer_repeat_obstacle(const RepeatFacts *facts) {
         if (facts->turned_off)
                 return "RepeatAfterOutage=no is set";
 
-        /* Deephaven does not depend on the repetition, because the job can start the services instead. */
+        /* A run that Deephaven is waiting for may start after a cancellation or the end of the window. A repetition may
+         * not, because the job can start the stopped services itself. */
         run.awaited = false;
         if (installer_run_obstacle(&run))
                 return installer_run_obstacle(&run);

@@ -30,7 +30,7 @@ const char *installer_outage_evidence(const OutageFacts *facts);
 
 typedef struct RepeatFacts {
         bool turned_off;    /* by RepeatAfterOutage=no */
-        bool site_is_back;  /* every node and every member has answered within the job's patience */
+        bool site_is_back;  /* every node and every member has answered again in time */
         RunFacts run;       /* `awaited` is ignored */
         uint64_t duration;  /* of the failed run */
         uint64_t time_left; /* in the maintenance window; UINT64_MAX if the job has none */

@@ -113,8 +113,9 @@ static int query_members(Work *w, HostFacts *own, View *v, Error **reterr) {
         return 0;
 }
 
-/* A stop that does not prevent the run must not cancel the query, because no member could be started again without its
- * answer. The etcd client is not kept, because the installer may change the root client's files. */
+/* Queries the members, and ignores a cancellation meanwhile. The installer may run in spite of the cancellation, and
+ * the job needs this answer to start any member that the installer stops. The etcd client is not kept, because the
+ * installer may change the root client's files. */
 static int query_members_to_the_end(Work *w, HostFacts *own, View *v, Error **reterr) {
         int cancel_fd = w->cancel_fd, r;
 

@@ -206,8 +206,8 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
         const char *obstacle;
         int r;
 
-        /* This is the last moment at which the job can end without stopping Deephaven. The note comes first, so that a
-         * cancel request is either seen here, or finds the installer running. */
+        /* This is the last moment at which the job can end without stopping Deephaven. The run is recorded before the
+         * check, so a cancel request is either seen here or finds the installer marked as running. */
         r = NOTE(w, job_notes, installer_running, true, reterr);
         if (r < 0)
                 return r;
@@ -247,7 +247,8 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
         if (r > 0)
                 return note_complete(w, reterr);
 
-        /* The record has to know a cluster.cnf that this run has installed, and a version that it has brought. */
+        /* Update the record of the unfinished installation, because the failed run may have installed a new cluster.cnf
+         * or another Deephaven version. */
         after = realpath(DH_LATEST, NULL);
         (void) (note_run(w, before && after && !streq(before, after) ? basename(after) : upgrade,
                          /* failed_as_expected= */ r == 0, NULL) < 0);
@@ -259,8 +260,8 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
 
 /* ---- waiting, and repeating ---- */
 
-/* The installer must not start during a fault that is about to pass, since it needs its logins and checks the members.
- * Nothing else is asked between this wait and the run, so the job cannot have seen an outage that it has ignored. */
+/* Waits until the nodes accept the installer's login and the members serve, because the installer fails without them.
+ * This is the last check before the run. */
 static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         const bool had_given_up = w->waited_in_vain;
@@ -375,8 +376,8 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
         if (r == -ENOMEM)
                 return r;
 
-        /* A lasting fault is no reason to stop Deephaven, or to withhold the run that would start it again. After a
-         * cancellation, run_script() gives the reason. */
+        /* While the fault lasts, the installer must not stop Deephaven. It runs all the same if Deephaven is already
+         * down and waiting for this run. If the job was canceled, run_script() reports that instead. */
         if (r < 0 && !install_last_run_is_awaited(w) && !install_find_run_obstacle(w)) {
                 r = fail_with(reterr, r, why);
                 return w->step == &step_install_again ? STEP_RESULT_SKIPPED : r;

@@ -15,7 +15,7 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
  * worker may run on another host, or as a part of stopping the first worker. */
 const char *install_find_run_obstacle(Work *w);
 
-/* Applies deephaven_awaits_last_run() to this job. */
+/* Returns whether an earlier installer run may have left Deephaven down, so that it is waiting for the last run. */
 bool install_last_run_is_awaited(const Work *w);
 
 /* Records that the installer directory was changed, although the script has not run yet. */

@@ -30,7 +30,8 @@ static int remove_dead_check(void *world, Error **reterr) {
         if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
                 return skip_step(reterr, "the old member was removed before the restarts");
 
-        /* In a job with the installer, Deephaven may be down, so the short test of the peer port has to be enough. */
+        /* A job with the installer has already found the member dead, and Deephaven may be down by now. It only repeats
+         * the quick test of the peer port, and does not wait for a status request to time out. */
         has_peer_test_only = NOTES(w, engine_notes).dead_member && !work_replaces_in_place(w);
         r = old->client_url && !has_peer_test_only ? etcd_status(w->etcd, old->client_url, ETCD_TIMEOUT, &s, NULL)
                                                    : -ENOENT;

@@ -24,7 +24,8 @@ static const char *present_count(const Host *own) {
         return json_get_string(own->facts.config.all_settings, SETTING) ?: "";
 }
 
-/* An empty count removes the setting. A host edits its files only once for each `call`. */
+/* Sets snapshot-count in config.yaml, or removes it if `count` is empty. `call` identifies the request, so that the
+ * host does not apply it twice. */
 static int set_count(Work *w, const char *call, const char *count, Error **reterr) {
         _cleanup_json_ json_t *values = json_pack("{ss?}", SETTING, *count ? count : NULL);
 
