@@ -1,12 +1,15 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """How long a restore takes, and how long the cluster is down for it: with dhetcd, and with restore-by-hand."""
 
+import concurrent.futures
+import contextlib
 import json
 import pathlib
 import time
 import typing
 
 from dhlab import Lab
+from dhlab.client import Client
 from dhlab.run import wait_until
 from dhlab.writer import Writer
 
@@ -16,25 +19,57 @@ TIMEOUT = 1800
 SNAPSHOT = "/root/snapshot"
 BACKUPS = "/var/lib/dhetcd/backups"
 HIDDEN_COPY = "/var/lib/hidden-copy"
+MARKER = "/bench-marker"
+POLL_SECONDS = 0.2
+
+
+def await_restored_data(lab: Lab, command: concurrent.futures.Future[typing.Any]) -> None:
+    """Waits until a quorum answers a read, and no longer has the key that was written after the backup."""
+    client = Client(lab)
+    deadline = time.monotonic() + TIMEOUT
+    with contextlib.closing(client):
+        while time.monotonic() < deadline:
+            try:
+                if not client.has(MARKER, timeout=1):
+                    return
+            except (OSError, ValueError):
+                client.close()
+            if command.done():
+                command.result()  # raises the error of a command that has failed
+            time.sleep(POLL_SECONDS)
+    raise SystemExit("The cluster does not serve the restored data.")
+
+
+def time_command(lab: Lab, argv: list[str]) -> dict[str, float]:
+    """Returns the seconds until etcd serves the restored data, and until the command exits."""
+    def run() -> float:
+        lab.exec("dh1", argv, timeout=TIMEOUT)
+        return time.monotonic()
+
+    with concurrent.futures.ThreadPoolExecutor(1) as threads:
+        began = time.monotonic()
+        command = threads.submit(run)
+        await_restored_data(lab, command)
+        return {"serves": time.monotonic() - began, "wall": command.result() - began}
 
 
 def timed(lab: Lab, argv: list[str], serving: bool) -> dict[str, float]:
-    """The command's seconds, and those for which no client can write. Writes are lost, as they are meant to be."""
+    """Times one restore. If the cluster is serving, the result also has the longest pause of a client's writes."""
+    with contextlib.closing(Client(lab)) as client:
+        client.connect(10)
+        client.put(MARKER, "written after the backup")
+
     if not serving:
         lab.all(lambda host: host.exec(["systemctl", "stop", "dh-etcd"]))
-        began = time.monotonic()
-        lab.exec("dh1", argv, timeout=TIMEOUT)
-        wall = time.monotonic() - began
+        found = time_command(lab, argv)
         lab.wait_healthy(len(lab.hosts))
-        return {"wall": wall}
+        return found
 
     with Writer(lab, rate=20) as writer:
-        began = time.monotonic()
-        lab.exec("dh1", argv, timeout=TIMEOUT)
-        wall = time.monotonic() - began
+        found = time_command(lab, argv)
         written = writer.stats()["writes"]
         wait_until("the client writes again", lambda: writer.stats()["writes"] > written, 60)
-        return {"wall": wall, "gap": writer.stats()["longest_gap"]}
+        return {**found, "gap": writer.stats()["longest_gap"]}
 
 
 def remove_old_data(lab: Lab) -> None:
