@@ -33,6 +33,7 @@ install_data(
   'docs/backup-and-restore.md',
   'docs/getting-started.md',
   'docs/glossary.md',
+  'docs/guarantees.md',
   'docs/installation-host.md',
   'docs/installing.md',
   'docs/limits.md',
@@ -61,6 +62,8 @@ man_pages = {
   'dhetcd.conf.5' : 'dhetcd.conf.5.scd',
   'dhetcd-history.7' : 'dhetcd-history.7.scd',
   'dhetcd-journal.7' : 'dhetcd-journal.7.scd',
+  'dhetcd-next-steps.7' : 'dhetcd-next-steps.7.scd',
+  'dhetcd-site.7' : 'dhetcd-site.7.scd',
   'dhetcd-steps.7' : 'dhetcd-steps.7.scd',
   'org.dhetcd1.5' : 'org.dhetcd1.5.scd',
 }

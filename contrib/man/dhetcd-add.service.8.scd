@@ -24,9 +24,6 @@ The journal of the unit is the audit trail for the node. It covers every job tha
 job was started, and shows who requested it, each step, the summary and the result. Script output appears only
 under *journalctl DHETCD_JOB=*_JOB_. See *dhetcd-journal*(7).
 
-Users other than root need the group *dhetcd* to start or stop the unit, and the group *systemd-journal* to
-read its journal.
-
 # THE INSTALLER
 
 If *Directory=* is set in the [install] section of *dhetcd.conf*(5), the unit also runs the Deephaven
@@ -72,7 +69,7 @@ The job does not use the installer
 
 Before the last promotion, while _master_install.sh_ is not running
 	The job is canceled and rolled back. If the first installer run stopped Deephaven services, the job
-	starts them again, under the conditions listed in *dhetcd-install*(1). *systemctl stop* waits for all
+	starts them again, as _guarantees.md_ describes. *systemctl stop* waits for all
 	of this, which can take many minutes.
 
 While _master_install.sh_ is running
@@ -89,8 +86,7 @@ After the last promotion, in all other cases
 
 During a system shutdown
 	The unit does not wait for the job, which is completed or rolled back after the next boot. A shutdown
-	does terminate a running installer. The job then fails, and starts the services after the boot, under the
-	conditions listed in *dhetcd-install*(1).
+	does terminate a running installer. The job then fails, and starts the services after the boot.
 
 Stopping a unit again changes nothing.
 
@@ -107,12 +103,11 @@ its own node, which starts after the rollback. To avoid this, use *systemctl sto
 ## Canceling
 
 *dhetcd cancel* _JOB_ works for any job, however it was started. The first cancel has the same effect on the
-job as a stop, except that *it terminates a running installer, so Deephaven may stay down.* The changes that
-the installer has made remain.
+job as a stop, except that *it terminates a running installer, so Deephaven may stay down.*
 
 A second cancel also prevents or terminates a last run that Deephaven is waiting for. *This too may leave
-Deephaven down.* It ends the wait for Deephaven's services, unless the job itself is starting them. To end that
-wait too, run *systemctl stop dhetcd-job-*_JOB_.
+Deephaven down.* It ends the wait for Deephaven's services, unless the job itself is starting them. To keep the
+job from starting any more, run *systemctl stop dhetcd-job-*_JOB_. *That also terminates a running installer.*
 
 ## Scheduled runs
 
@@ -134,9 +129,8 @@ job. To stop and disable a timer, run *dhetcd unschedule* _ADDRESS_.
 A timer has no maintenance window, and the run is skipped if the host is off at the scheduled time. If you
 need a window, use *dhetcd schedule* instead; see SCHEDULES.
 
-*dhetcd schedule* and *dhetcd doctor* warn about a timer that will not fire. They also warn
-if *RandomizedDelaySec=* would split several timers into separate jobs. dhetcd never changes your drop-ins.
-A timer that has had its last run is no longer listed, even after a reboot.
+*dhetcd schedule* and *dhetcd doctor* warn about mistakes in a timer (_timer-settings_), but never change your
+drop-ins. A timer that has had its last run is no longer listed, even after a reboot.
 
 ## Recurring timers
 
@@ -156,8 +150,7 @@ the timer fired. The same happens if dhetcd cannot determine which scheduled tim
 244, that is the case if *systemctl daemon-reload* runs at the same moment.
 
 Timers with *Persistent=true* or a relative setting such as *OnBootSec=* are exempt from this check. With
-those settings, a boot or an edit can start the job immediately. *dhetcd schedule* and *dhetcd doctor*
-therefore warn about *Persistent=true*.
+those settings, a boot or an edit can start the job immediately.
 
 # SCHEDULES
 
@@ -188,15 +181,10 @@ a notification. The service is then retried every 5 minutes.
 
 ## Adding two nodes now
 
-If an installer is configured, this may stop Deephaven:
+If an installer is configured, the first command may stop Deephaven. The second shows the main events of the job:
 
 ```
 systemctl start dhetcd-add@10.128.1.150 dhetcd-add@10.128.1.151
-```
-
-Afterwards, show the main events of the job. Omit *-p notice* to see every step:
-
-```
 journalctl -p notice -u dhetcd-add@10.128.1.150
 ```
 

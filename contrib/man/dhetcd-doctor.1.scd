@@ -414,12 +414,6 @@ it reflects the remaining findings.
 
 # EXAMPLES
 
-Check the cluster:
-
-```
-dhetcd doctor
-```
-
 As root, repair what can be repaired automatically:
 
 ```

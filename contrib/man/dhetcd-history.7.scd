@@ -193,12 +193,6 @@ _/run/dhetcd/in-line_
 
 # EXAMPLES
 
-List the changes to the cluster:
-
-```
-dhetcd history
-```
-
 Compare the two sides of a split, and preview giving up the side of 10.128.1.151:
 
 ```

@@ -18,34 +18,27 @@ dhetcd-install - run the Deephaven installer, and edit its cluster.cnf
 
 # DESCRIPTION
 
-The Deephaven procedure for adding etcd nodes starts and finishes with the Deephaven installer. You add the
-nodes to _cluster.cnf_ (step 1), run the installer (step 2), join the nodes to etcd, and run the installer
-again (step 8).
+To add etcd nodes, you add them to _cluster.cnf_, run the Deephaven installer, join them to etcd, and run the
+installer again. *dhetcd grow* does all of this in one job, on a host that has both the installer and the etcd
+root client. The verbs *cnf* and *install* perform the installer steps separately, and also work on a host
+outside the cluster.
 
-*dhetcd grow* does all of this in one job. It needs the installer and the etcd root client on the same host.
-The verbs *cnf* and *install* perform the installer steps separately, and also work on a host outside the
-cluster; see A SEPARATE INSTALLATION HOST.
-
-*The installer may stop Deephaven on every node, and its changes cannot be rolled back.* If it has to run
-twice, Deephaven may be down from the start of the first run to the end of the second.
+*The installer may stop Deephaven on every node.* If it has to run twice, Deephaven may be down from the start
+of the first run to the end of the second. _guarantees.md_ describes what a job does if the installer fails.
 
 # VERBS
 
 *grow* _NODE_...
-	Run the checks, back up etcd, add the nodes to _cluster.cnf_, run the installer if needed, add the
-	nodes to etcd, and run the installer to complete the installation. See INSTALLER RUNS.
+	Add the nodes to _cluster.cnf_ and to etcd, and run the installer. See INSTALLER RUNS.
 
 	Nodes that are already members are skipped, and remain members after a rollback. If all nodes are
 	members and the installation is complete, the installer does not run. After a failure, you can
 	therefore repeat the command to do the remaining work. To give the nodes other roles as well, run
 	*cnf add --role=* first.
 
-*plan --installer-dir=*_DIR_ _NODE_...
-	Run the checks, and show the plan for *grow*, including how many times the installer will run.
-
-*rehearse --installer-dir=*_DIR_ _NODE_...
-	Run the checks, report how many times the installer will run, and rehearse the addition. The installer
-	itself is not run. See REHEARSING in *dhetcd-steps*(7).
+*plan*|*rehearse* *--installer-dir=*_DIR_ _NODE_...
+	Plan or rehearse the job of *grow*, and report how many times the installer will run. The installer
+	itself is checked, but not run.
 
 *replace --installer-dir=*_DIR_ _OLD_ _NEW_
 	Like *grow*, but replace the member _OLD_ with the node _NEW_. See REPLACING A MEMBER.
@@ -133,8 +126,8 @@ For the options of an addition, the general options and the exit status, see *dh
 
 # BEFORE THE INSTALLER RUNS
 
-Deephaven requires a valid TLS certificate for every machine, including the new ones. dhetcd does not
-check these certificates. It does check the following, and refuses the job if a check fails:
+dhetcd checks the following, and refuses the job if a check fails. It does not check the TLS certificates that
+Deephaven requires for every machine.
 
 Permissions
 	Only root and the owner of the installer directory may be able to modify _cluster.cnf_, the jar,
@@ -178,7 +171,8 @@ etcd nodes
 
 	*install* is refused only if the difference is certain, and never with *--expect=*. It warns instead
 	if it cannot read the member list, or if the unmatched nodes might be the unmatched members under names
-	that do not resolve or under other addresses; see CLUSTER.CNF. It also only warns if the file lacks a member while the cluster has a learner.
+	that do not resolve or under other addresses; see CLUSTER.CNF. It also only warns if the file lacks a
+	member while the cluster has a learner.
 
 *grow* repeats the installer checks just before a run that may stop Deephaven. It does not run an installer
 whose version has changed since the job started. The checks are not repeated for the last run if Deephaven is
@@ -230,43 +224,21 @@ One run
 
 Two runs
 	In all other cases, the installer also runs before the addition, provided that the window is still
-	open. After that run, the job waits up to 60 seconds for etcd. It is rolled back if a node is still
-	not ready, or if the window has closed. Once the nodes have joined, the last run starts even if the
+	open. After that run, the job waits up to 60 seconds for etcd. It is rolled back if the window has
+	closed, or if a node is still not ready. The summary then quotes the installer. Once the nodes have joined, the last run starts even if the
 	window has closed, or the job was canceled once.
 
 If the addition is rolled back before _master_install.sh_ has started, the job reverts its edit of
 _cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if someone else has
 changed the file. The summary and the doctor then show the commands to run.
 
-After a failed first run of *grow*, the preflight checks that the new nodes have Deephaven and etcd. If one does
-not, the job is rolled back, and the summary quotes the end of the installer's output to root and to operators.
-
-If _master_install.sh_ fails unexpectedly, and the run is not repeated, the job fails. Any nodes that have joined
-remain members.
-
 Deephaven does not document what the last run does to the client files. After that run, *grow* therefore
-repeats the checks of the step *verify* on its hosts, and reads the endpoints on the other servers; see SERVERS
-THAT ARE ONLY CLIENTS in *dhetcd-steps*(7). A problem is reported with the fault tolerance, and becomes a next
+repeats the checks of the step *verify* on its hosts, and reads the endpoints on the other servers; see
+*dhetcd-site*(7). A problem is reported with the fault tolerance, and becomes a next
 step. It does not change the state of the job.
 
 Only the job's host records the result of the last run. On other hosts, *list*, *show* and *history* therefore
-show the state as "added" instead of "succeeded". In JSON, the state remains "succeeded", and *history*
-sets *installer_unknown*.
-
-## Repeating a run after an outage
-
-*grow* repeats a run of _master_install.sh_ that an outage has ended, once for the first run and once for the
-last. Any other failure would only recur. A run is repeated if all of these conditions hold:
-
-- The script has exited by itself with an error, and has shown no unanswered prompt.
-- There is evidence of an outage: the exit status is 255, the output of the run contains one of OpenSSH's
-  messages for a failed or lost connection, or a node or an etcd member does not answer directly afterwards.
-- Every node accepts the installer's login and every member serves within 60 seconds.
-- The job was not canceled, and the maintenance window has as much time left as the failed run took.
-- After a first run, a new node still lacks Deephaven, etcd or the etcd user.
-
-The journal and the summary report the outage, and whether the run was repeated. To turn the repetition off,
-set *RepeatAfterOutage=no* in *dhetcd.conf*(5). *install* and the recovery of a job never repeat a run.
+show the state as "added" instead of "succeeded". In JSON, the state remains "succeeded".
 
 ## If the installer does not finish
 
@@ -300,8 +272,8 @@ first names any urgent restart or stopped etcd member, and then describes the se
 	The services that follow are stopped, failing or still starting.
 
 "Deephaven may not be running", "Deephaven may be down"
-	The job could not confirm that the configuration and authentication servers run. The second form means that none was OK even
-	before the job, perhaps because an installer on another host has stopped it.
+	The job could not confirm that the configuration and authentication servers run. The second form means
+	that none was OK even before the job, perhaps because an installer on another host has stopped it.
 
 Downtime is counted from the start of the installer. It ends when the configuration and authentication servers
 run, and any remaining trouble is confined to one host, one service, or hosts that do not answer.
@@ -330,115 +302,32 @@ On an installation host, it is a literal _DH_ADMIN_USER_ in _cluster.cnf_, or el
 While an installation is unfinished, a plain *add* or *replace* cannot query such nodes. Its summary lists them as
 not checked, with the services that were stopped there when the installer's job ended.
 
-## Starting services after the installer
+## Starting services
 
-Once its installer has run, *grow* starts the services that ran before the job and are still stopped, however
-the job ends. It starts _configuration_server_ first, then _authentication_server_, and then the rest. *install*
-and a later *dhetcd rollback* start no service.
-
-If the installer has only reinstalled the current version, the job starts them at these times:
-
-After a failure or a rollback
-	When the job's steps have ended.
-
-After a successful last run
-	When the job has stopped waiting for monit. monit forgets the installer's order if it is reloaded at
-	that moment.
-
-After a crash or a reboot of the job's host
-	When the job has been recovered on that host.
-
-After a timeout or a crash of the installer, or a crash or reboot of the job during its run
-	One minute later, because its commands on other hosts may still be running.
-
-While a rollback waits for a host
-	On the other hosts, once the job has waited 60 seconds for that host. The rollback keeps waiting. A host
-	that is lost before the point of no return thus delays the start by at most three minutes, plus any time
-	that the installer takes. After that point, the job first retries for *BudgetSec=*.
-
-When the job becomes stuck
-	Before it reports that.
-
-A node that does not answer is asked again for up to 60 seconds after the others, unless the job has already
-given up on it.
-
-Nothing is started in the following cases, and the summary describes the one that applied:
-
-_canceled_
-	A cancellation terminated the installer or prevented its last run.
-
-_installer-killed_
-	The installer's unit was stopped, or the installer or a program that it ran was killed with SIGHUP,
-	SIGINT, SIGTERM or SIGKILL. The kernel's OOM killer does not count. A terminated *ssh* exits with
-	status 255, which looks like an outage, so use *dhetcd cancel* to end a run.
-
-_worker-stopped_
-	Somebody stopped the unit of the job's worker.
-
-_takeover_
-	Another host has taken the job over. The job's own host starts nothing either when it returns.
-
-_late-recovery_
-	The job was recovered more than three hours after the last record of its interrupted worker.
-
-_stuck_
-	The job was reported as stuck earlier, or is stuck while it is unknown whether the last promotion took
-	effect.
-
-_no-quorum_
-	The etcd cluster has no quorum, or is not the cluster with which the job started.
-
-_version-changed_
-	The installer has changed _/usr/illumon/latest_ on a node that answers. If a reinstallation has only
-	brought an outdated node to the version of the job's host, just that node is skipped.
-
-_upgrade_
-	The job may have been an upgrade, because _DH_VERSION_ is not known to be the installed version. Such a
-	job starts services only after a complete rollback by its first worker. The installer must have exited
-	by itself, etcd must have the same members as before, all of them must serve, and every host of the job
-	that was running a service must answer.
-
-In two more cases, only some services stay stopped:
-
-_node-unavailable_
-	The node or its monit still does not answer, or fails to start the service.
-
-_started-once_
-	monit does not tell who has stopped a service. The job therefore records each service before it starts
-	it, or as soon as it sees it running, and never starts a recorded service. A service that you stop
-	afterwards stays stopped. So does one that was recorded just before the worker died. If you stop the
-	configuration server, for example with "dh_monit down", the job starts no further service.
-
-Starting the services does not change the result of the job. After a failure, the installation remains
-unfinished and Deephaven's files may be incomplete, so fix the cause and run the installer again soon.
+_guarantees.md_ describes when a job starts the services that its installer has left stopped.
 
 The job uses "dh_monit start" for a service that was running or starting. A passive service must have had a
 process ID. For other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself
 is stopped on a host that has dhetcd, the job runs "dh_monit up", provided that this starts only services
-that the job is allowed to start.
+that the job is allowed to start. On other hosts, you have to start monit.
 
 The job only prints the command if monit on that node did not respond before the job, or if the node's version
 is unknown. It does the same if the service name contains the word "all", "up" or "down", or a word that
-starts with a dash.
-
-dhetcd does not start or stop Deephaven services in any other situation.
+starts with a dash. Nodes without dhetcd are not reached if the installer directory fails its checks during the
+job.
 
 ## Starting etcd after the installer
 
 The installer can stop an etcd member, for example if monit supervises etcd. The job then makes one attempt to
 start the member. It does so only if the installer was not canceled, the host is not locked, and the member's
 configuration, data and etcd minor version are unchanged. Otherwise the summary explains why the member
-remains stopped.
-
-An addition is refused in advance if monit supervises a member whose etcd binary cannot be identified. See THE
-INSTALLED ETCD in *dhetcd-steps*(7).
+remains stopped. See also THE INSTALLED ETCD in *dhetcd-site*(7).
 
 # REPLACING A MEMBER
 
 *dhetcd replace --installer-dir=*_DIR_ _OLD_ _NEW_ runs the steps of a replacement between the installer steps of
 *grow*. What this page says about the checks, the installer runs and the services of *grow* also applies to this
-job. Its kind is "replace-install". It needs the polkit actions _org.dhetcd1.install_ and
-_org.dhetcd1.replace-node_, but its plan needs only the first. It cannot be scheduled.
+job. Its kind is "replace-install". It cannot be scheduled.
 
 The job makes _NEW_ an etcd node of _cluster.cnf_, and removes the etcd role from _OLD_. If _OLD_ has no other
 role, it is deleted. No role moves to _NEW_; use *cnf add --role=* beforehand for that.
@@ -463,10 +352,8 @@ Once a dead member has been removed, the next steps are *dhetcd doctor --fix* an
 
 # A SEPARATE INSTALLATION HOST
 
-An installation host has the installer, but no *dh_monit*, etcd client or etcd configuration. It needs neither
-the root client nor an ssh key from *dhetcd setup*, and should not be given them. It can run *cnf*
-and *install*. Other jobs, plans and schedules are refused. _installation-host.md_ describes how to add nodes
-with such a host, also unattended.
+An installation host has the installer, but no *dh_monit*, etcd client or etcd configuration. It can run only
+*cnf* and *install*. _installation-host.md_ describes how to add nodes with such a host.
 
 *install* learns the following through the installer's login:
 
@@ -483,142 +370,6 @@ Addresses
 
 If a query fails, the job warns about what it could not check, and still runs the installer. It reports an etcd
 member that is down after the run, but does not start it.
-
-# NEXT STEPS
-
-The summary of a job ends with a numbered list of the steps that remain for the operator. Follow it from the
-top, in a root shell, on the hosts that the steps name. The order is: restore etcd, start Deephaven, fix the
-cause, complete the change, restart processes, and clean up. If a member has failed to restart, the cause comes
-before the steps that need this member. If an addition can still be given up, a second
-list shows how. It replaces the steps that would complete the addition. In JSON, the lists are *next_steps* and
-*give_up_steps*. The doctor and the refusals take their commands for _cluster.cnf_ and for an unfinished
-installation from the same facts and rules.
-
-A change is always completed in this order: repair the files, edit _cluster.cnf_, prepare the new nodes, join
-them, and run the installer. If _cluster.cnf_ lists an etcd node that is not a member, the steps add it to the
-cluster while an installation is unfinished, and otherwise remove it from the file. A former member is added
-only if an addition has named it after it had left. *install --expect=etcd-setup-check* names no nodes, so after
-that command the steps remove a former member from the file, or ask you if the file has no other new node.
-
-After a successful *install --expect=etcd-setup-check*, the steps that start Deephaven come after the last
-installer run, which would stop it again. Use them earlier if you have to postpone that run.
-
-dhetcd derives the steps from the member list, the state of the services, the installed _cluster.cnf_ and the
-installer's _cluster.cnf_. It looks for the installer in the directory given to the job, in *Directory=*, in
-the directory last used on this host, or in _DH_LOCAL_DIR_. If one of these facts is unknown, a step asks you
-to find it out. After such a question or a decision, the steps that add nodes or run the installer only mention
-their commands in the text, so that nobody pastes them unchecked.
-
-Processes that cannot use etcd until they are restarted, as after a rescue, come before the installer.
-
-The steps describe the moment when the job ended. After a later job, follow the summary of that job.
-
-Each step has one of these IDs:
-
-*stop-member*
-	A member of an abandoned cluster is still running, and has to be stopped.
-
-*start-etcd*, *check-etcd*
-	A member does not serve. The second ID means that dhetcd does not know whether it is safe to start it.
-
-*start-services*
-	Services that should be running on one host are stopped.
-
-*check-services*
-	Services are failing, are still starting or could not be checked, or Deephaven may have been down before
-	the job.
-
-*fix-cause*
-	The job has failed or was refused. The step contains all hints of the error. They are often
-	alternatives, and some discard data, so read their conditions. The step has no command of its own.
-
-*decide*
-	The job was the preview of a rescue. Like *fix-cause*, the step lists alternatives.
-
-*repair*
-	_config.yaml_ or the root client on this host still lists a member that a job has removed, as after a
-	failed replacement. The command exits with status 3 while other findings remain.
-
-*repeat*
-	The job has to be run again, or a schedule has to be created again.
-
-*show*
-	The job is stuck. It gets new steps when it has ended.
-
-*unschedule*
-	A pending schedule would add the nodes that you are giving up.
-
-*remove-member*
-	etcd still lists a host of an abandoned cluster as a member.
-
-*renew*
-	The second phase of a renewal remains.
-
-*nodes-lack*
-	A new node is missing files or _config.yaml_ keys that all existing members have.
-
-*members-lack*
-	A new node has files or _config.yaml_ keys that no existing member has.
-
-*cnf-add*
-	A member is missing from _cluster.cnf_.
-
-*cnf-remove*
-	_cluster.cnf_ lists an etcd node that is not a member. The installer cannot run while any node is
-	unreachable. If the host was unreachable when it left the cluster, a summary therefore
-	suggests *--all-roles*, and names the other roles that the site loses. For an infrastructure node, and
-	in the doctor, the step describes both choices instead, and neither it nor the step *installer* has a
-	command.
-
-*cnf-check*
-	_cluster.cnf_ could not be compared with the members, contains errors, or needs to be regenerated.
-
-*former-member*
-	After *install --expect=*, the only etcd nodes of _cluster.cnf_ that are not members are former members.
-	You have to decide whether to add them again.
-
-*grow*
-	An addition that needed no first installer run was rolled back, and can be repeated.
-
-*add*
-	After *install --expect=*, the new nodes still have to be added to etcd.
-
-*replace*
-	After *install --expect=*, the new node still has to replace an unreachable member. This cannot be
-	given up, because the installer fails while _cluster.cnf_ lists an unreachable host.
-
-*revoke*
-	A host has left the cluster, but its ssh key may still be accepted.
-
-*timers*
-	A host has left the cluster, but its timers are still running.
-
-*setup*
-	A new member has no ssh key from *dhetcd setup*.
-
-*installer*
-	The installer has not yet run with the current members.
-
-*clients*
-	After a renewal, hosts that were not part of the job lack the new CA. In the JSON field *left*, this ID
-	also lists the hosts that keep their old endpoints until the installer runs.
-
-*check-clients*
-	The checks of the members and their clients failed after the last installer run, or could not be made.
-
-*client-incomplete*
-	The client files on a server do not list every member, although the installer has run.
-
-*client-unreachable*
-	A Deephaven server cannot connect to a member. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
-
-*restart*
-	Processes need a restart, or may need one. If the restart is urgent, each host has a task with its
-	command. See RUNNING PROCESSES in *dhetcd*(1).
-
-*restart-check*
-	After the second phase of a renewal, dhetcd could not confirm that these processes or hosts were
-	restarted.
 
 # CLUSTER.CNF
 
@@ -672,27 +423,8 @@ Install and add two nodes. This may stop Deephaven:
 dhetcd grow --installer-dir=/opt/deephaven/installer dh2 dh3
 ```
 
-If the installer is on a host outside the cluster, run the steps separately. First, on that host,
-edit _cluster.cnf_ and install the nodes. This may stop Deephaven until the last command below has finished:
-
-```
-dhetcd cnf add --installer-dir=/opt/deephaven/installer dh2 dh3 &&
-dhetcd install --installer-dir=/opt/deephaven/installer \\
-    --expect=etcd-setup-check
-```
-
-Then, on a member:
-
-```
-dhetcd add dh2 dh3
-```
-
-Finally, on the installation host:
-
-```
-dhetcd install --installer-dir=/opt/deephaven/installer
-```
+For a recipe with *cnf* and *install*, see "Running the installer separately" in _adding-nodes.md_.
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd.conf*(5), *dhetcd-steps*(7), *dhetcd-add@.service*(8)
+*dhetcd*(1), *dhetcd.conf*(5), *dhetcd-next-steps*(7), *dhetcd-steps*(7), *dhetcd-add@.service*(8)

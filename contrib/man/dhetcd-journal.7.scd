@@ -14,8 +14,8 @@ job did there. You can select a job by its ID, with *DHETCD_JOB=*, or select all
 with *-u dhetcd-add@*_ADDRESS_.
 
 For a successful job, *journalctl -p notice* shows only who requested it, the nodes that joined, any downtime,
-the result and the resulting fault tolerance. Any warnings and remaining tasks appear there too. The steps, the snapshots and the
-edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only in the journal of the
+the result and the resulting fault tolerance. Any warnings and remaining tasks appear there too. The steps,
+the snapshots and the edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only in the journal of the
 worker unit, _dhetcd-job-JOB.service_.
 
 A recurring failure or wait is logged once a minute. If the retry of a stuck job fails in the same way again,
@@ -119,12 +119,6 @@ stored in the journal. For advice on what to do about an event, use *journalctl 
 ; contrib/man/insert-events.awk replaces the next line with the entries of the catalog.
 ; EVENTS
 # EXAMPLES
-
-Show the main events of an addition:
-
-```
-journalctl -p notice -u dhetcd-add@10.128.1.150
-```
 
 Show the full log, including script output:
 

@@ -433,7 +433,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 *preview* (object, optional)
 	The plan of a rescue that was started without *--yes-i-lose-quorum*, and found nothing to prevent it.
-	Such a job has the state "refused". The arrays *found*, *actions* and *losses* contain sentences.
+	Such a job has the state "refused", but no *failed_step* or *causes*. The arrays *found*, *actions* and *losses* contain sentences.
 
 *untested* (array of strings, optional)
 	What a rehearsal could not test, with the reason.
@@ -474,7 +474,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 *client_servers* (array, optional)
 	The latest result for each server that is only an etcd client. An entry that has only *host* passed
-	the test. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
+	the test. See SERVERS THAT ARE ONLY CLIENTS in *dhetcd-site*(7).
 
 	*host* (string)
 		The address of the server, or its name if that does not resolve.
@@ -511,7 +511,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 		The line is omitted by *dhetcd show --brief*.
 
 *next_steps* (array)
-	What the operator should do, in order; see NEXT STEPS in *dhetcd-install*(1). It is empty while the job
+	What the operator should do, in order; see *dhetcd-next-steps*(7). It is empty while the job
 	is running. For a job of release 1.7.0 or earlier, it includes the tasks that the job stored.
 
 	*id* (string)
@@ -584,7 +584,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 		A description of the situation.
 
 	*finish* (string)
-		The command that finishes the installation.
+		The command that finishes the installation. It starts with any necessary correction of
+		_cluster.cnf_, and does not add a host that a rescue or restore has left out.
 
 	*give_up* (string, optional)
 		The command that drops the new nodes instead.
@@ -1432,35 +1433,6 @@ $ dhetcd show 8743a66e --json=short |
       "host": "10.128.1.151"
     }
   ]
-}
-```
-
-## A cluster member
-
-This is the first of three members, which are not sorted by name.
-
-```
-$ dhetcd cluster --json=short |
-    jq '.members[0]'
-{
-  "id": "60647e662506c250",
-  "name": "etcd-1",
-  "address": "10.128.1.149",
-  "peer_url": "https://10.128.1.149:2380",
-  "endpoint": "https://10.128.1.149:2379",
-  "role": "leader",
-  "health": "healthy",
-  "answers": true,
-  "error": null,
-  "version": "3.5.16",
-  "db_size_in_use": 24576,
-  "db_size": 24576,
-  "raft_term": 4,
-  "raft_index": 526,
-  "raft_applied_index": 526,
-  "raft_lag": 0,
-  "certificate_expires_usec": 2114115395000000,
-  "leader": "60647e662506c250"
 }
 ```
 

@@ -54,7 +54,7 @@ For the general options and the exit status, see *dhetcd*(1).
 
 . The job locks this host and starts etcd on a copy of the data in _/var/lib/dhetcd_ (step *rescue-try*). If
   this reveals damaged data, an expired certificate, a wrong password or a full database, the job is refused.
-  See TRIALS in *dhetcd-steps*(7).
+  See TRIALS in *dhetcd-site*(7).
 . It stops and disables *dh-etcd*, and renames the data directory to _DIRECTORY.dhetcd-JOB.rescue-data_. A
   copy of the data, or the backup, takes its place.
 . It reduces _initial-cluster_ to this member and starts etcd. If the member's own data is used, this one
@@ -92,15 +92,10 @@ the *Unlock* method described in *org.dhetcd1*(5).
 
 # EXAMPLES
 
-Show what a rescue on this host would do, without changing anything:
+Preview a rescue on this host, and then perform it:
 
 ```
 dhetcd rescue
-```
-
-Perform the rescue:
-
-```
 dhetcd rescue --yes-i-lose-quorum
 ```
 

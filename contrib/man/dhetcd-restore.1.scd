@@ -90,7 +90,7 @@ For the general options and the exit status, see *dhetcd*(1).
 
 *restore-try*
 	Starts each member's etcd in isolation, on a copy of the restored data. If that fails, the job is
-	refused. A plan does not run this test. See TRIALS in *dhetcd-steps*(7).
+	refused. A plan does not run this test. See TRIALS in *dhetcd-site*(7).
 
 *restore-save*
 	If the cluster has a quorum, saves the current data as the backup of this job. Any later writes exist

@@ -13,10 +13,6 @@ _/usr/libexec/dhetcd/dhetcd-worker_ _VERB_ [_ARGUMENT_...]
 *dhetcd-worker* executes jobs on behalf of *dhetcdd*(8), in transient units in _dhetcd.slice_. It is an
 internal program that you should not run yourself. This page helps you identify its processes and units.
 
-If the connection to a host is lost during a request, the worker tries to reconnect for 15 seconds. The last
-attempt may take up to *ConnectTimeoutSec=*. The worker does not reconnect if ssh rejects the login, or during
-a shutdown.
-
 # VERBS
 
 *run* _JOB_

@@ -19,9 +19,8 @@ and displays its progress. The job itself runs in a systemd unit, so it continue
 Only one job runs at a time. The host on which a job was requested is called the _job's host_, and it controls
 the other hosts over ssh.
 
-An addition is all or nothing, even after a crash. Either every new node becomes a healthy voting member, or
-the member list and the etcd configuration are rolled back. If neither is possible, the job is reported as
-stuck or failed; see JOB STATES. Changes made by the Deephaven installer are never rolled back.
+An addition is all or nothing, even after a crash. _guarantees.md_ states what that means, and lists the
+exceptions.
 
 To use dhetcd without being root, you must be in two groups: *dhetcd*, to request jobs, and *systemd-journal*,
 to see their progress and logs. By default, some verbs are reserved for root. See POLKIT ACTIONS
@@ -49,11 +48,8 @@ _JOB_
 ## Setting up
 
 *setup* [_NODE_...]
-	Prepare the members and each _NODE_ for dhetcd, by installing the package and setting up ssh keys. See
-	*dhetcd-setup*(1).
-
-*setup --remove* _NODE_...
-	Revoke the ssh access of each _NODE_, or of every host with *--all*. See *dhetcd-setup*(1).
+	Prepare the members and each _NODE_ for dhetcd, by installing the package and setting up ssh keys. With
+	*--remove*, revoke the access of hosts. See *dhetcd-setup*(1).
 
 *trust* _HOST_...
 	Fetch the ssh host keys of each _HOST_, show their fingerprints, and ask for confirmation. Accepted
@@ -73,17 +69,8 @@ _JOB_
 	Show the effective value of every setting in *dhetcd.conf*(5), and the file and line that set it. The
 	exit status is 1 if a value is invalid.
 
-*cnf show*
-	List the nodes in Deephaven's _cluster.cnf_. The *cnf* commands are described in *dhetcd-install*(1).
-
-*cnf check*
-	Check _cluster.cnf_ for errors.
-
-*cnf add* [_HOST_...]
-	Add etcd nodes to _cluster.cnf_.
-
-*cnf remove* _HOST_...
-	Remove etcd nodes from _cluster.cnf_.
+*cnf* show|check|add|remove
+	List, check or edit the nodes in Deephaven's _cluster.cnf_. See *dhetcd-install*(1).
 
 *install*
 	Run the Deephaven installer as a job. This may stop Deephaven. See *dhetcd-install*(1).
@@ -114,8 +101,7 @@ _JOB_
 	Add the nodes in one job, in the order given, and follow the job as *watch* does. Deephaven and etcd
 	must already be installed on the nodes. To interrupt the command, see SIGNALS.
 
-	*add* never runs the Deephaven installer, although *dhetcd-add@.service*(8) may. See "Which commands
-	run the installer" in _adding-nodes.md_.
+	*add* never runs the Deephaven installer, although *dhetcd-add@.service*(8) may.
 
 *grow* _NODE_...
 	Run the whole Deephaven procedure as one job: edit _cluster.cnf_, run the installer, and add the
@@ -196,8 +182,8 @@ _JOB_
 	summary, a timeline of outages and fault tolerance, each step with its hashes, and the changed files.
 	The job's journal is included if you are allowed to read it. It lists the versions of the system, etcd
 	and Deephaven on the hosts that the job examined. If a step failed after the generator had run, it
-	also lists the files in the configuration package. Known passwords and private keys in script output
-	are masked, within the limits described in *dhetcd-steps*(7).
+	also lists the files in the configuration package. For the masking of secrets, see
+	*dhetcd-site*(7).
 
 *cluster*
 	Show the role, version, database size, raft index and health of each member. The output also gives the
@@ -226,15 +212,14 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 	backups, see *dhetcd-backup*(1).
 
 *defrag*
-	Free the unused space in the etcd databases. The members are stopped one at a time.
+	Free the unused space in the etcd databases. The members are stopped one at a time. Deephaven
+	recommends doing this only while Deephaven is down.
 
 *renew*
 	Generate new certificates with Deephaven's _config_generator.sh_, and install them for all members and
 	for the clients on their hosts. A completed renewal cannot be rolled back.
 
-	With a new CA, the renewal cuts off the Deephaven processes that have not been restarted since its
-	first phase. The plan and the confirmation prompt name them, and *--yes* proceeds regardless. See
-	RUNNING PROCESSES.
+	With a new CA, processes need a restart between the two phases; see RUNNING PROCESSES.
 
 *prune-data*
 	Delete the data directories that jobs have moved aside on this host and on the members, and the files
@@ -253,8 +238,8 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 
 *rollback* _JOB_
 	Undo a completed addition. Its nodes are removed from the cluster, their data is moved aside, and the
-	previous etcd configuration is restored on every host. The edit of _cluster.cnf_ and the changes made
-	by the Deephaven installer are not undone.
+	previous etcd configuration is restored on every host. _cluster.cnf_ and the Deephaven installation stay
+	as they are.
 
 	The rollback is refused in these cases:
 
@@ -393,14 +378,8 @@ the certificates into use.
 
 ## Setup and host keys
 
-*--package=*_FILE_
-	With *setup*, install this .deb or .rpm file where dhetcd is missing or older.
-
-*--mail=*_ADDRESS_
-	With *setup*, configure every host to send notifications to this address.
-
-*--nights*
-	With *setup*, enable the nightly backup and the hourly doctor on every host.
+*--package=*_FILE_, *--mail=*_ADDRESS_, *--nights*
+	Options of *setup*; see *dhetcd-setup*(1).
 
 *--remove*
 	With *setup*, revoke the access of a host. With *trust*, remove its stored host keys.
@@ -419,62 +398,33 @@ For details of these options, see *dhetcd-install*(1).
 
 *--no-ssh-check*
 	With *install*, *grow*, *replace*, *plan*, *rehearse* and *schedule*, do not test the installer's ssh
-	logins and sudo access in advance, or the connections to etcd from the other Deephaven servers. See
-	SERVERS THAT ARE ONLY CLIENTS in *dhetcd-steps*(7).
+	logins and sudo access in advance, or the connections to etcd from the other Deephaven servers.
 
 *--expect=*_RESULT_
-	With *install*, "etcd-setup-check" counts it as a success if the installer fails because the new nodes
-	are not members yet. "success" runs the installer even if its _cluster.cnf_ does not list the members.
+	With *install*, the result to expect of the installer.
 
-*--file=*_FILE_
-	With *cnf*, use this file instead of the installed _cluster.cnf_.
-
-*--role=*_ROLE_
-	With *cnf add*, give the nodes this role in addition to ETCD.
-
-*--host-key=*_KEY_
-	With *cnf add*, write the host name to _DH_NODE_n_KEY_.
+*--file=*_FILE_, *--role=*_ROLE_, *--host-key=*_KEY_, *--dry-run*
+	Options of *cnf*.
 
 *--all-roles*
-	With *cnf remove*, remove the whole node instead of only its etcd role. With *replace* and
-	*--installer-dir=*, remove the old member's node in that way if its host is unreachable.
-
-*--dry-run*
-	With *cnf add* and *cnf remove*, print the diff without changing the file.
+	With *cnf remove* and *replace*, remove a whole node instead of only its etcd role.
 
 ## Backup and recovery
 
-For details, see *dhetcd-backup*(1), *dhetcd-restore*(1) and *dhetcd-rescue*(1).
+*--nightly*, *--export=*_FILE_, *--verify*
+	Options of *backup*; see *dhetcd-backup*(1).
 
-*--nightly*
-	With *backup*, also verify the backup, copy it to other members, and delete expired backups.
+*--leave-out=*_ADDRESSES_, *--others-are-off*
+	Options of *restore*; see *dhetcd-restore*(1).
 
-*--export=*_FILE_
-	With *backup*, write a backup to a tar archive.
-
-*--verify*
-	With *backup*, test a backup by restoring it into a temporary etcd.
-
-*--leave-out=*_ADDRESSES_
-	With *restore*, exclude these members from the restored cluster.
-
-*--others-are-off*
-	With *restore*, confirm that an unreachable majority of the members is powered off.
+*--yes-i-lose-quorum*, *--from-snapshot=*_BACKUP_
+	Options of *rescue*; see *dhetcd-rescue*(1).
 
 *--without-authentication*
 	With *restore* and *rescue*, leave authentication disabled if it is disabled in the backup.
 
-*--yes-i-lose-quorum*
-	With *rescue*, perform the rescue instead of only describing it.
-
-*--from-snapshot=*_BACKUP_
-	With *rescue*, use a backup instead of the data of this member.
-
-*--without=*_ADDRESS_
-	With *recover*, continue without this permanently lost host.
-
-*--takeover*
-	With *recover*, take over the job of a permanently lost host.
+*--without=*_ADDRESS_, *--takeover*
+	Options of *recover*; see VERBS.
 
 ## Other verb options
 
@@ -505,11 +455,8 @@ For details, see *dhetcd-backup*(1), *dhetcd-restore*(1) and *dhetcd-rescue*(1).
 	With *show*, omit the changed files, the steps and other details, and print only the last three lines
 	of script output.
 
-*--fix*
-	With *doctor*, repair the problems that are safe to repair automatically.
-
-*--test-notification*
-	With *doctor*, send a test notification instead of running the checks. Requires root.
+*--fix*, *--test-notification*
+	Options of *doctor*; see *dhetcd-doctor*(1).
 
 *--yes*
 	With *setup*, *remove*, *replace*, *defrag*, *prune-data*, *renew*, *restore*, *abandon* and
@@ -588,8 +535,7 @@ Deephaven is running; the summary of the job does.
 *rolled-back*
 	The changes to etcd and its configuration were undone, after a failure or a cancellation before the
 	point of no return, or by *dhetcd rollback*. The member list, units and files are as they were before,
-	including owners, modes and timestamps. Edits that someone else made during the job, and the changes
-	made by the Deephaven installer, remain.
+	including owners, modes and timestamps. _guarantees.md_ describes what remains.
 
 *failed*
 	The job made a change that dhetcd can neither undo nor complete. For example, the installer failed, or
@@ -638,12 +584,9 @@ new CA.
 
 # WHEN SOMETHING FAILS
 
-Run *dhetcd show* _JOB_. It prints each cause, the relevant output of the program that failed, the state of
-the cluster, and the commands to run next. The guide _runbook.md_ describes how to recover from each kind of
-failure.
-
-On a terminal and in mail, the text is wrapped, but commands stay on one line so that you can copy them. In a
-pipe, each item is a single line.
+*dhetcd show* _JOB_ prints the causes, the output of the program that failed, and the commands to run next. See
+*dhetcd-next-steps*(7) and _runbook.md_. Commands are never wrapped, so that you can copy them. In a pipe, each
+item is a single line.
 
 # SIGNALS
 
@@ -743,17 +686,12 @@ omitted files.
 
 # EXAMPLES
 
-Preview and test the addition of two nodes that already have Deephaven and etcd. For other nodes, add
-*--installer-dir*. Neither command changes the cluster:
+Preview, test and perform the addition of two nodes that already have Deephaven and etcd. The last command may
+restart the existing members:
 
 ```
 dhetcd plan 10.128.1.150 10.128.1.151
 dhetcd rehearse 10.128.1.150 10.128.1.151
-```
-
-Add two nodes that already have Deephaven and etcd. This may restart the existing members:
-
-```
 dhetcd add 10.128.1.150 10.128.1.151
 ```
 
@@ -784,5 +722,5 @@ For more examples, run *dhetcd help* _VERB_.
 
 *dhetcd-setup*(1), *dhetcd-install*(1), *dhetcd-doctor*(1), *dhetcd-backup*(1), *dhetcd-restore*(1),
 *dhetcd-rescue*(1), *dhetcd.conf*(5), *dhetcd-json*(5), *org.dhetcd1*(5), *dhetcd-steps*(7),
-*dhetcd-history*(7), *dhetcd-journal*(7), *dhetcd-add@.service*(8), *dhetcdd*(8), *dhetcd-monitor*(8),
-*dhetcd-worker*(8)
+*dhetcd-site*(7), *dhetcd-next-steps*(7), *dhetcd-history*(7), *dhetcd-journal*(7), *dhetcd-add@.service*(8),
+*dhetcdd*(8), *dhetcd-monitor*(8), *dhetcd-worker*(8)

@@ -40,10 +40,8 @@ because a line is repeated. Notifications are configured in a separate file; see
 This section controls how jobs log in to other hosts. ssh never prompts, and rejects unknown host keys.
 Anything that the remote login shell prints before the connection is established is ignored.
 
-Jobs do not use your own ssh configuration, so a jump host configured there does not help them. Normally, the
-hosts must reach each other's sshd directly. Jobs do read root's ssh configuration, except for the user and
-the port. If you need _ProxyJump_, _HostName_ or other keys, you must configure them for root on each host
-yourself.
+Jobs read root's ssh configuration instead of your own, and ignore its user and port. If you need _ProxyJump_,
+_HostName_ or other keys, configure them for root on each host.
 
 *User=*
 	The user to log in as. It must be root, or be in the group *dhetcd-ssh* on the remote host, like the
@@ -81,7 +79,7 @@ yourself.
 *CAFile=*
 	The CA certificates used to verify the client port of the members. By default, dhetcd fetches the
 	certificates from each member's own files. Set this if those hosts cannot be reached over ssh, or if
-	the clients on new nodes need a CA that is not in any member's files. See TRUST in *dhetcd-steps*(7).
+	the clients on new nodes need a CA that is not in any member's files. See TRUST in *dhetcd-site*(7).
 
 *CertFile=*
 	The client certificate that dhetcd presents to etcd. By default, dhetcd looks for a file that contains
@@ -179,7 +177,7 @@ yourself.
 
 # [SCRIPTS]
 
-The Deephaven scripts run in a sandbox, as described in *dhetcd-steps*(7). Use this section if the scripts at
+The Deephaven scripts run in a sandbox, as described in *dhetcd-site*(7). Use this section if the scripts at
 your site need more than the sandbox provides.
 
 *WritePaths=*
@@ -259,7 +257,7 @@ your site need more than the sandbox provides.
 	How long one installer run may take before it is terminated. Default: 10800.
 
 *RepeatAfterOutage=*
-	Whether *dhetcd grow* repeats an installer run that an outage has ended. *dhetcd-install*(1) lists the
+	Whether *dhetcd grow* repeats an installer run that an outage has ended. _guarantees.md_ lists the
 	conditions. Default: yes.
 
 # [METRICS]
@@ -302,4 +300,4 @@ Answer=Overwrite the package? => y
 
 # SEE ALSO
 
-*dhetcd*(1), *dhetcd-setup*(1), *dhetcd-steps*(7), *dhetcdd*(8), *dhetcd-monitor*(8)
+*dhetcd*(1), *dhetcd-setup*(1), *dhetcd-site*(7), *dhetcdd*(8), *dhetcd-monitor*(8)

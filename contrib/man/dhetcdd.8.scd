@@ -31,7 +31,7 @@ _217/USER_, and its last journal line.
 	request, it waits for this unit or receives the stored result.
 
 *dhetcd-exec-*_JOB_*-*_STEP_*-*_SCRIPT_*.service*
-	Runs a Deephaven script; see *dhetcd-steps*(7). The script is not run if systemd cannot set up the
+	Runs a Deephaven script; see *dhetcd-site*(7). The script is not run if systemd cannot set up the
 	mounts of the sandbox.
 
 *dhetcd-trial-*_PID_*.service*
@@ -143,9 +143,6 @@ see _installing.md_.
 	The group for operators, which is initially empty. It is granted the actions add-node, rollback,
 	schedule, install, backup and inspect, and may start and stop *dhetcd-add@.service*(8). To authorize
 	another group, copy the rules to _/etc/polkit-1/rules.d_ and change the group name in the copy.
-
-	Operators must also be in the group *systemd-journal*. Without it, they cannot see the progress of a
-	job or read its log.
 
 	systemd does not pass the job mode to polkit, so an operator could cancel other pending systemd jobs
 	with *--job-mode=flush*. To prevent this, deny _org.freedesktop.systemd1.manage-units_ to the group.
@@ -271,12 +268,6 @@ Removal never deletes a backup. A purge moves each backup to _/var/backups/dhetc
 _JOB.configuration.tar_. You can pass the first file to *dhetcd restore*.
 
 # EXAMPLES
-
-Make the user alice an operator. She has to log in again afterwards:
-
-```
-usermod -aG dhetcd,systemd-journal alice
-```
 
 Allow operators to remove one particular member, with a rule in
 _/etc/polkit-1/rules.d/50-dhetcd-remove.rules_:

@@ -43,7 +43,6 @@ These methods return immediately, without waiting for the job.
 
 *CancelJob*(_s_ job)
 	Cancels a job, like *dhetcd cancel*. A running installer is terminated, so Deephaven may stay down.
-	See STOPPING in *dhetcd-add@.service*(8).
 
 *StopJob*(_s_ job) → (_b_ continues)
 	Cancels a job as *systemctl stop* does, which never terminates the installer. Returns true if the job
@@ -125,9 +124,20 @@ If one of these methods cannot produce its result, it returns an object with the
 
 # JOB OPTIONS
 
-Each entry gives the name and D-Bus type of an option. An option that has the name of a command-line option
-has the same meaning; see *dhetcd*(1). It is an error to pass an option that does not apply to the kind of
-job.
+Each entry gives the name and D-Bus type of an option. It is an error to pass an option that does not apply to
+the kind of job.
+
+## Command-line options
+
+These have the same meaning as the options of *dhetcd*(1), and apply to the kinds of the same verbs.
+
+Booleans (b)
+	*all-roles*, *compact*, *continue*, *drop-names*, *first-phase*, *force*, *move-data-aside*,
+	*no-ssh-check*, *others-are-off*, *partial*, *require-odd*, *start-over*, *without-authentication*,
+	*yes-i-lose-quorum*, and *retry* for the method *Schedule*.
+
+Strings (s)
+	*expect*, *leave-out*, *of-job*, *restart* and *until*.
 
 ## Additions
 
@@ -138,18 +148,6 @@ Unless noted otherwise, these options apply to "add", "rehearse", "grow", "repla
 
 *wait-timeout* (t)
 	The maximum time to wait in the queue, in microseconds.
-
-*restart* (s)
-	When to restart the members: "needed" or "always".
-
-*move-data-aside* (b)
-	Move existing etcd data on a new node aside.
-
-*require-odd* (b)
-	Refuse the job if it would leave an even number of members.
-
-*until* (s)
-	The time of day at which the maintenance window closes.
 
 *window* (t)
 	The length of the maintenance window in microseconds, as an alternative to *until*.
@@ -168,13 +166,6 @@ Unless noted otherwise, these options apply to "add", "rehearse", "grow", "repla
 *old* (s)
 	Required for "replace" and "replace-install", and valid only there. The address of the member to remove.
 
-*all-roles* (b)
-	For "replace-install". If that member's host is unreachable, delete it from _cluster.cnf_ even if it has
-	other roles.
-
-*retry* (b)
-	Only for the *Schedule* method. Repeat the job at each matching time until it succeeds.
-
 ## The installer
 
 Unless noted otherwise, these options apply to "install", "grow", "replace-install" and "rehearse".
@@ -182,9 +173,6 @@ Unless noted otherwise, these options apply to "install", "grow", "replace-insta
 *installer-dir* (s)
 	The absolute path of the installer directory. It is required except for "rehearse", and is never
 	taken from _dhetcd.conf_.
-
-*no-ssh-check* (b)
-	Skip the tests that use the installer's ssh logins in advance, like *--no-ssh-check*.
 
 *ssh-agent* (s)
 	The path of the caller's ssh agent socket. The *Schedule* method rejects this option.
@@ -197,15 +185,7 @@ Unless noted otherwise, these options apply to "install", "grow", "replace-insta
 	Allow an installer that is older than the installed version. The default is true, except with
 	*announced-version* and in a schedule.
 
-*expect* (s)
-	For "install". Either "success" or "etcd-setup-check", like *--expect=* in *dhetcd-install*(1). Without
-	it, the installer has to succeed, and the job is refused if it certainly cannot.
-
 ## Other jobs
-
-*force* (b)
-	For "remove", "replace", "replace-install", "restore", "defrag" and "renew". Override the
-	same checks as *--force*.
 
 *from-snapshot* (s)
 	For "restore", "rescue" and "verify-backup". The ID of the backup. Root can also give an absolute
@@ -213,39 +193,6 @@ Unless noted otherwise, these options apply to "install", "grow", "replace-insta
 
 *job* (s)
 	For "restore" and "rescue". The ID of the stuck job to supersede.
-
-*without-authentication* (b)
-	For "restore" and "rescue". Leave authentication disabled if it is disabled in the backup.
-
-*leave-out* (s)
-	For "restore". A comma-separated list of members to exclude.
-
-*others-are-off* (b)
-	For "restore". Proceed even though most members are unreachable.
-
-*yes-i-lose-quorum* (b)
-	For "rescue". Without this option, the job logs its plan and is refused.
-
-*compact* (b)
-	For "defrag" and "rescue". Discard the old revisions of all keys.
-
-*first-phase* (b)
-	For "renew". Stop once the new certificates are trusted.
-
-*continue* (b)
-	For "renew". Run the second phase.
-
-*start-over* (b)
-	For "renew". Discard an earlier first phase.
-
-*drop-names* (b)
-	For "renew". Accept certificates with fewer names or key usages.
-
-*partial* (b)
-	For "renew". Renew expired certificates even though some members are unavailable.
-
-*of-job* (s)
-	For "prune-data". Delete only the data that this job moved aside.
 
 *reason* (s)
 	For "backup". Either "nightly" or "export".
@@ -443,9 +390,8 @@ Only the job that holds the lock can call these methods.
 # SIGNALS
 
 *JobChanged*(_s_ job, _s_ state, _s_ text)
-	Reports a change to a job. _state_ is "queued", "running", "succeeded", "refused", "canceled",
-	"rolled-back", "failed", "stuck" or "rescued"; see JOB STATES in *dhetcd*(1). All states except the
-	first two are final, although a stuck job can be recovered and a successful one can be rolled back.
+	Reports a change to a job. For _state_, see JOB STATES in *dhetcd*(1). All states except "queued" and
+	"running" are final, although a stuck job can be recovered and a successful one can be rolled back.
 
 # PROPERTIES
 

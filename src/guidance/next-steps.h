@@ -2,8 +2,8 @@
 #pragma once
 
 /* Decides what the operator should do next. The summary of a job, its mail, the doctor and the refusals about
- * cluster.cnf all take their commands from next_steps_find(), so they cannot disagree. dhetcd-install(1) lists the IDs
- * of the tasks. */
+ * cluster.cnf all take their commands from next_steps_find(), so they cannot disagree. dhetcd-next-steps(7) lists the
+ * IDs of the tasks. */
 
 #include "basic/names.h"
 #include "basic/string-util.h"

@@ -7,7 +7,7 @@ from . import TREE, outcomes, services, summary
 from .job import Job
 
 SETTLE_TIME = 40 * SECOND  # Every short fault is over after this time.
-MANUAL = "".join((TREE / "contrib/man" / page).read_text() for page in ("dhetcd-steps.7.scd", "dhetcd-install.1.scd"))
+MANUAL = (TREE / "contrib/docs/guarantees.md").read_text()
 
 
 def recover_after_outage(job: Job) -> str:
@@ -38,7 +38,7 @@ def check(job: Job) -> set[str]:
     job.network.pass_time(SETTLE_TIME)
     exceptions = outcomes.check(job, outcome) | services.check(job, outcome)
     for name in exceptions:
-        require(f"\n_{name}_\n" in MANUAL, f"the manual lacks the exception {name}")
+        require(f"\n| `{name}` |" in MANUAL, f"the manual lacks the exception {name}")
     summary.check(job, outcome)
 
     if outcome == "stuck":

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The promise that the services that ran before a job also run after it, and the cases in which none may be started.
 
-Each exception is named after its entry in dhetcd-install(1), and must not apply more widely than that entry says.
+Each exception is named after its entry in guarantees.md, and must not apply more widely than that entry says.
 """
 
 from model import SECOND, address_of, local, require
