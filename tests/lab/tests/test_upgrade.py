@@ -9,6 +9,7 @@ from support import FOUND, REFUSED, ROLLED_BACK, SUCCEEDED, address, fingerprint
 from upgrade import SHAPE, UpgradeCase
 
 SETTINGS = "/etc/dhetcd/dhetcd.conf"
+INSTALLER = "--installer-dir=/opt/deephaven/installer"
 
 
 class Upgrade(UpgradeCase):
@@ -87,6 +88,11 @@ class UpgradeFrom190(Upgrade):
     packages = (release, "present")
 
 
+class UpgradeFrom1100(Upgrade):
+    release = "1.10.0"
+    packages = (release, "present")
+
+
 class ScheduleOf150(UpgradeCase):
     release = "1.5.0"
     packages = (release, "present")
@@ -139,6 +145,11 @@ class TimersOf180(TimersOf160):
 
 class TimersOf190(TimersOf160):
     release = "1.9.0"
+    packages = (release, "present")
+
+
+class TimersOf1100(TimersOf160):
+    release = "1.10.0"
     packages = (release, "present")
 
 
@@ -196,7 +207,7 @@ class UpgradeInRollback(UpgradeCase):
 
 
 class MixedCase(UpgradeCase):
-    """The hosts of `upgraded` have this version, the others 1.0.0. dh1 and dh2 are members, one of each version."""
+    """The hosts of `upgraded` have this version, the others `release`. dh1 and dh2 are members, one of each version."""
 
     upgraded = ()
     lab_options = {"hosts": 3, "members": 2, **SHAPE}
@@ -232,8 +243,10 @@ class MixedCase(UpgradeCase):
         self.assertIn("2 of 2 voters healthy", self.ok("-H", address(other), "cluster", host=host))
 
         jobs = [("add", address(3)), ("replace", "--yes", address(other), address(3))]
-        if host in self.upgraded:  # 1.0.0 runs the installer first
-            jobs.append(("grow", "--installer-dir=/opt/deephaven/installer", address(3)))
+        if host in self.upgraded or self.release != "1.0.0":  # 1.0.0 runs the installer first
+            jobs.append(("grow", INSTALLER, address(3)))
+        if host in self.upgraded:
+            jobs.append(("replace", "--yes", INSTALLER, address(other), address(3)))
         for argv in jobs:
             before, list_before = states(self.lab), members(self.lab)
             self.assertRegex(self.ok(*argv, expect=REFUSED, host=host), r"dhetcd 1\.\d+\.\d+")
@@ -245,7 +258,7 @@ class MixedCase(UpgradeCase):
         done = self.dhetcd(*argv, host=host)
         if done.returncode != SUCCEEDED:
             self.assertEqual(done.returncode, REFUSED, done.stdout + done.stderr)
-            self.assertIn("1.0.0", done.stdout + done.stderr)
+            self.assertIn(self.release, done.stdout + done.stderr)
             self.assert_unchanged(before, list_before)
         return done.returncode == SUCCEEDED
 
@@ -262,6 +275,16 @@ class MixedJobHostLast(MixedCase):
 
     def test_mixed(self):
         self.check_mixed()
+
+
+class MixedWith1100JobHostFirst(MixedJobHostFirst):
+    release = "1.10.0"
+    packages = (release, "present")
+
+
+class MixedWith1100JobHostLast(MixedJobHostLast):
+    release = "1.10.0"
+    packages = (release, "present")
 
 
 class MemberOf190(UpgradeCase):

@@ -74,5 +74,10 @@ class UnfinishedInstallationOf190(UnfinishedInstallationOf170):
     packages = (release, "present")
 
 
+class UnfinishedInstallationOf1100(UnfinishedInstallationOf170):
+    release = "1.10.0"
+    packages = (release, "present")
+
+
 if __name__ == "__main__":
     unittest.main()
