@@ -2,9 +2,8 @@
 """The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
 rest is for tests/check/surface.
 
-DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes tests/surface/VERSION-lab.txt,
-VERSION-optional-lab.txt and VERSION-damage-lab.txt. A version that dhlab/releases.py does not list yet is this
-tree's."""
+DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes one file tests/surface/VERSION-*lab.txt
+for each class. A version that dhlab/releases.py does not list yet is this tree's."""
 
 import json
 import os
@@ -261,6 +260,25 @@ class DamageFields(SurfaceCase, SiteCase):
         status = json.loads(self.dhetcd("cluster", "--json=short").stdout)
         self.seen.update(f"json {line}" for line in fields(status.get("config_error"), "cluster.config_error"))
         self.assert_is_kept("damage-lab", at_least=9)
+
+
+@unittest.skipIf(RELEASE and version(RELEASE) < [1, 11, 0], "earlier releases do not look for an outage")
+class OutageFields(SurfaceCase, SiteCase):
+    """The fields that appear only if a server is lost while the installer is running."""
+
+    seconds = 200
+    lab_options = {**SiteCase.lab_options, "dhetcd": not PACKAGED}
+
+    def test_are_kept(self):
+        self.lab.make_ready()
+        self.insert("half_done", f"on_node {address(4)} 'systemctl stop ssh'; exit 255")
+        self.dhetcd("grow", INSTALLER, address(2), address(3), timeout=600)
+        job = self.shown()
+        self.said[job["job"]] = job["text"]
+        self.seen.update(f"json {line}" for line in fields(job.get("installer_outages"), "show.installer_outages"))
+        for name in ("extent", "downtime"):
+            self.seen.update(f"json {line}" for line in fields(job["deephaven"].get(name), f"show.deephaven.{name}"))
+        self.assert_is_kept("outage-lab", at_least=7)
 
 
 if __name__ == "__main__":
