@@ -105,9 +105,10 @@ its own node, which starts after the rollback. To avoid this, use *systemctl sto
 *dhetcd cancel* _JOB_ works for any job, however it was started. The first cancel has the same effect on the
 job as a stop, except that *it terminates a running installer, so Deephaven may stay down.*
 
-A second cancel also prevents or terminates a last run that Deephaven is waiting for. *This too may leave
-Deephaven down.* It ends the wait for Deephaven's services, unless the job itself is starting them. To keep the
-job from starting any more, run *systemctl stop dhetcd-job-*_JOB_. *That also terminates a running installer.*
+A second cancel also prevents or terminates a last run that Deephaven is waiting for.
+*This too may leave Deephaven down.* It ends the wait for Deephaven's services, unless the job itself is
+starting them. To keep the job from starting any more services, run *systemctl stop dhetcd-job-*_JOB_. *That
+also terminates a running installer.*
 
 ## Scheduled runs
 
@@ -166,8 +167,8 @@ Each scheduled time results in exactly one job. At boot and every 5 minutes, *dh
 for times that have passed without a job, and starts the service for them.
 
 With *--until=*, a late job runs if the window is still open. Without it, the job may start at most one minute
-late, unless the host was off. During the first 5 minutes after a boot, the job waits for its checks to pass,
-for at most half of the remaining time.
+late, and does not start at all if the host was off at the scheduled time. During the first 5 minutes after a
+boot, the job waits for its checks to pass, for at most half of the remaining time.
 
 A run that cannot start within these limits is _missed_. A run is also missed if its timer is stopped, masked,
 or set to a different time. dhetcd records this as a refused job that states the cause, and several missed

@@ -24,7 +24,8 @@ root client. The verbs *cnf* and *install* perform the installer steps separatel
 outside the cluster.
 
 *The installer may stop Deephaven on every node.* If it has to run twice, Deephaven may be down from the start
-of the first run to the end of the second. _guarantees.md_ describes what a job does if the installer fails.
+of the first run to the end of the second. _/usr/share/doc/dhetcd/guarantees.md_ describes what a job does if
+the installer fails, or leaves services stopped.
 
 # VERBS
 
@@ -225,12 +226,12 @@ One run
 Two runs
 	In all other cases, the installer also runs before the addition, provided that the window is still
 	open. After that run, the job waits up to 60 seconds for etcd. It is rolled back if the window has
-	closed, or if a node is still not ready. The summary then quotes the installer. Once the nodes have joined, the last run starts even if the
-	window has closed, or the job was canceled once.
+	closed, or if a node is still not ready. The summary then quotes the installer. Once the nodes have
+	joined, the last run starts even if the window has closed, or the job was canceled once.
 
-If the addition is rolled back before _master_install.sh_ has started, the job reverts its edit of
-_cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if someone else has
-changed the file. The summary and the doctor then show the commands to run.
+If an addition is rolled back or a replacement fails before _master_install.sh_ has started, the job reverts
+its edit of _cluster.cnf_, keeps a copy, and runs the jar again. It does not do this after a crash, or if
+someone else has changed the file. The summary and the doctor then show the commands to run.
 
 Deephaven does not document what the last run does to the client files. After that run, *grow* therefore
 repeats the checks of the step *verify* on its hosts, and reads the endpoints on the other servers; see
@@ -304,12 +305,11 @@ not checked, with the services that were stopped there when the installer's job 
 
 ## Starting services
 
-_guarantees.md_ describes when a job starts the services that its installer has left stopped.
-
-The job uses "dh_monit start" for a service that was running or starting. A passive service must have had a
-process ID. For other services it uses "dh_monit monitor", which leaves the decision to monit. If monit itself
-is stopped on a host that has dhetcd, the job runs "dh_monit up", provided that this starts only services
-that the job is allowed to start. On other hosts, you have to start monit.
+A job that starts services after its installer uses "dh_monit start" for a service that was running or
+starting. A passive service must have had a process ID. For other services it uses "dh_monit monitor", which
+leaves the decision to monit. If monit itself is stopped on a host that has dhetcd, the job runs "dh_monit
+up", provided that this starts only services that the job is allowed to start. On other hosts, you have to
+start monit.
 
 The job only prints the command if monit on that node did not respond before the job, or if the node's version
 is unknown. It does the same if the service name contains the word "all", "up" or "down", or a word that
@@ -346,9 +346,7 @@ An unreachable host
 The job is also refused if _OLD_ has the role INFRA, or if _OLD_ and _NEW_ are the same address and the installer
 would have to run first. The refusal says what to do instead.
 
-If the job fails before _master_install.sh_ has started, it restores _cluster.cnf_, unless it was interrupted or
-has already removed the member. While _OLD_ is still a member, the next step after a failure is the same command.
-Once a dead member has been removed, the next steps are *dhetcd doctor --fix* and *dhetcd grow* _NEW_.
+Once the job has removed the member, it no longer restores _cluster.cnf_ after a failure.
 
 # A SEPARATE INSTALLATION HOST
 

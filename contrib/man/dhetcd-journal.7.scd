@@ -15,8 +15,8 @@ with *-u dhetcd-add@*_ADDRESS_.
 
 For a successful job, *journalctl -p notice* shows only who requested it, the nodes that joined, any downtime,
 the result and the resulting fault tolerance. Any warnings and remaining tasks appear there too. The steps,
-the snapshots and the edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only in the journal of the
-worker unit, _dhetcd-job-JOB.service_.
+the snapshots and the edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only
+in the journal of the worker unit, _dhetcd-job-JOB.service_.
 
 A recurring failure or wait is logged once a minute. If the retry of a stuck job fails in the same way again,
 it is logged at priority _info_ instead of the priority listed below.

@@ -433,7 +433,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 *preview* (object, optional)
 	The plan of a rescue that was started without *--yes-i-lose-quorum*, and found nothing to prevent it.
-	Such a job has the state "refused", but no *failed_step* or *causes*. The arrays *found*, *actions* and *losses* contain sentences.
+	Such a job has the state "refused", but no *failed_step* or *causes*. The arrays *found*, *actions*
+	and *losses* contain sentences.
 
 *untested* (array of strings, optional)
 	What a rehearsal could not test, with the reason.

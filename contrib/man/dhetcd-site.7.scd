@@ -6,7 +6,7 @@ dhetcd-site - how jobs treat your scripts, etcd members and clients
 
 # DESCRIPTION
 
-The rules on this page apply to all types of job. *dhetcd-steps*(7) describes the individual steps.
+This page has the rules that several types of job share. *dhetcd-steps*(7) describes the individual steps.
 
 # THE DEEPHAVEN SCRIPTS
 
@@ -81,9 +81,7 @@ names the host and quotes etcd. It is only a warning if the unit might start any
 - The trial could not be run, timed out, or may have failed because of its isolation, as in a name lookup.
 
 A trial does not cover the real network, _listen-client-http-urls_, a wrapper around etcd, or the other
-settings of the unit. If a member fails after the point of no return, the job retries for *BudgetSec=*. If the
-cluster has a quorum, the job then continues without that member, and is reported as failed. A rollback treats
-an unreachable host in the same way.
+settings of the unit.
 
 # OUTAGES
 
@@ -131,13 +129,10 @@ warns that the version is unknown, and no new node counts as ready.
 
 If the Deephaven installer stops an etcd of unknown version, the job will not start it again. An addition with
 the installer is therefore refused if the version is unknown, and a monit service has "etcd" in its name or
-monit cannot be queried. To fix this, put the
-path of the binary in *ExecStart=*, or link it as _/usr/local/bin/etcd_.
+monit cannot be queried. To fix this, put the path of the binary in *ExecStart=*, or link it as
+_/usr/local/bin/etcd_.
 
 # THE DH-ETCD UNIT
-
-After a restart of dbus, a job continues to wait for any unit that it has started. If systemd has forgotten the
-unit in the meantime, its result is reported as unknown.
 
 After starting etcd, a job waits until etcd is ready, which means that it has its data and has reached a
 quorum. With *Type=notify*, systemd reports this. With any other type, dhetcd waits until etcd accepts a

@@ -8,7 +8,7 @@ dhetcd-steps - what each step of a dhetcd job does
 
 A job is a sequence of named steps. The names appear in *dhetcd plan*, in *dhetcd show* and in the journal.
 Until a job reaches its _point of no return_, a failure rolls it back. After that point, a failed step is
-retried instead. _guarantees.md_ has the details and the exceptions.
+retried instead. _/usr/share/doc/dhetcd/guarantees.md_ lists the exceptions for an addition.
 
 For the steps of restores, rescues and backups, see *dhetcd-restore*(1), *dhetcd-rescue*(1)
 and *dhetcd-backup*(1). *dhetcd-site*(7) has the rules for scripts, outages, settings, certificates and clients.
@@ -147,8 +147,7 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	The promotion is preceded by a set of checks called the _gate_. Every host tests its client
 	directories as they will be after *finish*, and every pair of future voters tests its peer connection.
 	The new node must have the same settings and minor version as the members. The job is rolled back if a
-	new finding persists for 10 seconds, or if a check cannot be run. A host or member that does not
-	answer gets 60 seconds. Slow WAL syncs in the learner's
+	new finding persists for 10 seconds, or if a check cannot be run. Slow WAL syncs in the learner's
 	metrics cause only a warning, with the thresholds of _disk-slow_.
 
 	etcd requires a wait of 5 seconds before the next node can be added. If this promotion makes the
@@ -167,8 +166,7 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 *verify*
 	Checks the member list, health and alarms, and reads a key that existed before the job. It then runs
 	all checks against the real files. The job fails if a client or peer that used to work is broken for
-	15 seconds, or if the data on the voters differs for that long. A host or member that does not answer
-	gets 60 seconds.
+	15 seconds, or if the data on the voters differs for that long.
 
 *unlock*
 	Records the changed files and unlocks every host. If a host was skipped and is reachable again, it

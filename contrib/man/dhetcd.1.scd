@@ -232,9 +232,8 @@ The guide _maintenance.md_ explains when and how to defragment, renew certificat
 	Remove a queued job from the queue, or roll back a running job. A job that has passed its point of no
 	return is completed instead.
 
-	*A running Deephaven installer is terminated, so Deephaven may stay down.* A second *cancel* can leave
-	it down too. For the effect at each stage of a job with the installer, see STOPPING in
-	*dhetcd-add@.service*(8).
+	*A running Deephaven installer is terminated, so Deephaven may stay down.* For the effect at each
+	stage of a job with the installer, see STOPPING in *dhetcd-add@.service*(8).
 
 *rollback* _JOB_
 	Undo a completed addition. Its nodes are removed from the cluster, their data is moved aside, and the
@@ -523,8 +522,7 @@ Deephaven is running; the summary of the job does.
 	The job, its rollback or its recovery is in progress.
 
 *succeeded*
-	The job did what was requested, and its final checks passed, or there was nothing to do. After an
-	addition, all new nodes vote, and the clients that worked before still work.
+	The job did what was requested, and its final checks passed, or there was nothing to do.
 
 *refused*
 	A check failed, or the job could not be started. Nothing was changed.

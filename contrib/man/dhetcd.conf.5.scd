@@ -257,8 +257,8 @@ your site need more than the sandbox provides.
 	How long one installer run may take before it is terminated. Default: 10800.
 
 *RepeatAfterOutage=*
-	Whether *dhetcd grow* repeats an installer run that an outage has ended. _guarantees.md_ lists the
-	conditions. Default: yes.
+	Whether a job that adds or replaces nodes repeats an installer run that an outage has ended.
+	_guarantees.md_ lists the conditions. Default: yes.
 
 # [METRICS]
 

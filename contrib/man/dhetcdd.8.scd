@@ -24,7 +24,8 @@ permissions and the host lock. Read-only requests run in a child process, and ch
 
 These units are sandboxed, but need neither user namespaces nor an SELinux module. Their input and output are
 passed through files in _/run/dhetcd_. If one fails, the error includes its systemd status, such as
-_217/USER_, and its last journal line.
+_217/USER_, and its last journal line. After a restart of dbus, a job continues to wait for them. If systemd
+has forgotten a unit in the meantime, its result is reported as unknown.
 
 *dhetcd-host-*_JOB_*-*_STEP_*-*_METHOD_*.service*
 	Makes one change to the host, and continues even if the connection is lost. If the worker repeats the

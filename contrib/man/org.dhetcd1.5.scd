@@ -129,7 +129,8 @@ the kind of job.
 
 ## Command-line options
 
-These have the same meaning as the options of *dhetcd*(1), and apply to the kinds of the same verbs.
+These have the same meaning as the options of *dhetcd*(1), and apply to the same jobs. For a replacement,
+*all-roles* and *no-ssh-check* require the kind "replace-install".
 
 Booleans (b)
 	*all-roles*, *compact*, *continue*, *drop-names*, *first-phase*, *force*, *move-data-aside*,
