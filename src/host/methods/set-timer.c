@@ -112,6 +112,7 @@ static int arm_timer(const Call *c, const char *timer, const char *on, bool has_
 static int set(const Call *c, const char *node, const char *timer, const Schedule *schedule, const UnitState *before,
                Error **reterr) {
         _cleanup_free_ Error *why = NULL;
+        uint64_t next;
         int r;
 
         r = add_timer_write(ADD_TIMERS_DIR, node, schedule, reterr);
@@ -123,6 +124,9 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
                 return r;
 
         r = arm_timer(c, timer, schedule->on, streq(before->sub_state, "elapsed"), &why);
+        if (r == -EINVAL && calendar_next(schedule->on, &next) == -EINVAL)
+                return fail(reterr, r, "'%s' is not a valid calendar expression", schedule->on,
+                            advise_on_date(schedule->on));
         if (r == -EINVAL)
                 return blame_drop_ins(c, node, timer, CAUSE(why, r), reterr);
         if (r < 0)
