@@ -265,6 +265,9 @@ static void test_learner(EtcdClient *root) {
         CHECK(r == 0);
         write_config(&second, cluster, "existing", false);
         start_node(&second);
+
+        /* Recent releases of etcd report their status only after a login, and a learner refuses logins. */
+        CHECK(etcd_client_set_voters(root, (char *[]){ first.endpoint, NULL }) == 0);
         await_ready(root, &second);
         CHECK_CALL(etcd_is_learner(root, second.endpoint, PATIENCE, &why), 1);
         CHECK_CALL(etcd_identify(lone, second.endpoint, PATIENCE, &(uint64_t){ 0 }, &(uint64_t){ 0 }, &why),
@@ -447,13 +450,13 @@ static void test_snapshot(EtcdClient *root) {
 }
 
 static void test_restart(EtcdClient *root) {
-        _cleanup_(etcd_client_freep) EtcdClient *nobody = client(NULL, NULL);
+        _cleanup_(etcd_client_freep) EtcdClient *other = client("root", PASSWORD);
 
         printf("a restart\n");
         stop_node(&first, SIGTERM);
         CHECK_CALL(member_count(root, first.endpoint, &why), -ECONNREFUSED);
         start_node(&first);
-        await_ready(nobody, &first);
+        await_ready(other, &first);
         CHECK_CALL(member_count(root, first.endpoint, &why), 1); /* its token died with the server */
         CHECK_CALL(member_count(root, first.endpoint, &why), 1);
 }
