@@ -434,7 +434,11 @@ static int start_if_exited(Start *s, Error **reterr) {
         if (r < 0)
                 return r;
 
-        started = host_unit_verb(host, w->job, w->step->name, s->hangs ? "restart" : "start", CALL_TIMEOUT, reterr);
+        /* A hanging etcd may ignore SIGTERM. By default, systemd waits 90 seconds before it kills the process. */
+        if (s->hangs)
+                started = host_unit_verb(host, w->job, w->step->name, "restart", w->config->step_timeout_usec, reterr);
+        else
+                started = host_unit_verb(host, w->job, w->step->name, "start", CALL_TIMEOUT, reterr);
         if (started >= 0)
                 s->down = false;
 
@@ -476,17 +480,23 @@ static bool may_have_quorum(const HistoryEntry *side, const Start *starts, size_
         return members - down > members / 2;
 }
 
-/* Marks the members that were passed over for a restart, unless any of them may be serving clients. Two signs must
- * agree: a firewall can cause a timeout, and the history lacks the changes of membership that were made by hand. */
-static void mark_hanging(Exchange *x, const HistoryEntry *side, Start *starts, size_t n) {
+/* Restarts the members whose units are active, unless any of them may be serving clients. Two signs must agree: a
+ * firewall can cause a timeout, and the history lacks the changes of membership that were made by hand. */
+static void restart_hanging(Exchange *x, const HistoryEntry *side, Start *starts, size_t n) {
         bool all_fail = !may_have_quorum(side, starts, n);
 
         for (Start *s = starts; s < starts + n && all_fail; s++)
                 all_fail = s->down || fails_to_serve(x, s->peer);
         x->work->etcd = etcd_client_free(x->work->etcd); /* an idle connection would delay a stop of etcd */
+        if (!all_fail)
+                return;
 
         for (Start *s = starts; s < starts + n; s++)
-                s->hangs = all_fail && s->result >= 0;
+                s->hangs = s->result >= 0;
+        run_in_parallel(run_start, starts, n, sizeof(Start));
+
+        for (Start *s = starts; s < starts + n; s++)
+                s->hangs = false;
 }
 
 /* A rescue without a backup keeps etcd's cluster ID. Old members that reach the rescued one are told that they were
@@ -504,11 +514,12 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
                         starts[n++] = (Start){ w, x->peers->address, p };
         run_in_parallel(run_start, starts, n, sizeof(Start));
 
-        /* A member that was still exiting has been passed over, and the others have waited for it in vain. */
+        /* A member that was still exiting has been passed over, and the others have waited for it in vain. Their start
+         * can time out again during its restart, so they are tried once more afterwards. */
         for (Start *s = starts; s < starts + n; s++)
                 failed += s->result < 0;
         if (failed > 0 && failed < n) {
-                mark_hanging(x, side, starts, n);
+                restart_hanging(x, side, starts, n);
                 run_in_parallel(run_start, starts, n, sizeof(Start));
         }
 

@@ -95,6 +95,7 @@ class Sequences(SequenceCase):
         self.wait("a member has exited", lambda: "inactive" in self.unit("dh2") + self.unit("dh3"))
         self.lab.exec("dh1", ["sh", "-ec", "systemctl unmask dhetcd-history; dhetcd recover --all"])
         self.wait_split("dh1", "dh2")
+        self.lab.write("dh1", CONF, "")  # the default timeout: systemd may need 90 s to kill an etcd that hangs
         self.do("abandon", "--yes", address(1))
         self.assertEqual(self.get("dh3"), "precious")
 

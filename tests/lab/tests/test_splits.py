@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """No split is forgotten, and no side in use is stopped on an old decision."""
 
-from history_case import BUILD, HISTORY, KEY, SequenceCase
-from support import REFUSED, STOP_DAEMON, At, address
+from history_case import BUILD, HISTORY, KEY, QUICK, SequenceCase
+from support import CONF, REFUSED, STOP_DAEMON, At, address
 
 from dhlab import by_hand
 
 OLD = ("dh2", "dh3")
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
+SLOW_UNIT = "/run/systemd/system/dh-etcd.service.d/slow.conf"
 MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
 
 
@@ -39,6 +40,21 @@ class Splits(SequenceCase):
         self.lab.exec("dh3", ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
         self.assertNotIn("does not serve", self.said("abandon", "--yes", address(1), host="dh2"))
         self.assertEqual(self.get("dh3"), "precious")
+
+    def test_a_hanging_member_that_is_slow_to_stop_is_awaited(self):
+        """The start of the other member times out before this one is back."""
+        self.split()
+        self.lab.write("dh2", CONF, QUICK.replace("StepTimeoutSec=40", "StepTimeoutSec=120"))
+        for host, setting in (("dh2", "TimeoutStartSec=45"), ("dh3", "ExecStop=sleep 45")):
+            self.lab.write(host, SLOW_UNIT, f"[Service]\n{setting}\n")
+            self.lab.exec(host, ["systemctl", "daemon-reload"])
+        self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+        self.lab.exec("dh3", ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
+        self.do("abandon", "--yes", address(1), host="dh2")
+        self.assertEqual([self.unit(host) for host in OLD], [["active", "enabled"]] * 2)
+        self.assertEqual(self.get("dh3"), "precious")
+        self.lab.write("dh3", SLOW_UNIT, "")
+        self.lab.exec("dh3", ["systemctl", "daemon-reload"])
 
     def test_a_host_that_is_installed_anew_meanwhile_is_named(self):
         self.split()
