@@ -125,7 +125,7 @@ static int set(const Call *c, const char *node, const char *timer, const Schedul
 
         r = arm_timer(c, timer, schedule->on, streq(before->sub_state, "elapsed"), &why);
         if (r == -EINVAL && calendar_next(schedule->on, &next) == -EINVAL)
-                return fail(reterr, r, "'%s' is not a valid calendar expression", schedule->on,
+                return fail(reterr, r, "'%s' may not be a valid calendar expression: %s", schedule->on, CAUSE(why, r),
                             advise_on_date(schedule->on));
         if (r == -EINVAL)
                 return blame_drop_ins(c, node, timer, CAUSE(why, r), reterr);
