@@ -54,7 +54,7 @@ LATER = {("generator_state", "existing"): "dh1", ("root_client", "none"): "dh2",
 # The page cannot start etcd on root's directory, and dhetcd refuses a name that the clients do not expect.
 # Neither addition runs the installer, or touches Deephaven's processes.
 NOT_COMPARABLE = {("data_dir", "wrong-owner"), ("authority", "new"), ("installer", "stops"), ("installer", "upgrades"),
-                  ("monit", "unit")}
+                  ("installer_takes", "minutes"), ("monit", "unit")}
 
 LARGER_PACKAGE = r"""
 sed -i "s/^ACCOUNTS='/&audit /" $GENERATOR
