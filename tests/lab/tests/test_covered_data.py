@@ -92,12 +92,21 @@ class NewNode(CoveredCase):
         self.sh("systemctl enable --now var-lib-etcd.mount")
         self.assert_plan()
 
-    def test_an_automount_that_is_not_started_is_refused(self):
-        """A container may lack autofs, so tests/lab/vm-tests adds a node that has an active automount."""
+    def enable_automount(self):
         self.lab.write("dh2", f"{UNITS}/var-lib-etcd.mount", MOUNT)
         self.lab.write("dh2", f"{UNITS}/var-lib-etcd.automount", AUTOMOUNT + INSTALL)
         self.sh("systemctl enable var-lib-etcd.automount")
+
+    def test_an_automount_that_is_not_started_is_refused(self):
+        self.enable_automount()
         self.assert_plan("/var/lib/etcd")
+
+    def test_an_active_automount_is_accepted(self):
+        """A container may lack autofs, so tests/lab/vm-tests also adds a node that has an active automount."""
+        self.enable_automount()
+        if self.lab.exec("dh2", ["systemctl", "start", "var-lib-etcd.automount"], check=False).returncode != 0:
+            self.skipTest("this kernel or container has no autofs")
+        self.assert_plan()
 
 
 class AdditionAndDoctor(CoveredCase):
