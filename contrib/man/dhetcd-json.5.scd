@@ -586,10 +586,12 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 	*finish* (string)
 		The command that finishes the installation. It starts with any necessary correction of
-		_cluster.cnf_, and does not add a host that a rescue or restore has left out.
+		_cluster.cnf_, may run *add* and *install* instead of *grow*, and does not add a host that a rescue
+		or restore has left out.
 
 	*give_up* (string, optional)
-		The command that drops the new nodes instead.
+		The command that drops the new nodes instead. It is absent after a rescue or restore has left a host
+		out, and if it would have to run on a different host than *finish*.
 
 	*host* (string, optional)
 		The host on which to run these commands, if it is not this one.
