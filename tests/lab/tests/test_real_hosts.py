@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """Hosts as people have them: directories elsewhere, files edited by hand, any number of URLs, odd logins."""
 
+import itertools
 import json
 import os
 import re
@@ -409,10 +410,11 @@ class Alarms(ClusterCase):
             return json.loads(self.lab.etcdctl("dh1", "endpoint", "status", "-w", "json").stdout)[0]["Status"]["dbSize"]
 
         def fill():
-            for n in range(50):
-                client.put(f"/large/{n}", "x" * 50000)
-            while size() < 0.93 * quota:
-                client.put(f"/large/{time.monotonic()}", "x" * 50000)
+            """The size lags behind the writes, and a commit copies neighboring values. Large ones would overshoot."""
+            keys = (f"/large/{n:04}" for n in itertools.count())
+            while (used := size()) < 0.92 * quota:
+                for key in itertools.islice(keys, 20 if used < 0.7 * quota else 3):
+                    client.put(key, "x" * 8000)
         filled = At(self, "run.start.before-intent", fill)
         told = self.add(address(2))
         filled.done()
