@@ -245,7 +245,7 @@ class MixedCase(UpgradeCase):
         jobs = [("add", address(3)), ("replace", "--yes", address(other), address(3))]
         if host in self.upgraded or self.release != "1.0.0":  # 1.0.0 runs the installer first
             jobs.append(("grow", INSTALLER, address(3)))
-        if host in self.upgraded:
+        if host in self.upgraded and other != 1:  # dh1 is the infrastructure node, which this command never replaces
             jobs.append(("replace", "--yes", INSTALLER, address(other), address(3)))
         for argv in jobs:
             before, list_before = states(self.lab), members(self.lab)
