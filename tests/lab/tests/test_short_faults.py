@@ -43,7 +43,8 @@ class FaultCase(NightCase):
                             "sed -i 1d /etc/pam.d/sshd")
 
     def rejections(self, host):
-        return self.lab.journal(host, "-u", "ssh").count("by PAM account configuration")
+        """journald cannot tell the unit of a process that exits right after its message, so none is selected."""
+        return self.lab.journal(host).count("by PAM account configuration")
 
     def start(self):
         self.lab.exec("dh1", ["systemctl", "start", "--no-block", *UNITS])
