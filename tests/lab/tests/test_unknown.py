@@ -84,8 +84,9 @@ class HungSide(SequenceCase):
         self.assertFalse(self.state("dh1").get("rivals"))
         self.assertEqual([self.unit(host) for host in old], [["active", "enabled"]] * 2)
 
+        # A stop comes with SIGCONT. A member that woke up and named its leader would count as a side that is in use.
         for host in old:
-            self.lab.exec(host, ["sh", "-c", "systemctl stop --no-block dh-etcd; systemctl kill --signal=KILL dh-etcd"])
+            self.lab.exec(host, ["sh", "-c", "systemctl kill --signal=KILL dh-etcd; systemctl stop dh-etcd"])
         self.said("recover", "--all")
         self.wait_retired(*old)
 
