@@ -48,6 +48,13 @@ printf %s "$1" | runuser -u deploy -- tee /home/deploy/.ssh/authorized_keys >/de
 printf %s "$2" >/etc/ssh/ssh_known_hosts
 """
 
+INSTALLER_LOGIN = """
+echo 'Defaults:irisadmin !requiretty' >/etc/sudoers.d/installer
+runuser -u irisadmin -- mkdir -p -m 700 /home/irisadmin/.ssh
+printf %s "$1" | runuser -u irisadmin -- tee /home/irisadmin/.ssh/authorized_keys >/dev/null
+chmod 600 /home/irisadmin/.ssh/authorized_keys
+"""
+
 # These are settings of the kernel, which a container shares with the machine that runs the lab.
 KERNEL = """
 systemd-detect-virt --quiet --vm && ! systemd-detect-virt --quiet --container || exit 1
@@ -66,3 +73,12 @@ def harden(lab: Lab) -> None:
     lab.all(lambda host: host.exec(["sh", "-ec", KEYS, "keys", allowed, known]))
     for name in lab.vm:
         lab.exec(name, ["sh", "-ec", KERNEL + "sync"])
+
+
+def allow_installer_logins(lab: Lab, installer_host: str) -> None:
+    """Lets irisadmin log in to every host from this one, and use sudo there without a terminal."""
+    key = "/home/irisadmin/.ssh/id_ecdsa"
+    lab.exec(installer_host, ["runuser", "-u", "irisadmin", "--", "sh", "-ec",
+                              f"mkdir -p -m 700 /home/irisadmin/.ssh; ssh-keygen -q -t ecdsa -N '' -f {key}"])
+    public = lab.read(installer_host, f"{key}.pub")
+    lab.all(lambda host: host.exec(["sh", "-ec", INSTALLER_LOGIN, "login", public]))
