@@ -137,7 +137,7 @@ them that they were removed, and they exit with their data intact.
 If you keep the old side, *abandon* starts those members again. If that fails, and the side neither has enough
 running members for a quorum nor responds, *abandon* also restarts its running members. This can affect
 healthy members if you have changed the member list manually and a firewall hides their client ports from the
-job's host.
+job's host. The job waits up to *StepTimeoutSec=* for these restarts, and warns about any that fail.
 
 To continue with the old members while the rescued one is off, first remove it with *dhetcd remove* on their
 side. The rescued member may then exit in the same way when it starts.

@@ -456,6 +456,14 @@ static void run_start(void *item) {
         s->result = start_if_exited(s, &s->why);
 }
 
+/* A failed restart can leave the unit active. Another attempt would skip such a member, and so discard the error. */
+static void run_start_unless_hanging(void *item) {
+        const Start *s = item;
+
+        if (!s->hangs)
+                run_start(item);
+}
+
 /* etcd can hang while it exits, and still name a leader. Only a request that needs the quorum shows that. */
 static bool fails_to_serve(Exchange *x, const Peer *p) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
@@ -494,9 +502,6 @@ static void restart_hanging(Exchange *x, const HistoryEntry *side, Start *starts
         for (Start *s = starts; s < starts + n; s++)
                 s->hangs = s->result >= 0;
         run_in_parallel(run_start, starts, n, sizeof(Start));
-
-        for (Start *s = starts; s < starts + n; s++)
-                s->hangs = false;
 }
 
 /* A rescue without a backup keeps etcd's cluster ID. Old members that reach the rescued one are told that they were
@@ -520,7 +525,7 @@ static void start_staying_side(Work *w, Exchange *x, const Peer *keeper) {
                 failed += s->result < 0;
         if (failed > 0 && failed < n) {
                 restart_hanging(x, side, starts, n);
-                run_in_parallel(run_start, starts, n, sizeof(Start));
+                run_in_parallel(run_start_unless_hanging, starts, n, sizeof(Start));
         }
 
         for (Start *s = starts; s < starts + n; s++) {

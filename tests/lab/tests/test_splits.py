@@ -8,7 +8,7 @@ from dhlab import by_hand
 
 OLD = ("dh2", "dh3")
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
-SLOW_UNIT = "/run/systemd/system/dh-etcd.service.d/slow.conf"
+DROP_IN = "/run/systemd/system/dh-etcd.service.d/test.conf"
 MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
 
 
@@ -46,15 +46,24 @@ class Splits(SequenceCase):
         self.split()
         self.lab.write("dh2", CONF, QUICK.replace("StepTimeoutSec=40", "StepTimeoutSec=120"))
         for host, setting in (("dh2", "TimeoutStartSec=45"), ("dh3", "ExecStop=sleep 45")):
-            self.lab.write(host, SLOW_UNIT, f"[Service]\n{setting}\n")
+            self.lab.write(host, DROP_IN, f"[Service]\n{setting}\n")
             self.lab.exec(host, ["systemctl", "daemon-reload"])
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
         self.lab.exec("dh3", ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
         self.do("abandon", "--yes", address(1), host="dh2")
         self.assertEqual([self.unit(host) for host in OLD], [["active", "enabled"]] * 2)
         self.assertEqual(self.get("dh3"), "precious")
-        self.lab.write("dh3", SLOW_UNIT, "")
+        self.lab.write("dh3", DROP_IN, "")
         self.lab.exec("dh3", ["systemctl", "daemon-reload"])
+
+    def test_a_hanging_member_that_cannot_be_restarted_is_reported(self):
+        self.split()
+        self.lab.write("dh3", DROP_IN, "[Unit]\nRefuseManualStop=yes\n")
+        self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
+        self.lab.exec("dh3", ["sh", "-ec", "systemctl daemon-reload; systemctl kill --signal=STOP dh-etcd"])
+        said = " ".join(self.said("abandon", "--yes", address(1), host="dh2").split())
+        self.lab.exec("dh3", ["systemctl", "kill", "--signal=CONT", "dh-etcd"])
+        self.assertIn(f"does not serve: {address(3)}: restart failed", said)
 
     def test_a_host_that_is_installed_anew_meanwhile_is_named(self):
         self.split()
