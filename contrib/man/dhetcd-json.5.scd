@@ -88,7 +88,7 @@ Any verb that runs a job
 # PROBLEMS
 
 A problem object keeps the causes of an error, the evidence and the advice separate. It is the field *problem*
-of a job, a refused plan or an error object. The fields *text*, *joined* and *next* are derived from *reasons*
+of a job, a refused plan or an error object. The fields *text* and *next* are derived from *reasons*
 and *hints*.
 
 *reasons* (array)
@@ -115,9 +115,6 @@ and *hints*.
 	*comment* (string, optional)
 		A shell comment that is printed after the command.
 
-	*verbatim* (boolean, optional)
-		The text already includes any command, as in hints from earlier releases.
-
 *evidence* (array)
 	Output quoted from other programs:
 
@@ -140,10 +137,6 @@ and *hints*.
 
 *text* (string)
 	The causes and hints, combined into one message.
-
-*joined* (array of strings, optional)
-	If *text* contains several causes, the opening words of each one after the first. New programs should
-	use *reasons* instead.
 
 *next* (array)
 	The hints that have a command; see NEXT COMMANDS. Hints without a command are not included.
@@ -513,7 +506,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 
 *next_steps* (array)
 	What the operator should do, in order; see *dhetcd-next-steps*(7). It is empty while the job
-	is running. For a job of release 1.7.0 or earlier, it includes the tasks that the job stored.
+	is running.
 
 	*id* (string)
 		The ID of the step.
@@ -534,13 +527,8 @@ In these objects, a value is null if it is unknown or the event has not happened
 	The steps that give the addition up instead of completing it, in the same format. It is empty if
 	there is nothing to give up, or if that is not possible.
 
-*left* (array or null)
-	The tasks that remain for the operator, in the same format. It has only those steps that concern
-	_cluster.cnf_, the installer, clients, restarts and former members. New programs should use
-	*next_steps*.
-
 *remains* (array)
-	What the job left behind, in the same format as *left*. The IDs are:
+	What the job left behind, in the same format as *next_steps*. The IDs are:
 
 	- "data": a data directory that was moved aside
 	- "file": a file that someone else changed, and that was therefore not rolled back
@@ -763,9 +751,6 @@ of the changes that a successful job made there:
 
 *problem* (object, optional)
 	The refusal, divided into its parts; see PROBLEMS.
-
-*joined* (array of strings, optional)
-	The opening words of each cause after the first; see PROBLEMS.
 
 *next* (array)
 	The suggested commands; see NEXT COMMANDS.

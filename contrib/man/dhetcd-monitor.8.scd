@@ -162,10 +162,6 @@ This file is written whenever the state of a job changes.
 *dhetcd_last_job_id_info{job_id,kind,state}*
 	The labels identify the job that finished last.
 
-*dhetcd_last_job_info{job,kind,state}*
-	Like *dhetcd_last_job_id_info*. Prefer that metric, because Prometheus renames the label _job_ to
-	_exported\_job_.
-
 *dhetcd_last_job_success*
 	1 if the last job succeeded, otherwise 0.
 

@@ -119,8 +119,7 @@ The steps describe the moment when the job ended. After a later job, follow the 
 	The installer has not yet run with the current members.
 
 *clients*
-	After a renewal, hosts that were not part of the job lack the new CA. In the JSON field *left*, this ID
-	also lists the hosts that keep their old endpoints until the installer runs.
+	After a renewal, hosts that were not part of the job lack the new CA.
 
 *check-clients*
 	The checks of the members and their clients failed after the last installer run, or could not be made.

@@ -327,9 +327,6 @@ These options apply to *add*, *rehearse*, *schedule*, *grow* and *replace*.
 	Steps after the last promotion have no deadline. For the effect on the installer, see
 	*dhetcd-install*(1).
 
-*--policy=*_all_|_keep_
-	Deprecated. See _upgrading.md_.
-
 ## Scheduling
 
 These options apply to *schedule*.
@@ -575,8 +572,8 @@ renewal, such tasks have the ID *restart-check*. A former member that has been u
 mentioned only if the restart is urgent, and either _cluster.cnf_ still lists the host or it left in this job.
 
 dhetcd compares the start of each process with the time of the job in the cluster's history, and corrects for
-the measured difference between the clocks of the two hosts. If the job's host is unreachable, or either host
-has dhetcd 1.7.0 or earlier, it cannot tell for a process that started within a minute of the job. On a host
+the measured difference between the clocks of the two hosts. If the job's host is unreachable,
+it cannot tell for a process that started within a minute of the job. On a host
 that the renewal did not update, it assumes that client files which changed after the first phase contain the
 new CA.
 

@@ -8,8 +8,7 @@ org.dhetcd1 - the D-Bus interface of dhetcdd
 
 *dhetcdd*(8) provides the service *org.dhetcd1* on the system bus, with a single object, */org/dhetcd1*. Use
 the interface *org.dhetcd1.Manager* to request and inspect jobs on this host. The methods, signals and
-properties below belong to that interface, except for those listed under THE HOST INTERFACE. Deprecated
-methods are listed in _upgrading.md_.
+properties below belong to that interface, except for those listed under THE HOST INTERFACE.
 
 Results named _json_ are strings that contain JSON. The objects in them are described in *dhetcd-json*(5).
 Nodes must be given as IP addresses, which you can look up with *Resolve*.

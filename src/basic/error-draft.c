@@ -5,7 +5,6 @@
 #include "string-util.h"
 
 #define COMMAND_SIZE 4096U
-#define OPENING_SIZE 40U /* of an element of `joined`, which then runs to the end of the word */
 
 /* Takes ownership of an allocated string. After an allocation failure it returns "", and the draft cannot finish. */
 static char *keep(ErrorDraft *d, char *string) {
@@ -68,13 +67,13 @@ static bool same_hint(const Hint *a, const Hint *b) {
 }
 
 void draft_add_hint(ErrorDraft *d, const Hint *hint) {
-        Hint copy = { .verbatim = hint->verbatim };
+        Hint copy = {};
 
         /* A command that is too long is dropped, because half a command must never be run. */
         if (d->n_hints == HINTS_MAX || (hint->command && strlen(hint->command) > COMMAND_SIZE))
                 return;
 
-        copy.text = copy_line(d, hint->text ?: "", PURPOSE_SIZE + (hint->verbatim ? COMMAND_SIZE : 0));
+        copy.text = copy_line(d, hint->text ?: "", PURPOSE_SIZE);
         copy.command = copy_line(d, hint->command, COMMAND_SIZE);
         copy.host = copy_line(d, hint->host, HOST_MAX);
         copy.comment = copy_line(d, hint->comment, PURPOSE_SIZE);
@@ -163,14 +162,6 @@ static void add_command(ErrorDraft *d, const NextCommand *command) {
         d->n_next++;
 }
 
-static void add_opening(ErrorDraft *d, const char *cause) {
-        size_t n = strnlen(cause, OPENING_SIZE);
-        const char *words = keep(d, strndup(cause, n + strcspn(cause + n, " ")));
-
-        d->joined[d->n_joined++] = copy_line(d, words, QUOTED_LINE_SIZE);
-}
-
-/* Releases up to 1.6.0 divide the text at these separators, so they must not change. */
 static char *join_parts(const ErrorDraft *d) {
         char *text = NULL;
         bool failed = false;
@@ -214,7 +205,7 @@ static Error *pack(const ErrorDraft *d) {
         char **lines, *end;
         Error *e;
 
-        arrays += d->n_reasons * sizeof(Reason) + d->n_hints * sizeof(Hint) + (d->n_joined + 1) * sizeof(char *);
+        arrays += d->n_reasons * sizeof(Reason) + d->n_hints * sizeof(Hint);
         e = calloc(1, sizeof(Error) + arrays + d->size);
         if (!e)
                 return NULL;
@@ -243,7 +234,6 @@ static Error *pack(const ErrorDraft *d) {
                 copy->command = put_string(&end, hint->command);
                 copy->host = put_string(&end, hint->host);
                 copy->comment = put_string(&end, hint->comment);
-                copy->verbatim = hint->verbatim;
         }
         for (const Quotation *q = d->evidence; q < d->evidence + d->n_evidence; q++) {
                 Quotation *copy = e->evidence + e->n_evidence++;
@@ -263,9 +253,6 @@ static Error *pack(const ErrorDraft *d) {
                 copy->text = put_string(&end, next->text);
         }
 
-        e->joined = d->n_joined > 0 ? lines : NULL;
-        for (size_t i = 0; i < d->n_joined; i++)
-                lines[i] = put_string(&end, d->joined[i]);
         return e;
 }
 
@@ -281,8 +268,6 @@ Error *draft_finish(ErrorDraft *d) {
         for (const Hint *hint = d->hints; hint < d->hints + d->n_hints; hint++)
                 if (hint->command)
                         add_command(d, &(NextCommand){ hint->command, hint->host, hint->comment ?: hint->text });
-        for (size_t i = 1; i < d->n_reasons; i++)
-                add_opening(d, d->reasons[i].text);
 
         return pack_and_release(d);
 }
@@ -291,9 +276,6 @@ Error *draft_finish_as(ErrorDraft *d, const Error *original) {
         d->text = keep(d, strdup(original->text));
         for (size_t i = 0; i < original->next.n_items; i++)
                 add_command(d, original->next.items + i);
-        STRV_FOREACH (words, original->joined)
-                if (d->n_joined < REASONS_MAX)
-                        d->joined[d->n_joined++] = copy_line(d, *words, QUOTED_LINE_SIZE);
 
         return pack_and_release(d);
 }

@@ -25,8 +25,6 @@ typedef struct ErrorDraft {
         const char *text;
         NextCommand next[NEXT_COMMANDS_MAX];
         size_t n_next;
-        char *joined[REASONS_MAX];
-        size_t n_joined;
 } ErrorDraft;
 
 /* An empty text adds nothing. */
@@ -40,7 +38,7 @@ void draft_add_error(ErrorDraft *d, const Error *from);
 /* Shortens the causes so that they have at most `max` bytes together. */
 void draft_limit_reasons(ErrorDraft *d, size_t max);
 
-/* These release the draft and return the error, or NULL on OOM. The first derives `text`, `next` and `joined` from the
+/* These release the draft and return the error, or NULL on OOM. The first derives `text` and `next` from the
  * parts. The second takes them from `original`, so that a stored error reads as it was written. */
 Error *draft_finish(ErrorDraft *d);
 Error *draft_finish_as(ErrorDraft *d, const Error *original);

@@ -20,7 +20,7 @@ const char *error_first_cause(const Error *error, int r) {
 char *hint_to_string(const Hint *hint) {
         if (!hint->command && hint->host)
                 return format("%s: %s", hint->host, hint->text);
-        if (!hint->command || hint->verbatim)
+        if (!hint->command)
                 return strdup(hint->text);
 
         return format("%s%s%s: %s%s%s", *hint->text ? hint->text : "Run", hint->host ? " on " : "", hint->host ?: "",

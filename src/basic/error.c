@@ -62,8 +62,6 @@ void error_delete_string(Error *error, const char *string) {
                 return;
 
         delete_string(error->text, string);
-        STRV_FOREACH (words, error->joined)
-                delete_string(*words, string);
         for (size_t i = 0; i < error->n_reasons; i++)
                 delete_string(error->reasons[i].text, string);
         for (size_t i = 0; i < error->n_hints; i++) {

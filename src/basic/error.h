@@ -64,7 +64,6 @@ typedef struct Hint {
         const char *command; /* may be NULL */
         const char *host;    /* where the hint applies; NULL for the host that reports the error */
         const char *comment; /* a shell comment on the command; may be NULL */
-        bool verbatim;       /* print only the text, which already contains any command */
 } Hint;
 
 typedef struct Error {
@@ -78,10 +77,9 @@ typedef struct Error {
         const char *host;   /* where it happened; NULL if that is no single host, or unknown */
         bool several_hosts; /* not stored: the error combines failures of different hosts */
 
-        /* These are derived from the parts above, for logs, JSON and earlier releases. */
-        const char *text;    /* all causes and hints in one line */
-        NextCommands next;   /* the hints that have a command */
-        char *const *joined; /* the first words of every cause but the first; may be NULL */
+        /* These are derived from the parts above, for logs and JSON. */
+        const char *text;  /* all causes and hints in one line */
+        NextCommands next; /* the hints that have a command */
 } Error;
 
 /* The results of advise() and quote() in advice.h. Each must be passed to exactly one message, which frees it. */

@@ -14,7 +14,6 @@ basic_sources = files(
   'firewall.c',
   'fs.c',
   'json-file.c',
-  'legacy-error.c',
   'listen-urls.c',
   'node-name.c',
   'pool.c',

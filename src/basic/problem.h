@@ -14,13 +14,8 @@ DECLARE_RECORD_PART(Reason, reason);
 DECLARE_RECORD_PART(Hint, hint);
 DECLARE_RECORD_PART(Error, problem);
 
-/* Reads the problem that follows the message in an error of the host interface. The result points into the pool.
- * `host` is the sender, or NULL for this host. Returns 1 if the reply has the format of a release before 1.7.0, and 0
- * if it has the current format. */
-int problem_of_reply(sd_bus_message *reply, const char *host, Pool **pool, Error *ret) _must_check_;
-
-/* Appends to the list, except for repetitions and beyond NEXT_COMMANDS_MAX. The strings are not copied. */
-int next_commands_add(NextCommands *next, Pool **pool, NextCommand command) _must_check_;
+/* Reads the problem that follows the message in an error of the host interface. The result points into the pool. */
+int problem_of_reply(sd_bus_message *reply, Pool **pool, Error *ret) _must_check_;
 
 /* Returns the first cause and the number of the others, for a list or a unit status. The result points into the pool or
  * the error. */

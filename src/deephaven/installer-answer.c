@@ -78,7 +78,7 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
         if (answer.error) {
                 error = text_limit(answer.error, ERROR_SIZE_MAX, /* printable= */ true);
                 return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM),
-                            answer.hint ? advise_hint(&(Hint){ .text = answer.hint, .verbatim = true }) : NULL);
+                            answer.hint ? advise_hint(&(Hint){ .text = answer.hint }) : NULL);
         }
         if (answer.uid != i->uid)
                 return fail(reterr, -EINVAL, "the directory belongs to user %u, and root cannot confirm that",

@@ -19,14 +19,11 @@ static const struct {
 };
 #define LEADING (ELEMENTSOF(conditions) - 1)
 
-/* The note of release 1.4.0 has neither `unasked` nor `down`. */
 static ProcessNotes hosts_in_doubt(const JobView *view) {
         const DeephavenNote *note = view->deephaven;
 
-        if (note && note->unasked)
+        if (note)
                 return (ProcessNotes){ note->unasked, note->n_unasked };
-        if (note && view->unfinished_installation)
-                return (ProcessNotes){ note->unchecked, note->n_unchecked };
         return (ProcessNotes){};
 }
 

@@ -29,7 +29,7 @@ static const char *find_consequence(JobState state, const EtcdTrouble *etcd) {
 }
 
 static bool is_first_phase(const JobView *view) {
-        FOREACH_ITEM (task, view, left)
+        FOREACH_ITEM (task, view, next_steps)
                 if (streq(task->id, "renew"))
                         return streq(view->record.order.kind, "renew");
         return false;

@@ -6,30 +6,6 @@
 #include "guidance/job-outcome.h"
 #include "kinds/kinds.h"
 
-/* Releases up to 1.7.0 stored the commands for an unfinished installation apart from the other tasks. */
-static void list_stored_tasks(const JobView *view, Tasks *next, Tasks *give_up) {
-        const UnfinishedInstallation *unfinished = view->unfinished_installation;
-
-        /* After the first installer run of a manual addition, the other tasks were more exact. */
-        if (unfinished && streq(view->record.state, "succeeded") && view->n_left > 0)
-                unfinished = NULL;
-
-        if (unfinished)
-                tasks_add_on(next, unfinished->host, "repeat",
-                             strdup("Complete the installation. This may stop Deephaven"), strdup(unfinished->finish));
-        if (unfinished && unfinished->give_up)
-                tasks_add_on(give_up, unfinished->host, "installer",
-                             strdup("Complete the installation without the new nodes. This may stop Deephaven"),
-                             strdup(unfinished->give_up));
-
-        FOREACH_ITEM (task, view, left) {
-                bool gives_up = unfinished && unfinished->give_up && streq(task->id, "cnf-remove");
-
-                if (!gives_up && !tasks_have_command(next, task->command))
-                        tasks_add_copy(next, task);
-        }
-}
-
 /* Moves the list into the pool of the view. */
 static int keep_tasks(JobView *view, Tasks *tasks, const LeftTask **ret, size_t *ret_n) {
         LeftTask *items = pool_calloc(&view->pool, tasks->n, sizeof(LeftTask));
@@ -51,7 +27,7 @@ static int keep_tasks(JobView *view, Tasks *tasks, const LeftTask **ret, size_t 
 }
 
 int account_add_steps(JobView *view, const Error *problem) {
-        _cleanup_(tasks_done) Tasks stored = {}, give_up = {};
+        _cleanup_(tasks_done) Tasks stored = {};
         _cleanup_(next_steps_done) NextSteps steps = {};
         JobOutcome job = {
                 .kind = job_kind_from_string(view->record.order.kind),
@@ -71,12 +47,13 @@ int account_add_steps(JobView *view, const Error *problem) {
                 return 0;
 
         /* A job that is being rolled back still has the notes of its first end. */
-        view->n_next_steps = view->n_give_up_steps = 0;
+        if (!has_ended)
+                view->n_next_steps = view->n_give_up_steps = 0;
         if (view->host || (!has_ended && job.state != JOB_STUCK))
                 return 0;
 
-        if (has_ended)
-                list_stored_tasks(view, &stored, &give_up);
+        FOREACH_ITEM (task, view, next_steps)
+                tasks_add_copy(&stored, task);
 
         r = job_outcome_complete(&job, &view->pool);
         if (r < 0)
@@ -87,9 +64,5 @@ int account_add_steps(JobView *view, const Error *problem) {
         if (r < 0)
                 return r;
 
-        r = keep_tasks(view, &steps.next, &view->next_steps, &view->n_next_steps);
-        if (r < 0)
-                return r;
-
-        return keep_tasks(view, &give_up, &view->give_up_steps, &view->n_give_up_steps);
+        return keep_tasks(view, &steps.next, &view->next_steps, &view->n_next_steps);
 }

@@ -16,7 +16,7 @@
 #include "dhetcdd/host/history-methods.h"
 #include "dhetcdd/host/host.h"
 #include "dhetcdd/manager/manager.h"
-#include "history-import.h"
+#include "old-formats/history-import.h"
 #include "job.h"
 
 typedef struct Daemon {

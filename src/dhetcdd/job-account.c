@@ -8,10 +8,8 @@
 #include "account-rehearsal.h"
 #include "account-steps.h"
 #include "basic/advice.h"
-#include "basic/legacy-error.h"
 #include "basic/string-util.h"
 #include "basic/time-of-day.h"
-#include "guidance/next-command.h"
 #include "kinds/kinds.h"
 #include "txn/step.h"
 
@@ -24,13 +22,6 @@ static bool went_wrong(const JobRecord *record) {
 }
 
 /* ---- the problem ---- */
-
-/* Releases up to 1.2.0 stored only the text with which a job ended. */
-static bool ended_in_earlier_release(const JobView *view) {
-        JobState state = job_state_from_string(view->record.state);
-
-        return !view->host && state >= 0 && !job_state_is_open(state) && !view->record.problem;
-}
 
 static int drop_restricted(Error *problem, Pool **pool) {
         Quotation *kept = pool_calloc(pool, problem->n_evidence, sizeof(Quotation));
@@ -47,21 +38,6 @@ static int drop_restricted(Error *problem, Pool **pool) {
         return 0;
 }
 
-static int read_problem(JobView *view, Error *ret) {
-        const char *text = job_record_last_words(&view->record);
-        int r;
-
-        *ret = view->record.problem ? *view->record.problem : (Error){ .text = text ?: "" };
-        if (!ended_in_earlier_release(view))
-                return 0;
-
-        r = next_commands_parse(&ret->next, &view->pool, text);
-        if (r < 0)
-                return r;
-
-        return legacy_error_split(ret, &view->pool);
-}
-
 /* Every failure offers at least one command. The text stays as it was stored. */
 static Error *add_journal_hint(const JobView *view, const Error *problem) {
         Error *extended = error_new(
@@ -69,7 +45,6 @@ static Error *add_journal_hint(const JobView *view, const Error *problem) {
 
         if (extended) {
                 extended->text = problem->text;
-                extended->joined = problem->joined;
                 FOREACH_ITEM (next, &extended->next, items)
                         next->text = "the full log"; /* Programs recognize the fallback by this text. */
         }
@@ -77,12 +52,9 @@ static Error *add_journal_hint(const JobView *view, const Error *problem) {
 }
 
 static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints) {
-        Error stored, *problem;
+        const char *text = job_record_last_words(&view->record);
+        Error stored = *(view->record.problem ?: PLAIN(text ?: "")), *problem;
         int r;
-
-        r = read_problem(view, &stored);
-        if (r < 0)
-                return r;
 
         if (!with_restricted) {
                 r = drop_restricted(&stored, &view->pool);

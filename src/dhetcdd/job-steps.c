@@ -47,14 +47,14 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
 
 /* An undo covers all steps that were begun, but those whose results last. A job that ends as refused or failed
  * has undone nothing. */
-static void apply_to_all(JobView *view, const JobKind *kind, bool earlier_release, const TxnRecord *record) {
+static void apply_to_all(JobView *view, const JobKind *kind, const TxnRecord *record) {
         const char *end = record->type == TXN_RECORD_END ? record->state : NULL;
 
         FOREACH_ITEM (step, view, steps) {
                 if (streq(step->state, "skipped"))
                         continue;
 
-                if (job_step_lasts(kind, step->step) && !(earlier_release && streq(step->step, "backup"))) {
+                if (job_step_lasts(kind, step->step)) {
                         if (end && !streq(end, "stuck") && step->ended_usec == 0)
                                 step->state = "failed";
                 } else if (record->type == TXN_RECORD_UNDO) {
@@ -87,7 +87,6 @@ static void apply_undone_note(JobView *view, const TxnRecord *record) {
 
 int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
         JobView added = {};
-        bool earlier_release;
         JobStep *all;
 
         if (!records)
@@ -100,11 +99,8 @@ int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *rec
                 all[i] = view->steps[i];
         added.steps = all + view->n_steps;
 
-        /* A job of release 1.3.0 or earlier lacks this note. Its backup keeps the state that scripts have read. */
-        earlier_release = !txn_noted(records, "deephaven-before");
-
         FOREACH_ITEM (record, records, items) {
-                apply_to_all(&added, kind, earlier_release, record);
+                apply_to_all(&added, kind, record);
                 apply_undone_note(&added, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
                         if (meanings[i].type == record->type &&

@@ -9,6 +9,7 @@
 #include "basic/names.h"
 #include "job-steps.h"
 #include "kinds/kinds.h"
+#include "old-formats/old-job.h"
 #include "protocol/method-files.h"
 #include "protocol/roster.h"
 #include "txn/snapshot.h"
@@ -98,7 +99,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->already_members = notes.already_members;
         ret->deephaven = notes.deephaven;
         ret->etcd_trouble = notes.etcd_trouble;
-        ret->cnf_edited = notes.edited_cnf || (records && txn_noted(records, "cnf-edited")); /* up to 1.6.0 */
+        ret->cnf_edited = notes.edited_cnf;
         ret->cnf_restored = notes.undone_step;
         ret->installer_ran = notes.installer_began_usec > 0;
         ret->older_installer = notes.older_installer;
@@ -113,14 +114,17 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
                 ret->give_up_steps = notes.steps->give_up;
                 ret->n_give_up_steps = notes.steps->n_give_up;
         }
-        ret->left = notes.left;
-        ret->n_left = notes.n_left;
         ret->remains = notes.remains;
         ret->n_remains = notes.n_remains;
         ret->restarts = notes.restarts;
         ret->n_restarts = notes.n_restarts;
         ret->voters = notes.voter_history;
         ret->n_voters = notes.n_voter_history;
+
+        r = old_job_convert(ret, records);
+        if (r < 0)
+                return r;
+
         return add_hosts(ret, j, jobs_dir, notes.members);
 }
 

@@ -70,10 +70,6 @@ static void put_good_backups(FILE *f, const StoredBackups *stored) {
 }
 
 static void put_result(FILE *f, const Job *j) {
-        textfile_header(f, "dhetcd_last_job_info", "The job that ended last.");
-        fprintf(f, "dhetcd_last_job_info{job=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, j->kind->name,
-                job_state_to_string(j->state));
-        /* Prometheus has a label "job" of its own, and renames the one above to "exported_job". */
         textfile_header(f, "dhetcd_last_job_id_info", "The job that ended last, with its ID in the label job_id.");
         fprintf(f, "dhetcd_last_job_id_info{job_id=\"%s\",kind=\"%s\",state=\"%s\"} 1\n", j->id, j->kind->name,
                 job_state_to_string(j->state));

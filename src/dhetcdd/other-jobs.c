@@ -8,7 +8,7 @@
 #include "job-view.h"
 #include "kinds/kinds.h"
 #include "protocol/roster.h"
-#include "v0/v0-records.h"
+#include "old-formats/v0-records.h"
 
 /* "dh1 (10.0.0.1)"; the address alone where the job's roster has no name for it. Caller frees. */
 static char *name_of_host(const char *address, const RosterRecord *roster) {

@@ -5,7 +5,6 @@ guidance_sources = files(
   'field.c',
   'job-command.c',
   'job-outcome.c',
-  'next-command.c',
   'next-steps-repeat.c',
   'next-steps-services.c',
   'next-steps-site.c',

@@ -11,7 +11,6 @@
 void next_steps_done(NextSteps *steps) {
         tasks_done(&steps->next);
         tasks_done(&steps->give_up);
-        tasks_done(&steps->left);
         steps->pool = pool_free(steps->pool);
 }
 
@@ -94,42 +93,7 @@ static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps
         return 0;
 }
 
-/* ---- the fields that are older than the lists ---- */
-
-static bool is_left_task(const char *id) {
-        char *const others[] = { "start-etcd",     "check-etcd", "start-services",
-                                 "check-services", "fix-cause",  "decide",
-                                 "repeat",         "show",       NULL };
-
-        return !strv_contains(others, id);
-}
-
-static void list_left(const SiteFacts *site, NextSteps *steps) {
-        _cleanup_free_ char *hosts = strv_join_and(site->outdated);
-
-        FOREACH_TASK (task, &steps->next) {
-                if (is_left_task(task->id))
-                        tasks_add_copy(&steps->left, task);
-                if (site->edited_by_job && streq(task->id, "repeat"))
-                        tasks_add_copy(&steps->left, &(LeftTask){ "grow", task->text, task->command, task->host });
-                if (site->outdated && streq(task->id, "installer"))
-                        tasks_add(&steps->left, "clients",
-                                  format("Until the installer has run, the clients on %s use the old list of members",
-                                         hosts ?: "?"),
-                                  NULL);
-        }
-
-        if (tasks_have_id(&steps->next, "add"))
-                return;
-
-        /* After a failed replacement, the field has always had all steps that keep the smaller cluster. */
-        FOREACH_TASK (task, &steps->give_up)
-                if ((streq(task->id, "cnf-remove") || streq(task->id, "cnf-check") || site->successor) &&
-                    !tasks_have_command(&steps->next, task->command))
-                        tasks_add_on(&steps->left, task->host, task->id,
-                                     format("Only if you give up the addition: %s", task->text),
-                                     copy_or_null(task->command));
-}
+/* ---- the field "unfinished_installation" ---- */
 
 static int describe_unfinished(const SiteFacts *site, const Tasks *change, NextSteps *steps) {
         UnfinishedInstallation *unfinished = &steps->unfinished;
@@ -239,8 +203,7 @@ static int find_steps(const Situation *s, NextSteps *steps) {
         if (r < 0)
                 return r;
 
-        list_left(s->site ?: &(SiteFacts){}, steps);
-        return steps->next.out_of_memory || steps->give_up.out_of_memory || steps->left.out_of_memory ? -ENOMEM : 0;
+        return steps->next.out_of_memory || steps->give_up.out_of_memory ? -ENOMEM : 0;
 }
 
 int next_steps_find(const Situation *s, NextSteps *ret) {

@@ -110,7 +110,6 @@ typedef struct NextSteps {
         Pool *pool;
         Tasks next;
         Tasks give_up;                     /* the alternative to completing an addition; empty if there is none */
-        Tasks left;                        /* the tasks of both lists that the field "left" of a job reports */
         UnfinishedInstallation unfinished; /* only with SiteFacts.unfinished */
 } NextSteps;
 

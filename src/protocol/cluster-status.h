@@ -5,8 +5,6 @@
 
 #include "basic/record.h"
 
-#define FAULT_TOLERANCE_UNKNOWN UINT32_MAX /* dhetcdd 1.0.0 does not report it */
-
 typedef struct MemberFigures {
         const char *version;
         uint64_t db_size_in_use, db_size;

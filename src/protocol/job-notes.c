@@ -136,7 +136,6 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD(ended_by, .key = "ended-by"),
         FIELD(members),
         FIELD_RECORD(steps, steps_note, .key = "next-steps"),
-        FIELD_LIST(left, left_task),
         FIELD_LIST(remains, left_task),
         FIELD_LIST(restarts, restart_note),
         FIELD_LIST(voter_history, voter_count, .key = "voter-history"),
@@ -164,21 +163,15 @@ void process_notes_done(ProcessNotes *notes) {
 }
 
 ProcessNotes deephaven_note_select(const DeephavenNote *note, const char *condition, const char *host) {
-        ProcessNotes all = {}, some = {};
+        ProcessNotes some = {};
 
-        /* The note of release 1.4.0 has neither `down` nor conditions. */
-        if (note)
-                all = note->down ? (ProcessNotes){ note->down, note->n_down }
-                                 : (ProcessNotes){ note->missing, note->n_missing };
+        if (!note)
+                return some;
 
-        some.items = calloc(all.n_items + 1, sizeof(ProcessNote));
-        FOREACH_ITEM (process, &all, items) {
-                const char *of_1_4 = process->unknown ? SERVICE_UNKNOWN : SERVICE_STOPPED;
-
-                if (some.items && streq(process->condition ?: of_1_4, condition) &&
-                    (!host || streq(process->host, host)))
+        some.items = calloc(note->n_down + 1, sizeof(ProcessNote));
+        FOREACH_ITEM (process, note, down)
+                if (some.items && streq(process->condition, condition) && (!host || streq(process->host, host)))
                         some.items[some.n_items++] = *process;
-        }
         return some;
 }
 

@@ -57,7 +57,7 @@ typedef struct ProcessNote {
         const char *status;    /* in monit's words, or why it is unknown */
         const char *command;   /* to be run on that host */
         const char *account;   /* that runs dh_monit there; may be NULL */
-        const char *condition; /* one of those below; NULL for a whole host, and up to release 1.4.0 */
+        const char *condition; /* one of those below; NULL for a whole host */
         bool unknown;          /* monit gave no answer, so the process may be running */
         bool other_type;       /* monit checks a port, a program or a file */
 } ProcessNote;
@@ -88,7 +88,7 @@ typedef struct DeephavenNote {
         unsigned recovered; /* the processes that were down before the job, and are running now */
         ProcessNote *down;  /* every service that is wanted, before the job or now, and is not OK; in the same order */
         size_t n_down;
-        ProcessNote *unasked; /* the hosts on which an installer may have stopped Deephaven unseen; NULL up to 1.4.0 */
+        ProcessNote *unasked; /* the hosts on which an installer may have stopped Deephaven unseen */
         size_t n_unasked;
         struct { /* a bound of the time in which the installer had Deephaven stopped; equal if it has stopped nothing */
                 uint64_t from_usec, until_usec; /* 0: no such time is known; a service was still stopped at the end */
@@ -203,21 +203,19 @@ typedef struct JobNotes {
         size_t n_client_servers;
         const PreviewNote *preview;
         const EstimateNote *estimate;
-        char *const *untested;  /* what a rehearsal could not test */
-        bool partial;           /* a rehearsal leaves a new node untried */
-        bool edited_cnf;        /* the job has changed the installer's cluster.cnf; never set up to release 1.6.0 */
-        bool older_installer;   /* the installer is older than the installed version */
-        bool installer_running; /* master_install.sh is running; never set up to release 1.7.0 */
-        bool installer_overdue; /* it is running, although the job's window has ended */
+        char *const *untested;         /* what a rehearsal could not test */
+        bool partial;                  /* a rehearsal leaves a new node untried */
+        bool edited_cnf;               /* the job has changed the installer's cluster.cnf */
+        bool older_installer;          /* the installer is older than the installed version */
+        bool installer_running;        /* master_install.sh is running; never set up to release 1.7.0 */
+        bool installer_overdue;        /* it is running, although the job's window has ended */
         uint64_t installer_began_usec; /* CLOCK_REALTIME: when the job first started master_install.sh */
         const char *undone_step;       /* one of JobKind.lasting_steps that the job has undone after all */
         const UnfinishedInstallation *unfinished_installation;
         const InstallerOutage *installer_outages;
         size_t n_installer_outages;
-        char *const *members;   /* their addresses after the job */
-        const StepsNote *steps; /* never set up to release 1.7.0 */
-        const LeftTask *left;   /* for the operator, in order */
-        size_t n_left;
+        char *const *members;    /* their addresses after the job */
+        const StepsNote *steps;  /* never set up to release 1.7.0 */
         const LeftTask *remains; /* what stays behind on the hosts */
         size_t n_remains;
         const RestartNote *restarts;

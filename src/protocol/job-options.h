@@ -30,8 +30,7 @@ typedef struct JobOptions {
         const char *restart;    /* NULL: as configured */
         bool overrides_restart; /* the request has asked for another value than the configured one */
         bool move_data_aside, require_odd;
-        const char *old;    /* the member that is replaced */
-        const char *policy; /* of release 0.1.0 */
+        const char *old; /* the member that is replaced */
 
         /* The installer */
         const char *installer_dir, *ssh_agent, *expect;

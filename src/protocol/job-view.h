@@ -81,11 +81,9 @@ typedef struct JobView {
         const char *cluster_id;
         const JobHost *hosts;
         size_t n_hosts;
-        bool has_stored_steps; /* no field: the worker has stored the next two lists */
+        bool has_stored_steps; /* no field: the next two lists are complete, as the worker stored them */
         const LeftTask *next_steps, *give_up_steps;
         size_t n_next_steps, n_give_up_steps;
-        const LeftTask *left;
-        size_t n_left;
         const LeftTask *remains;
         size_t n_remains;
         const RestartNote *restarts;

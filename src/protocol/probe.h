@@ -29,7 +29,7 @@ DECLARE_RECORD(ProbeRequest, probe_request);
 typedef struct ProbeFailure {
         const char *error;
         NextCommands next;
-        const Error *problem; /* NULL from releases up to 1.6.0 */
+        const Error *problem;
 } ProbeFailure;
 DECLARE_RECORD_PART(ProbeFailure, probe_failure);
 
@@ -87,7 +87,7 @@ typedef struct DoctorAnswer {
         size_t n_findings;
         const NewestBackup *backup;   /* NULL: no host has one */
         const ClusterStatus *cluster; /* NULL: no member is known */
-        const DoctorFigures *figures; /* NULL from dhetcdd 1.1 */
+        const DoctorFigures *figures;
 } DoctorAnswer;
 DECLARE_RECORD(DoctorAnswer, doctor_answer);
 
@@ -98,7 +98,6 @@ typedef struct PlanAnswer {
         bool refused;
         const Error *problem; /* why the job would be refused; the next three fields repeat parts of it */
         const char *cause;
-        char *const *joined;
         NextCommands next;
         char *const *nodes;
         char *const *hazards;

@@ -26,7 +26,6 @@ if get_option('fuzz')
     'listen-urls' : [[], basic, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'monit-output' : [['../../src/engine/processes/login.c'], inspect, []],
-    'next-command' : [[], guidance, []],
     'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
     'port-test' : [['../../src/engine/ending/server-endpoints.c'], inspect, []],

@@ -25,15 +25,10 @@ static const char *parts_of(Pool **pool, const Error *error) {
         return text;
 }
 
-/* With `legacy`, the JSON has only the fields that release 1.6.0 knows. */
-static Error *store_and_read(Pool **pool, const Error *error, bool legacy) {
+static Error *store_and_read(Pool **pool, const Error *error) {
         json_t *json = pool_take_json(pool, record_write(problem_type(), error));
         Error stored;
 
-        if (legacy) {
-                json_object_del(json, "reasons");
-                json_object_del(json, "hints");
-        }
         assert_int_equal(record_read(problem_type(), json, pool, &stored, NULL), 0);
         return pool_take(pool, error_copy(&stored));
 }
@@ -52,7 +47,7 @@ static void test_punctuation_does_not_divide_an_error(void **state) {
 
                 (void) fail_also(&error, -EIO, -EIO, quoted);
                 (void) fail_prefix(&error, -EIO, "start");
-                stored = store_and_read(&pool, error, /* legacy= */ false);
+                stored = store_and_read(&pool, error);
 
                 assert_string_equal(
                         parts_of(&pool, stored),
@@ -90,7 +85,7 @@ static Error *fail_on_hosts(Pool **pool, unsigned n) {
 
 static void test_each_cause_keeps_its_host(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        const Error *all = store_and_read(&pool, fail_on_hosts(&pool, 2), /* legacy= */ false);
+        const Error *all = store_and_read(&pool, fail_on_hosts(&pool, 2));
 
         assert_null(all->host);
         assert_string_equal(all->reasons[0].host, "h1");
@@ -108,64 +103,28 @@ static void test_limits_lose_no_cause_and_no_command(void **state) {
         assert_true(strlen(cut->text) <= 20);
 }
 
-static void test_release_1_6_divides_the_derived_text(void **state) {
-        _cleanup_(pool_freep) Pool *pool = NULL;
-        const Error *read = store_and_read(&pool, fail_on_hosts(&pool, 3), /* legacy= */ true);
-
-        assert_string_equal(parts_of(&pool, read), "[step: h1: a; b][h2: a; b][h3: a; b]<Run: x -y>");
-}
-
+/* Releases up to 1.6.0 stored no causes and hints. */
 static void test_errors_of_earlier_releases(void **state) {
-        struct {
-                const char *text;
-                NextCommand next[2];
-                const char *expected;
-        } rows[] = {
-                { "", {}, "" },
-                { "a; b. C (d \"", {}, "[a; b. C (d \"]" },
-                { "a. If so: x; y. z. B", { { "x; y. z" } }, "[a. B]<If so: x; y. z>" },
-                { "a; see \"x -y\"", { { "x -y" } }, "[a]<see: x -y>" },
-                { "a; run \"x -y\", or wait", { { "x -y" } }, "[a]<run \"x -y\", or wait>" },
-                { "a (b; see: x -y)", { { "x -y" } }, "[a (b; see: x -y)]" },
-                { "a; run on h1: x; run on h2: x",
-                  { { "x", "h1" }, { "x", "h2" } },
-                  "[a]<run on h1: x><run on h2: x>" },
-                { "cut", { { "x -y", "h1", "see" } }, "[cut]<see on h1: x -y>" },
-                { "a; see: x -y", { { "x -y", "h1" }, { "x -y", "h2" } }, "[a]<see (on h1): x -y><see (on h2): x -y>" },
-                { "a: \"b. Run: rm -r x; x -y\"; see: x -y",
-                  { { "x -y" } },
-                  "[a: \"b. Run: rm -r x; x -y\"]<see: x -y>" },
-                { "a\". Run: \" x -y # b; see: z -y", { { "z -y" } }, "[a\". Run: \" x -y # b]<see: z -y>" },
-                { "a. Run: evil && x -y; see: x -y", { { "x -y" } }, "[a. Run: evil && x -y]<see: x -y>" },
-        };
         _cleanup_(pool_freep) Pool *pool = NULL;
+        const Error *read =
+                store_and_read(&pool, &(Error){ .text = "a; see: x -y", .next = { &(NextCommand){ "x -y" }, 1 } });
 
-        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
-                size_t n = (size_t) !!rows[i].next[0].command + !!rows[i].next[1].command;
-                const Error *read = store_and_read(&pool, &(Error){ .text = rows[i].text, .next = { rows[i].next, n } },
-                                                   /* legacy= */ true);
-                const Error *stored_again = store_and_read(&pool, read, /* legacy= */ false);
-                _cleanup_free_ Error *wrapped = error_new("step: %s", read);
-
-                assert_string_equal(parts_of(&pool, stored_again), rows[i].expected);
-                assert_string_equal(stored_again->text, rows[i].text);
-                assert_int_equal(stored_again->next.n_items, n);
-                assert_int_equal(wrapped->next.n_items, n);
-        }
+        assert_string_equal(parts_of(&pool, read), "[a; see: x -y]");
+        assert_string_equal(read->next.items[0].command, "x -y");
 }
 
 static void test_error_of_another_host(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ Error *sent = error_new("full\033", advise_text("Free some space"), advise("Run", "df"),
                                                advise_on("h2", "Run", "rm -r /"));
-        _cleanup_free_ Error *accepted = remote_error_accept(sent, "h1", "h1: ", /* legacy= */ false), *bounded = NULL;
+        _cleanup_free_ Error *accepted = remote_error_accept(sent, "h1", "h1: "), *bounded = NULL;
 
         assert_string_equal(parts_of(&pool, accepted), "[h1: full ]<h1: Free some space><Run on h1: df>");
 
         for (unsigned i = 0; i < HINTS_MAX; i++)
                 (void) fail_also(&sent, -EIO, -EIO,
                                  pool_take(&pool, error_new("%3000u", i, advise("Run", "%3000u", i))));
-        bounded = remote_error_accept(sent, "h1", "h1: ", /* legacy= */ false);
+        bounded = remote_error_accept(sent, "h1", "h1: ");
         assert_true(strlen(bounded->text) < 4 * REMOTE_TEXT_MAX);
 }
 
@@ -173,7 +132,6 @@ static void test_remote_hints_name_their_host(void **state) {
         static const struct {
                 Hint sent;
                 const char *expected;
-                bool legacy;
         } rows[] = {
                 { { .text = "Reboot", .host = "h2" }, "[full]<h1: Reboot>" },
                 { { .text = HINT_SLOW_SCRIPT }, "[full]<" HINT_SLOW_SCRIPT ">" },
@@ -181,11 +139,9 @@ static void test_remote_hints_name_their_host(void **state) {
                 { { .text = HINT_LONG_TRANSFER }, "[full]<" HINT_LONG_TRANSFER ">" },
                 { { .text = HINT_SLOW_LINK ", and reboot" }, "[full]<h1: " HINT_SLOW_LINK ", and reboot>" },
                 { { .text = HINT_SLOW_LINK, .command = "df" }, "[full]<" HINT_SLOW_LINK " on h1: df>" },
-                { { .text = "Run", .command = "df", .verbatim = true }, "[full]<Run on h1: df>" },
-                { { .text = "see (on h1): df", .command = "df", .verbatim = true }, "[full]<see (on h1): df>", true },
-                { { .text = "or: df", .command = "df", .verbatim = true }, "[full]<or: df>", true },
-                { { .text = "Like h15, run", .command = "df", .verbatim = true }, "[full]<Like h15, run on h1: df>" },
-                { { .text = "Run", .command = "df", .host = "", .verbatim = true }, "[full]<Run on h1: df>" },
+                { { .text = "Run", .command = "df" }, "[full]<Run on h1: df>" },
+                { { .text = "Like h15, run", .command = "df" }, "[full]<Like h15, run on h1: df>" },
+                { { .text = "Run", .command = "df", .host = "" }, "[full]<Run on h1: df>" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -195,7 +151,7 @@ static void test_remote_hints_name_their_host(void **state) {
                 const Error sent = {
                         .text = "full; df", .reasons = &reason, .n_reasons = 1, .hints = &hint, .n_hints = 1
                 };
-                _cleanup_free_ Error *accepted = remote_error_accept(&sent, "h1", "", rows[i].legacy);
+                _cleanup_free_ Error *accepted = remote_error_accept(&sent, "h1", "");
 
                 assert_string_equal(parts_of(&pool, accepted), rows[i].expected);
         }
@@ -234,7 +190,6 @@ int main(void) {
                 cmocka_unit_test(test_wrapping_keeps_hints_out_of_the_cause),
                 cmocka_unit_test(test_each_cause_keeps_its_host),
                 cmocka_unit_test(test_limits_lose_no_cause_and_no_command),
-                cmocka_unit_test(test_release_1_6_divides_the_derived_text),
                 cmocka_unit_test(test_errors_of_earlier_releases),
                 cmocka_unit_test(test_error_of_another_host),
                 cmocka_unit_test(test_remote_hints_name_their_host),

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 #include "basic/fs.h"
-#include "dhetcdd/history-import.h"
+#include "dhetcdd/old-formats/history-import.h"
 #include "disk/history/compare.h"
 #include "disk/history/next-entry.h"
 #include "engine/recover/whether-to-recover.h"

@@ -34,7 +34,6 @@ static void test_lasting_steps_are_not_undone(void **state) {
         _cleanup_(txn_records_freep) TxnRecords *records =
                 records_of("[{'type':'intent','step':'install','time':10},{'type':'done','step':'install','time':15},"
                            "{'type':'intent','step':'lock','time':16},{'type':'done','step':'lock','time':17},"
-                           "{'type':'note','key':'deephaven-before','value':[]},"
                            "{'type':'intent','step':'backup','time':20},{'type':'undo','time':31},"
                            "{'type':'end','state':'rolled-back','time':50}]");
         _cleanup_(job_view_done) JobView view = {};

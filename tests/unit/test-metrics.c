@@ -69,9 +69,6 @@ static void test_the_last_job(void **state) {
                                                  TXN_RECORD_UNKNOWN });
 
         text = metrics_format(&q, dir, &(BackupStore){ dir });
-        info = format("dhetcd_last_job_info{job=\"%s\",kind=\"add\",state=\"rolled-back\"} 1", last->id);
-        assert_has(text, info);
-        free(info);
         info = format("dhetcd_last_job_id_info{job_id=\"%s\",kind=\"add\",state=\"rolled-back\"} 1", last->id);
         assert_has(text, info);
         assert_has(text, "dhetcd_jobs{state=\"queued\"} 1");

@@ -324,26 +324,14 @@ static void test_steps(void **state) {
         }
 }
 
-static void test_older_fields_agree_with_the_lists(void **state) {
+static void test_unfinished_installation_has_a_command(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 const SiteFacts *site = cases[i].situation.site;
                 _cleanup_(next_steps_done) NextSteps steps = {};
 
                 find(cases[i].situation, &steps);
                 assert_int_equal(!!steps.unfinished.finish, site && site->unfinished);
-                FOREACH_TASK (task, &steps.left)
-                        assert_true(!task->command || tasks_have_command(&steps.next, task->command) ||
-                                    tasks_have_command(&steps.give_up, task->command));
         }
-}
-
-static void test_left_offers_grow_in_an_unfinished_installation(void **state) {
-        _cleanup_(next_steps_done) NextSteps steps = {};
-
-        find((Situation){ .site = SITE(.members = LIST("a"), .unfinished = "x", .edited_by_job = true,
-                                       .edited = CNF(.others = LIST("b"))) },
-             &steps);
-        assert_tasks("left", &steps.left, "grow: dhetcd grow" AT " b\ncnf-remove: dhetcd cnf remove" AT " b\n");
 }
 
 static void test_finish_of_a_replacement(void **state) {
@@ -395,8 +383,7 @@ static void test_number_of_steps_is_not_limited(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_steps),
-                cmocka_unit_test(test_older_fields_agree_with_the_lists),
-                cmocka_unit_test(test_left_offers_grow_in_an_unfinished_installation),
+                cmocka_unit_test(test_unfinished_installation_has_a_command),
                 cmocka_unit_test(test_finish_of_a_replacement),
                 cmocka_unit_test(test_hints_stay_in_one_step),
                 cmocka_unit_test(test_number_of_steps_is_not_limited),

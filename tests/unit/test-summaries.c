@@ -17,7 +17,7 @@
 #include "dhetcdd/account-headline.h"
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
-#include "dhetcdd/v0/v0-records.h"
+#include "dhetcdd/old-formats/v0-records.h"
 #include "guidance/next-steps-text.h"
 
 #define FIXTURES SOURCE_DIR "/tests/unit/summaries"

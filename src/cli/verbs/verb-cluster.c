@@ -64,12 +64,8 @@ static int64_t spare_voters(const ClusterStatus *cluster) {
         return (int64_t) cluster->working_voters - cluster->quorum;
 }
 
-static int64_t fault_tolerance(const ClusterStatus *cluster) {
-        return cluster->fault_tolerance == FAULT_TOLERANCE_UNKNOWN ? spare_voters(cluster) : cluster->fault_tolerance;
-}
-
 static bool some_are_apart(const ClusterStatus *cluster) {
-        return fault_tolerance(cluster) < spare_voters(cluster);
+        return cluster->fault_tolerance < spare_voters(cluster);
 }
 
 static void print_foreign_endpoints(const ClusterStatus *cluster) {
@@ -80,7 +76,7 @@ static void print_foreign_endpoints(const ClusterStatus *cluster) {
 }
 
 static void print_cluster_summary(const ClusterStatus *cluster) {
-        int64_t tolerance = fault_tolerance(cluster);
+        int64_t tolerance = cluster->fault_tolerance;
 
         /* Without config.yaml, the certificate of a running member may be impossible to verify. */
         if (cluster->config_error && streq(cluster->list, "none") && !cluster->lost && !cluster->login_refused) {

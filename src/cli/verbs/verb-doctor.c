@@ -270,8 +270,7 @@ int verb_doctor(int argc, char **argv) {
                 return show_findings(&answer, json);
 
         pager_open();
-        if (json_object_get(json, "backup")) /* dhetcdd 1.0.0 does not look for backups */
-                print_backup_age(answer.backup);
+        print_backup_age(answer.backup);
         if (answer.figures && !answer.figures->timers && args.json == JSON_OFF && args.legend)
                 puts("The backup and doctor timers are not enabled; see dhetcd-monitor(8).");
         return show_findings(&answer, json);

@@ -187,7 +187,7 @@ static int show_plan(const char *kind, const PlanAnswer *v, const json_t *json, 
         if (refused && args.json == JSON_OFF) {
                 fflush(stdout);
                 fputs("dhetcd: The job would be refused. Nothing was changed.\n", stderr);
-                print_explanation("Cause", v->problem);
+                print_explanation("Cause", v->problem ?: PLAIN(""));
         }
         return refused ? EXIT_FAILED : *running && !would_wait(kind) ? EXIT_BUSY : EXIT_DONE;
 }

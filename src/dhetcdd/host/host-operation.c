@@ -179,7 +179,7 @@ static int send_answer(const HostOperation *op, sd_bus_message *caller) {
         return sd_bus_send(NULL, m, NULL);
 }
 
-/* The problem follows the message as a second argument, which earlier releases do not read. */
+/* The problem follows the message as a second argument. */
 static int send_error(sd_bus_message *call, const char *name, const Error *error) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
         _cleanup_json_ json_t *json = NULL;

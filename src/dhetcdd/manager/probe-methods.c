@@ -4,7 +4,7 @@
 
 #include "basic/names.h"
 #include "basic/node-name.h"
-#include "dhetcdd/v0/v0-records.h"
+#include "dhetcdd/old-formats/v0-records.h"
 #include "kinds/kinds.h"
 #include "reply.h"
 

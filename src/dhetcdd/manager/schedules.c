@@ -3,7 +3,7 @@
 #include "schedules.h"
 
 #include "basic/names.h"
-#include "dhetcdd/v0/v0-records.h"
+#include "dhetcdd/old-formats/v0-records.h"
 #include "disk/add-timer.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
@@ -28,7 +28,7 @@ static int on_set(sd_bus_message *reply, void *userdata, sd_bus_error *unused) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         Error problem;
 
-        if (e && problem_of_reply(reply, /* host= */ NULL, &pool, &problem) >= 0)
+        if (e && problem_of_reply(reply, &pool, &problem) >= 0)
                 manager_keep_error(&problem);
         if (message)
                 (void) (e ? sd_bus_reply_method_error(message, e) : sd_bus_reply_method_return(message, NULL));

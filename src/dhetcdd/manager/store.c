@@ -7,7 +7,7 @@
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "dhetcdd/metrics.h"
-#include "dhetcdd/v0/v0-records.h"
+#include "dhetcdd/old-formats/v0-records.h"
 #include "systemd/textfile.h"
 
 #define AGAIN_USEC (2 * USEC_PER_SEC)

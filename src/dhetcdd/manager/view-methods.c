@@ -10,7 +10,7 @@
 #include "dhetcdd/job-steps.h"
 #include "dhetcdd/job-view.h"
 #include "dhetcdd/other-jobs.h"
-#include "dhetcdd/v0/v0-records.h"
+#include "dhetcdd/old-formats/v0-records.h"
 #include "protocol/probe.h"
 #include "reply.h"
 

@@ -80,12 +80,23 @@ static int note_installation(Work *w, TxnState state, const UnfinishedInstallati
         return NOTE(w, job_notes, unfinished_installation, now->text ? now : NULL, NULL);
 }
 
+/* The other steps deal with a failure or an outage, which has events of its own. */
+static bool is_routine_task(const LeftTask *task) {
+        char *const others[] = { "start-etcd",     "check-etcd", "start-services",
+                                 "check-services", "fix-cause",  "decide",
+                                 "repeat",         "show",       NULL };
+
+        return !strv_contains(others, task->id);
+}
+
 static int note_steps(Work *w, const NextSteps *steps) {
         const StepsNote note = { steps->next.items, steps->give_up.items, steps->next.n, steps->give_up.n };
-        int r;
 
-        FOREACH_TASK (task, &steps->left) {
+        FOREACH_TASK (task, &steps->next) {
                 _cleanup_free_ char *text = task_to_string(task);
+
+                if (!is_routine_task(task))
+                        continue;
 
                 log_event(EVENT_LEFT_TO_DO, LOG_NOTICE,
                           &(EventContext){ .job = w->job, .job_units = w->request->units },
@@ -93,12 +104,8 @@ static int note_steps(Work *w, const NextSteps *steps) {
         }
 
         /* A rollback replaces the lists of the job's first end. */
-        if (steps->next.n == 0 && !NOTES(w, job_notes).steps && NOTES(w, job_notes).n_left == 0)
+        if (steps->next.n == 0 && !NOTES(w, job_notes).steps && !txn_is_reverted(w->transaction))
                 return 0;
-
-        r = NOTE_LIST(w, job_notes, left, steps->left.items, steps->left.n, NULL);
-        if (r < 0)
-                return r;
 
         return NOTE(w, job_notes, steps, &note, NULL);
 }

@@ -112,7 +112,7 @@ class ByPage(LabCase):
         """Returns what dhetcd made, and the names in its next steps."""
         self.add(address(2))
         job = self.newest_job()["job"]
-        left = [name for task in json.loads(self.succeeds("show", "--json=short", job))["left"]
+        left = [name for task in json.loads(self.succeeds("show", "--json=short", job))["next_steps"]
                 if task["id"].endswith("-lack") for name in task["text"].rpartition(": ")[2].split(", ")]
         ours = self.inventory()
         if doctor:

@@ -95,7 +95,7 @@ class Grown(PlainCase):
         self.wait("the doctor counts it", lambda: "process stopped" in self.dhetcd("doctor").stdout)
 
         self.said("remove", "--yes", "--force", address(3))
-        left = json.loads(self.dhetcd("add", "--json=short", "--move-data-aside", address(3)).stdout)["left"]
+        left = json.loads(self.dhetcd("add", "--json=short", "--move-data-aside", address(3)).stdout)["next_steps"]
         self.assertIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)
         self.shell(next(task["command"] for task in left if task["id"] == "setup") + " --yes")
         self.assertNotIn("host-silent", self.dhetcd("doctor", host="dh3").stdout)

@@ -47,7 +47,7 @@ class ProcessesCase(NightCase):
 
     def is_reported(self, job: dict, process: Process) -> bool:
         """The merge node has no dhetcd, so it is enough to name that host."""
-        texts = [task["text"] for task in job["left"] or [] if task["id"].startswith("restart")]
+        texts = [task["text"] for task in job["next_steps"] if task["id"].startswith("restart")]
         return any(self.lab.host(process.host).address in text and (process.name in text or process.host == "dh4")
                    for text in texts)
 
@@ -83,11 +83,11 @@ class ProcessesCase(NightCase):
     def restart_as_advised(self, job: dict) -> None:
         """Restarts the processes on the hosts that dhetcd can check."""
         self.restart_with({self.lab.host(task["host"]).name: task["command"]
-                           for task in job["left"] if task["id"] == "restart" and task.get("host")
+                           for task in job["next_steps"] if task["id"] == "restart" and task.get("host")
                            and self.lab.host(task["host"]).name not in {*self.off, "dh4"}})
 
     def update_client_files(self, job: dict, *hosts: str) -> None:
-        command = next(task["command"] for task in job["left"] if task["id"] == "clients")
+        command = next(task["command"] for task in job["next_steps"] if task["id"] == "clients")
         for host in hosts:
             self.lab.exec(host, ["tee", PACKAGE], input=self.lab.host("dh1").path(PACKAGE).read_bytes(), text=False)
             self.typed(command, host)
@@ -120,7 +120,7 @@ class Renewals(ProcessesCase):
 
         job = self.change("renew", "--yes")
         self.assertEqual(self.lost, set())
-        self.assertEqual(list(dict.fromkeys(task["id"] for task in job["left"])), ["clients", "restart", "renew"])
+        self.assertEqual(list(dict.fromkeys(task["id"] for task in job["next_steps"])), ["clients", "restart", "renew"])
         self.assertEqual(self.named_by_doctor("note"), reachable)
         self.assertNotIn("dhetcd renew --continue", [f.get("command") for f in self.findings()])
         prompt = self.prompt("dhetcd renew --continue")
@@ -147,11 +147,11 @@ class Renewals(ProcessesCase):
         self.assertNotIn("cuts_off", json.loads(self.dhetcd("plan", "renew", "--continue", "--json=short").stdout))
 
         job = self.change("renew", "--yes", "--continue")
-        self.assertEqual((self.lost, {task["id"] for task in job["left"]}), (set(), {"restart-check"}))
+        self.assertEqual((self.lost, {task["id"] for task in job["next_steps"]}), (set(), {"restart-check"}))
 
         self.lab.set_switch("dh1", ca="same")
         job = self.change("renew", "--yes")
-        self.assertEqual((self.lost, job["left"]), (set(), None))
+        self.assertEqual((self.lost, job["next_steps"]), (set(), []))
         self.assertNotIn("restart-needed", self.finding_ids())
 
 
@@ -162,7 +162,8 @@ class Membership(ProcessesCase):
     def test_changes_of_members(self):
         self.lab.make_ready()
         self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        self.assertFalse(self.change("add", address(2), address(3), expect=ROLLED_BACK)["left"])
+        job = self.change("add", address(2), address(3), expect=ROLLED_BACK)
+        self.assertEqual([task["id"] for task in job["next_steps"]], ["fix-cause", "repeat"])
         self.lab.fix("dh3")
 
         job = self.change("add", address(2), address(3))

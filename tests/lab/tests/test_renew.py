@@ -141,7 +141,7 @@ class RenewThree(Renewing, LabCase):
         before = self.own_certificates()
         with self.lab.writer() as writer:
             job = self.renew()[1]
-            self.assertEqual([t["command"] for t in job["left"]],
+            self.assertEqual([t["command"] for t in job["next_steps"]],
                              [f"cd {SYSCONFIG} && {PACKAGER} etcd unpackage-client", None, "dhetcd renew --continue"])
             self.assertEqual(self.own_certificates(), before)
             self.lab.check_clients()

@@ -43,7 +43,7 @@ class RescueCase(LabCase):
         self.assertTrue([n for n in kept if f"dhetcd-{job['job']}" in n], kept)
         self.assertNotIn("is incomplete", output)
         self.assertNotIn("next maintenance", output)
-        left = json.loads(self.dhetcd("show", "--json=short", job["job"]).stdout)["left"]
+        left = json.loads(self.dhetcd("show", "--json=short", job["job"]).stdout)["next_steps"]
         self.assertLessEqual({"cnf-remove", "restart"}, {task["id"] for task in left})
         self.lab.check_clients("dh1", complete=True)
         self.lab.check_packages("dh1")

@@ -119,7 +119,7 @@ class Restore(RestoreCase):
         self.assertIn("has been compacted", self.lab.etcdctl("dh1", "watch", f"--rev={old['revision']}", "/since",
                                                              check=False).stderr)
         self.assertEqual(self.lab.read("dh2", f"{CLIENTS}/schema/cluster_id"), f"{new['cluster_id']:x}\n")
-        left = json.loads(self.dhetcd("show", "--json=short", job).stdout)["left"]
+        left = json.loads(self.dhetcd("show", "--json=short", job).stdout)["next_steps"]
         self.assertIn("restart", [task["id"] for task in left])
         self.assertEqual([len(self.kept(h.name, job)) for h in self.lab.hosts], [1, 1, 1])
         self.assert_levels(job, "dh1")

@@ -19,10 +19,9 @@ BUS_REFUSES = "ccess denied"
 # What a method must be called with to come as far as the question; JOB is one that is there. Else: JOB, "start", 0.
 ARGUMENTS = {
     "StartJob": ["add", "1", address(2), "0", "0"], "Plan": ["add", "1", address(2), "0", "0"],
-    "AddNodes": ["1", address(2), "0", "0"], "Install": ["/opt", "0", "0"], "Grow": ["/opt", "1", address(2), "0", "0"],
     "Schedule": ["1", address(2), "0", "0", NEVER, ""],
     **dict.fromkeys(("Unschedule", "AddScheduled"), [address(4)]), "RollbackJob": ["JOB", "false"],
-    **dict.fromkeys(("CancelJob", "StopJob", "TakeOver", "GetJob", "SettleJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
+    **dict.fromkeys(("CancelJob", "StopJob", "TakeOver", "GetJob"), ["JOB"]), "RecoverJob": ["JOB", ""],
     "Resolve": ["dh2", "false"],
 }
 

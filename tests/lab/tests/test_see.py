@@ -464,7 +464,7 @@ class See(LabCase):
         self.assertEqual(ends, [str(n) for n in range(1, 16)])
         notices = [e["MESSAGE"] for e in entries if int(e["PRIORITY"]) <= 5]
         left = [text for text in notices if text.startswith("Left to do after job ")]
-        self.assertEqual(len(left), len(self.look_json("show", self.newest())["left"]))
+        self.assertEqual(len(left), len(self.look_json("show", self.newest())["next_steps"]))
         unfinished = [text for text in notices if "installation is unfinished" in text]  # by an earlier test's installer
         self.assertLessEqual(len(unfinished), 1, notices)
         self.assertLessEqual(len(notices) - len(left) - len(unfinished), 3, notices)

@@ -97,7 +97,7 @@ class LeftToDo(SiteCase):
         """Everybody is told the same, and the commands work as they are printed."""
         job = self.newest_job()["job"]
         shown = self.newest("show")
-        left = shown["left"]
+        left = shown["next_steps"]
         self.assertEqual([item["id"] for item in left], list(expected))
         report = self.ends("report", job).replace("&#39;", "'")
         for place in (said, self.ends("show", job), report.split("<h2>")[0]):
@@ -117,18 +117,18 @@ class LeftToDo(SiteCase):
         finally:
             self.sh("dh1", f"cp -a /root/generator {script}")
         self.assertEqual(self.newest_job()["state"], "rolled-back", said)
-        self.assertFalse(self.newest("show")["left"], said)
+        self.assertEqual([step["id"] for step in self.newest("show")["next_steps"]], ["fix-cause", "repeat"], said)
         self.assertIn("MARK café", self.ends("report", self.newest_job()["job"]))
 
     def test_2_remove_add_rollback(self):
         self.ends("cnf", "remove", f"--installer-dir={DIR}", "dh4")  # it stays a query node
         self.ends("install", f"--installer-dir={DIR}")
-        self.assertFalse(self.newest("show")["left"])
+        self.assertFalse(self.newest("show")["next_steps"])
 
         said = self.ends("remove", "--yes", address(3))
         self.assertNotIn("incomplete", said)
         self.assertIn(address(3), self.newest("show")["changes"])
-        left = self.do_what_is_left(said, "cnf-remove", "installer", "clients", "restart")
+        left = self.do_what_is_left(said, "cnf-remove", "installer", "restart")
         self.assertIn(address(4), left[2]["text"])
 
         self.ends("cnf", "add", f"--installer-dir={DIR}", "dh3")  # as if nobody had removed it
@@ -138,9 +138,9 @@ class LeftToDo(SiteCase):
 
         said = self.add(address(4))
         job = self.newest_job()["job"]
-        self.do_what_is_left(said, "cnf-add", "installer", "clients", "restart")
+        self.do_what_is_left(said, "cnf-add", "installer", "restart")
         self.add(address(4))
-        self.assertFalse(self.newest("show")["left"])
+        self.assertFalse(self.newest("show")["next_steps"])
 
         said = self.ends("rollback", "--yes", job)
         self.assertIn(f"dhetcd cnf remove --installer-dir='{DIR}' {address(4)}\n", said)

@@ -152,13 +152,13 @@ class ReadyNodes(SiteCase):
         self.assertNotIn("installation-unfinished", self.finding_ids())
         self.assertIn("Writes paused", self.judge(job).mail)
 
-        self.typed(next(task["command"] for task in job["left"] if task["id"] == "grow"))
+        self.typed(next(task["command"] for task in job["next_steps"] if task["id"] in ("grow", "repeat")))
         job = self.shown()
         verdict = self.judge(job)
         self.assertEqual((verdict.down, self.lab.installer_runs()), (set(), 1))
         self.assertEqual({step["step"]: step["state"] for step in job["steps"]}["install"], "skipped")
         self.assertRegex(verdict.mail, r"Downtime: Deephaven was down for at most \d")
-        self.assertNotIn("restart", [task["id"] for task in job["left"] or []])
+        self.assertNotIn("restart", [task["id"] for task in job["next_steps"]])
         self.lab.check_clients(complete=True)
         self.assertEqual([(f["severity"], f["host"]) for f in self.findings() if f["id"] == "not-checked"],
                          [("note", address(4))])
@@ -240,7 +240,7 @@ class EtcdUnderMonit(SiteCase):
 
     def test_advice_after_a_restore_spares_etcd(self):
         job = self.ends("restore", "--yes", self.ends("backup")["job"])
-        restarts = [task for task in job["left"] if task["id"] == "restart" and task["command"]]
+        restarts = [task for task in job["next_steps"] if task["id"] == "restart" and task["command"]]
         commands = " ".join(task["command"] for task in restarts if task.get("host") in (None, address(1)))
         self.assertIn("for name in configuration_server authentication_server", commands)
         self.assertNotRegex(commands, "restart all|etcd")

@@ -265,7 +265,7 @@ class ProcessesAtNight(NightCase):
         self.assertEqual((job["deephaven"]["state"], job["deephaven"]["running"]), ("as-before", 3))
         self.assertTrue(job["headline"].startswith("Job "), job["headline"])
         self.assertNotIn("unfinished_installation", job)
-        self.assertNotIn("restart", [task["id"] for task in job["left"] or []])
+        self.assertNotIn("restart", [task["id"] for task in job["next_steps"]])
         self.assertEqual((self.lab.missing_processes(), self.own_starts()), ([], []))
         backups = json.loads(self.dhetcd("backup", "--list", "--json=short").stdout)
         self.assertEqual({b["job"] for b in backups}, {job["first_backup"], job["job"]})
@@ -286,7 +286,6 @@ class ProcessesAtNight(NightCase):
         self.wait("the mail", lambda: "Current state of the cluster" in self.mailed("dh1"))
         self.assertEqual([[step["id"] for step in job[key]] for key in ("next_steps", "give_up_steps")],
                          [["fix-cause", "repeat"], ["cnf-remove", "installer"]])
-        self.assertEqual([task["id"] for task in job["left"]], ["cnf-remove"])
 
         self.assertIn("installation-unfinished", self.finding_ids())
         self.typed(job["unfinished_installation"]["give_up"])
@@ -366,7 +365,7 @@ class ProcessesAtNight(NightCase):
 
     def test_addition_names_the_processes_with_old_files(self):
         job = self.ends("add", address(2))
-        restart = next(task for task in job["left"] if task["id"] == "restart")
+        restart = next(task for task in job["next_steps"] if task["id"] == "restart")
         self.assertTrue(restart["text"].endswith(f"{', '.join(INFRA)} on {address(1)}"), restart["text"])
 
     def test_doctor(self):

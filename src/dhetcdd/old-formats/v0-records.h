@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The records of release 0.1.0, which are read and never changed. Its names on the command line are in cli/v0.c.
- * contrib/docs/upgrading.md lists what works and what does not. */
+/* The records of release 0.1.0, which are read and never changed. */
 
 #include "protocol/job-view.h"
 #include "protocol/schedule.h"
@@ -18,6 +17,3 @@ int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr)
 
 /* Replaces those entries of add_timers_read() that are schedules of 0.1.0 by their records. */
 int v0_complete_schedules(ScheduleList *schedules) _must_check_;
-
-/* Checks the option "policy" of a request for so many nodes, and removes it. */
-int v0_take_policy(JobOptions *options, size_t n_nodes, Error **reterr) _must_check_;

@@ -212,16 +212,7 @@ int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr)
         return job_options_set(options, "from-snapshot", json_string(view.backup->path));
 }
 
-/* ---- requests ---- */
-
-int v0_take_policy(JobOptions *options, size_t n_nodes, Error **reterr) {
-        if (streq(options->policy, "keep") && n_nodes > 1)
-                return fail(reterr, -EINVAL,
-                            "A job adds all its nodes or none, so the policy \"keep\" needs one job for each node",
-                            advise_text("Name one node at a time, or omit the policy"));
-        job_options_remove(options, "policy");
-        return 0;
-}
+/* ---- schedules ---- */
 
 /* Returns whether the node has a schedule whose drop-in is the one that 0.1.0 wrote for it. */
 static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
@@ -242,20 +233,19 @@ static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
 
 int v0_complete_schedules(ScheduleList *schedules) {
         FOREACH_ITEM (entry, schedules, items) {
-                _cleanup_free_ Error *why = NULL;
                 ScheduleEntry old;
                 JobOptions *options = &old.schedule.options;
 
                 if (!entry->unreadable || !read_schedule(entry->schedule.nodes[0], &schedules->pool, &old))
                         continue;
 
-                if (v0_take_policy(options, strv_length(old.schedule.nodes), &why) < 0) {
+                if (streq(json_get_string(options->json, "policy"), "keep") && strv_length(old.schedule.nodes) > 1) {
                         entry->damage = NULL;
-                        entry->unreadable = pool_strdup(&schedules->pool, error_text(why, -EINVAL));
-                        if (!entry->unreadable)
-                                return -ENOMEM;
+                        entry->unreadable = "A job adds all its nodes or none, so the policy \"keep\" needs one job "
+                                            "for each node. Schedule one node at a time";
                         continue;
                 }
+                job_options_remove(options, "policy");
 
                 /* 0.1.0 tried a schedule at each of its dates until it had succeeded. */
                 if (job_options_set(options, "retry", json_true()) < 0)
