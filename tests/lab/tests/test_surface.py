@@ -2,8 +2,7 @@
 """The part of the public surface that needs a cluster: JSON fields with their types, and the exit codes of jobs. The
 rest is for tests/check/surface.
 
-DHETCD_SURFACE_OF=VERSION runs the same commands with that release, and writes one file tests/surface/VERSION-*lab.txt
-for each class. A version that dhlab/releases.py does not list yet is this tree's."""
+With DHETCD_SURFACE_UPDATE=1, each class adds the new fields that it sees to its file in tests/surface."""
 
 import json
 import os
@@ -13,13 +12,9 @@ import unittest
 from support import LAB, LabCase, address
 from test_clients_after_installer import CLIENTS, END_OF_RUN
 from test_vendor_night import TAKE_SUDO, SiteCase
-from upgrade import SHAPE, failing
-
-from dhlab import releases
+from upgrade import failing
 
 LISTS = LAB.parent / "surface"
-RELEASE = os.environ.get("DHETCD_SURFACE_OF")
-PACKAGED = RELEASE in releases.COMMITS
 INSTALLER = "--installer-dir=/opt/deephaven/installer"
 TYPES = {dict: "object", list: "array", str: "string", bool: "boolean", int: "number", float: "number"}
 
@@ -37,24 +32,12 @@ def fields(value, path):
             yield from fields(item, f"{path}[]")
 
 
-def listed(suffix, wanted):
-    """The lines of the releases that `wanted` selects by their version. Each line is only in its first release."""
-    return {line for path in LISTS.glob(f"*[0-9]-{suffix}.txt") if wanted(version(path.stem))
-            for line in path.read_text().splitlines() if not line.startswith("#")}
-
-
-def version(text):
-    return [int(number) for number in re.findall(r"\d+", text)]
-
-
 class SurfaceCase(LabCase):
     maxDiff = None
 
     def setUp(self):
         super().setUp()
         self.seen, self.said = set(), {}
-        if PACKAGED:
-            self.lab.all(lambda host: releases.install(host, releases.package(RELEASE)))
 
     def see(self, what, shape, *argv):
         """Notes the exit code of a command as that of `what`, and its JSON as the fields of `shape`."""
@@ -65,31 +48,26 @@ class SurfaceCase(LabCase):
         self.seen.update(f"json {line}" for line in fields(answer, shape) if shape)
         return answer
 
-    def assert_is_kept(self, suffix: str, at_least: int = 30) -> None:
-        """Compares what was seen with the files VERSION-`suffix`.txt."""
-        if RELEASE:
+    def assert_is_kept(self, name: str) -> None:
+        """Compares what was seen with tests/surface/`name`.txt."""
+        path = LISTS / f"{name}.txt"
+        heading, *promised = path.read_text().splitlines()
+        if os.environ.get("DHETCD_SURFACE_UPDATE"):
             typed = {line.rsplit(" ", 1)[0] for line in self.seen if line.startswith("json ") and line.count(" ") == 2}
-            earlier = {line for each in (suffix, "lab", "optional-lab")
-                       for line in listed(each, lambda other: other < version(RELEASE))}
-            (LISTS / f"{RELEASE}-{suffix}.txt").write_text(
-                f"# JSON fields and exit codes that dhetcd {RELEASE} introduced.\n"
-                + "".join(f"{line}\n" for line in sorted(self.seen - typed - earlier)))
-        promised = sorted(listed(suffix, lambda other: not RELEASE or other <= version(RELEASE)))
-        self.assertGreaterEqual(len(promised), at_least)
+            path.write_text("".join(f"{line}\n" for line in (heading, *sorted({*promised, *self.seen - typed}))))
+        self.assertTrue(promised)
         self.assertEqual([line for line in promised if line not in self.seen], [], self.said)
 
 
 class PublicSurface(SurfaceCase):
     seconds = 120
-    lab_options = {"hosts": 2, "members": 1, "dhetcd": not PACKAGED,
-                   **(SHAPE if RELEASE == "1.0.0" else {"switches": {"ca": "same"}})}
+    lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}}
 
     def test_is_kept(self):
         self.see_files()
         self.see_jobs()
-        if RELEASE != "1.0.0":
-            self.see_maintenance()
-        self.assert_is_kept("lab")
+        self.see_maintenance()
+        self.assert_is_kept("json")
 
     def see_files(self):
         self.see("unknown verb", None, "frobnicate")
@@ -140,7 +118,6 @@ class PublicSurface(SurfaceCase):
         self.see("remove", "job", "remove", "--yes", address(2))
 
     def see_maintenance(self):
-        """The verbs that came with 1.1.0."""
         def see_job(what, *argv):
             job = self.see(what, f"job-{what}", *argv)["job"]
             self.see(f"show of {what}", f"show-{what}", "show", job)
@@ -159,15 +136,14 @@ class PublicSurface(SurfaceCase):
             see_job(verb, verb, "--yes", *arguments)
 
 
-@unittest.skipIf(RELEASE and version(RELEASE) < [1, 9, 0], "the lists of earlier releases come from their source")
 class OptionalFields(SurfaceCase):
     """The fields that appear only with Deephaven's processes, with the installer, or after a failure."""
 
     seconds = 240
-    lab_options = {"hosts": 3, "members": 1, "keys": 30, "dhetcd": not PACKAGED,
+    lab_options = {"hosts": 3, "members": 1, "keys": 30,
                    "switches": {"ca": "same", "monit": "unit", "installer": "stops"}}
     OPTIONAL = ("client_servers", "cnf_edited", "cnf_restored", "deephaven", "etcd_trouble", "first_backup",
-                "give_up_steps", "installer_ran", "left", "next_steps", "preview", "tolerance",
+                "give_up_steps", "installer_ran", "next_steps", "preview", "tolerance",
                 "unfinished_installation", "warning")
 
     def run_job(self, *argv: str) -> dict:
@@ -193,7 +169,7 @@ class OptionalFields(SurfaceCase):
         self.see_lost_quorum()
         self.lab.set_switch("dh1", ca="new")
         self.assert_suggests(self.run_job("renew", "--yes", "--first-phase"), "dhetcd renew --continue")
-        self.assert_is_kept("optional-lab")
+        self.assert_is_kept("json-optional")
 
     def see_failed_installation(self) -> None:
         job = self.run_job("install", INSTALLER, "--expect=success")
@@ -227,16 +203,14 @@ class OptionalFields(SurfaceCase):
         self.assertEqual([member["host"] for member in job["etcd_trouble"]["members"]], [address(2)])
         self.lab.cut_power("dh2")
         self.run_job("rescue")
-        left = self.run_job("rescue", "--yes-i-lose-quorum")["left"]
-        self.assertLessEqual({"cnf-remove", "installer", "clients", "restart"}, {task["id"] for task in left})
+        left = self.run_job("rescue", "--yes-i-lose-quorum")["next_steps"]
+        self.assertLessEqual({"cnf-remove", "installer", "restart"}, {task["id"] for task in left})
 
 
-@unittest.skipIf(RELEASE and version(RELEASE) < [1, 9, 0], "earlier releases do not check the site after the installer")
 class DamageFields(SurfaceCase, SiteCase):
     """The fields that appear only if files are damaged, or cannot be checked."""
 
     seconds = 240
-    lab_options = {**SiteCase.lab_options, "dhetcd": not PACKAGED}
 
     def grow_with_damage(self, node: str, script: str) -> None:
         self.lab.write("dh1", "/etc/damage", script)
@@ -259,15 +233,13 @@ class DamageFields(SurfaceCase, SiteCase):
         self.lab.exec("dh1", ["tee", "/etc/etcd/dh/latest/config.yaml"], input="name: [\n")
         status = json.loads(self.dhetcd("cluster", "--json=short").stdout)
         self.seen.update(f"json {line}" for line in fields(status.get("config_error"), "cluster.config_error"))
-        self.assert_is_kept("damage-lab", at_least=9)
+        self.assert_is_kept("json-damage")
 
 
-@unittest.skipIf(RELEASE and version(RELEASE) < [1, 11, 0], "earlier releases do not look for an outage")
 class OutageFields(SurfaceCase, SiteCase):
     """The fields that appear only if a server is lost while the installer is running."""
 
     seconds = 200
-    lab_options = {**SiteCase.lab_options, "dhetcd": not PACKAGED}
 
     def test_are_kept(self):
         self.lab.make_ready()
@@ -278,7 +250,7 @@ class OutageFields(SurfaceCase, SiteCase):
         self.seen.update(f"json {line}" for line in fields(job.get("installer_outages"), "show.installer_outages"))
         for name in ("extent", "downtime"):
             self.seen.update(f"json {line}" for line in fields(job["deephaven"].get(name), f"show.deephaven.{name}"))
-        self.assert_is_kept("outage-lab", at_least=7)
+        self.assert_is_kept("json-outage")
 
 
 if __name__ == "__main__":
