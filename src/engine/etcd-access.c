@@ -62,7 +62,7 @@ int work_trust(Work *w, const Certificates *certificates, Error **reterr) {
         return r;
 }
 
-/* Lists the certificate of a member's client port, and the CAs of its files. dhetcd 1.0 reports only the CAs. */
+/* Lists the certificate of a member's client port, and the CAs of its files. */
 static int list_of_member(const HostFacts *facts, Certificates *list, Error **reterr) {
         _cleanup_(member_tls_done) MemberTls tls = {};
         int r;

@@ -13,8 +13,5 @@ DEFINE_RECORD(NodeRecord, node_record,
 DEFINE_RECORD(MembershipRecord, membership_record,
         FIELD_LIST(members, node_record, .empty = EMPTY_OMIT),
         FIELD_LIST(left, node_record, .empty = EMPTY_OMIT),
-        FIELD(certificates_known),
-        FIELD(clients, .empty = EMPTY_OMIT),
-        FIELD(without),
-        FIELD(authorities));
+        FIELD(certificates_known));
 /* clang-format on */

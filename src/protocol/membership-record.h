@@ -19,10 +19,5 @@ typedef struct MembershipRecord {
         NodeRecord *members, *left;
         size_t n_members, n_left;
         bool certificates_known; /* every member has `tls`, so certificates that none needs may be dropped */
-
-        /* dhetcd 1.0 sends these instead of `members`. */
-        char *const *clients;    /* addresses */
-        const char *without;     /* an address */
-        const char *authorities; /* PEM */
 } MembershipRecord;
 DECLARE_RECORD(MembershipRecord, membership_record);

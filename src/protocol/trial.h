@@ -36,7 +36,7 @@ typedef struct TrialAnswer {
         int64_t revision;
         const char *alarms;   /* that the data came with */
         const json_t *survey; /* a SurveyAnswer */
-        bool represents_unit; /* dh-etcd.service would fail to start in the same way; never set by dhetcd 1.8 */
+        bool represents_unit; /* dh-etcd.service would fail to start in the same way */
 
         /* Both are raft indexes, and 0 if unknown. */
         uint64_t database_index; /* the last entry that the member's own database contained before the start */

@@ -21,6 +21,10 @@ static int read_page(HostClient *h, unsigned from, HistoryStatus *ret, Error **r
 
         if (history_status_read(answer, ret, NULL) < 0 || !ret->last)
                 return host_client_bad_answer(h, "ReadHistory", reterr);
+
+        /* Such a host would take any entries that it is given for an order to stop its etcd. */
+        if (!ret->heeds_verdicts)
+                return host_client_other_version(h, reterr);
         return 0;
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The methods of org.dhetcd1.Host about the history. They fail with -ENOPKG on a host whose release keeps none. */
+/* The methods of org.dhetcd1.Host about the history. They fail with -ENOPKG on a host with a release before 1.3.0. */
 
 #include "disk/history/history.h"
 #include "host-client.h"

@@ -22,3 +22,6 @@ int host_client_call_bytes(HostClient *h, const char *method, json_t *request, H
 
 /* Returns the error for a malformed answer. */
 int host_client_bad_answer(const HostClient *h, const char *method, Error **reterr);
+
+/* Fails with -ENOPKG, as the call of a method that the host lacks does. */
+int host_client_other_version(const HostClient *h, Error **reterr);

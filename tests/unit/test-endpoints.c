@@ -52,7 +52,6 @@ static void test_add(void **state) {
         expect(request, false, "dh2:4001\n10.0.0.1:2379\n", "dh2:4001\n10.0.0.1:2379\n10.0.0.3:2379\n");
         expect(request, false, A " # first\n", A " # first\n" C "\n");
         expect(request, true, "https://10.0.0.9:2379\n" A "\n", A "\n" B "\n" C "\n");
-        expect("{\"clients\":[\"10.0.0.1\",\"10.0.0.3\"]}", false, A "\n", A "\n" C "\n");
 }
 
 static void test_remove(void **state) {
@@ -66,8 +65,6 @@ static void test_remove(void **state) {
         expect(request, false, "dh2:2379\nDH2.site.invalid:1\ndh2.other.invalid:2379\n", "dh2.other.invalid:2379\n");
         expect(request, false, "https://balancer.invalid:443\n" B "\n", "https://balancer.invalid:443\n");
         expect(request, false, B "\n", A "\n");
-        expect("{\"without\":\"10.0.0.2\"}", false, A "\n" B "\n", A "\n");
-        expect("{\"without\":\"10.0.0.2\"}", false, B "\n", B "\n");
 }
 
 int main(void) {

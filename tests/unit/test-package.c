@@ -470,7 +470,8 @@ static void expect_items(const Item *items, size_t n) {
 static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         _cleanup_free_ char *cut = strndup(ca_new, strlen(ca_new) - 1),
                             *both = format("%s\n" TRUST_MARK "%s", cut, ca_old);
-        const MembershipRecord request = { .authorities = ca_old };
+        const TlsFacts tls = { .client.chain = ca_old };
+        const MembershipRecord request = { .members = &(NodeRecord){ "10.0.0.1", .tls = &tls }, .n_members = 1 };
         _cleanup_(membership_done) Membership members = {};
         Item items[] = {
                 { .path = "dh-etcd/", .type = AE_IFDIR, .mode = 0755 },
@@ -497,6 +498,7 @@ static void merge_and_expect(int format_code, long nsec, const char *xattr) {
         assert_int_equal(membership_parse(&request, &members, NULL), 0);
         assert_int_equal(package_merge(package, clients, &members, NULL), 1);
         items[2].data = "old one";
+        items[4].data = "https://10.0.0.1:2379\n";
         items[5].data = both;
         expect_items(items, ELEMENTSOF(items));
         assert_int_equal(stat(package, &st), 0);

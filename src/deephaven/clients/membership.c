@@ -16,7 +16,6 @@ void membership_done(Membership *m) {
                 member_tls_done(&m->nodes[i].tls);
         }
         free(m->nodes);
-        certificates_done(&m->authorities);
         json_decref(m->resolved);
 }
 
@@ -49,24 +48,6 @@ static int add_node(Membership *m, const NodeRecord *node, bool left, Error **re
         return member_tls_parse(node->tls, &n->tls, reterr);
 }
 
-static int parse_of_1_0(const MembershipRecord *request, Membership *m, Error **reterr) {
-        int r;
-
-        r = certificates_parse(request->authorities, &m->authorities, reterr);
-        if (r < 0)
-                return r;
-
-        STRV_FOREACH (address, request->clients) {
-                r = add_node(m, &(NodeRecord){ .address = *address, .joins = true }, /* left= */ false, reterr);
-                if (r < 0)
-                        return r;
-        }
-        if (!request->without)
-                return 0;
-
-        return add_node(m, &(NodeRecord){ .address = request->without }, /* left= */ true, reterr);
-}
-
 int membership_parse(const MembershipRecord *request, Membership *ret, Error **reterr) {
         int r;
 
@@ -74,9 +55,6 @@ int membership_parse(const MembershipRecord *request, Membership *ret, Error **r
         ret->resolved = json_object();
         if (!ret->nodes || !ret->resolved)
                 return -ENOMEM;
-
-        if (!request->members)
-                return parse_of_1_0(request, ret, reterr);
 
         ret->certificates_known = request->certificates_known;
         FOREACH_ITEM (node, request, members) {
@@ -275,5 +253,5 @@ int membership_trust_edit(const Membership *m, unsigned roles, TrustEdit *e) {
                                 return r;
                 }
         }
-        return certificates_add_all(&e->add, &m->authorities);
+        return 0;
 }

@@ -21,8 +21,7 @@ typedef struct Membership {
         Node *nodes;
         size_t n_nodes;
         bool certificates_known;
-        Certificates authorities; /* of dhetcd 1.0 */
-        json_t *resolved;         /* { NAME: its only address, or "" } */
+        json_t *resolved; /* { NAME: its only address, or "" } */
 } Membership;
 
 int membership_parse(const MembershipRecord *request, Membership *ret, Error **reterr) _must_check_;

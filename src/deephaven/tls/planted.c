@@ -159,7 +159,7 @@ static bool members_have_key(const Membership *m, const char *digest) {
         for (size_t i = 0; i < m->n_nodes; i++)
                 if (port_has_key(&m->nodes[i].tls.client, digest) || port_has_key(&m->nodes[i].tls.peer, digest))
                         return true;
-        return has_key(&m->authorities, digest);
+        return false;
 }
 
 /* A generator may keep the CA of the client port outside the vendor's folders, and then the scan sees it only in the

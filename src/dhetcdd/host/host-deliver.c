@@ -30,20 +30,6 @@ int host_do_deliver_backup(HostOperation *op) {
         return host_part_write(op, path);
 }
 
-/* A worker of dhetcd 1.1 sends Base64, and does not announce the size. */
-static int deliver_encoded_backup(HostOperation *op) {
-        _cleanup_free_ void *data = NULL;
-        size_t size;
-
-        if (base64_decode(op->request.deliver.backup, &data, &size) < 0)
-                return host_operation_refuse(op, "a part of a backup must be valid Base64");
-
-        op->received = (struct iovec){ data, size };
-        op->request.call.part.offset = (uint64_t) op->request.deliver.offset;
-        op->request.call.part.total = op->request.call.part.offset + size;
-        return host_do_deliver_backup(op);
-}
-
 int host_do_deliver(HostOperation *op) {
         const char *text = op->request.deliver.package, *digest = op->request.deliver.digest;
         _cleanup_free_ char *dir = host_job_dir(op->job), *folder = NULL, *path = NULL;
@@ -56,8 +42,6 @@ int host_do_deliver(HostOperation *op) {
         path = folder ? format("%s/" PACKAGE_NAME, folder) : NULL;
         if (!path)
                 return -ENOMEM;
-        if (op->request.deliver.backup)
-                return deliver_encoded_backup(op);
 
         r = text ? base64_decode(text, &data, &size) : -EINVAL;
         if (r < 0 || size == 0 || size > PACKAGE_SIZE_MAX)

@@ -22,15 +22,6 @@ int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t me
         return 0;
 }
 
-char **left_out_addresses(const Work *w) {
-        _cleanup_strv_ char **list = calloc(1, sizeof(char *));
-
-        FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->role == ROLE_LEFT && strv_append(&list, h->address) < 0)
-                        return NULL;
-        return TAKE_PTR(list);
-}
-
 void left_out_announce_member(Work *w, const char *address, const MemberIdentity *identity, const char *order) {
         if (identity->cluster_id == 0)
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,

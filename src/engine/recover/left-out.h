@@ -8,7 +8,6 @@
 
 /* Pointers to other hosts are not valid afterwards. `peer_url` may be NULL, and `member_id` 0. */
 int left_out_add(Work *w, const char *address, const char *peer_url, uint64_t member_id) _must_check_;
-char **left_out_addresses(const Work *w); /* NULL on OOM */
 
 /* Logs what becomes of each. */
 void left_out_report(Work *w);

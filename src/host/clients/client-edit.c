@@ -57,8 +57,7 @@ static int update_prepare(const Call *c, const ConfigureRequest *request, Update
         _cleanup_free_ char *path = NULL;
         int r;
 
-        /* dhetcd 1.0 names the members that stay in "clients", and not the one that it replaces. */
-        u->renew = request->renew || (request->clients && !request->membership->members);
+        u->renew = request->renew;
         u->check = request->check;
         r = membership_parse(request->membership, &u->membership, reterr);
         if (r < 0)

@@ -174,7 +174,6 @@ int own_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        /* The doctor of dhetcd 1.2 calls this method even if the unit's account is unknown. */
         if (!unit_user(&unit) || etcd.uid == 0 || etcd_runs_as_other_account(&unit, &etcd))
                 return fail(reterr, -EUCLEAN, "it is unknown which account needs the data",
                             advise("For details, run", "systemctl cat " DH_ETCD_UNIT));

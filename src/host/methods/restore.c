@@ -215,7 +215,7 @@ static int start_member(const Call *c, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         int r;
 
-        /* A worker of 1.1.0 records its decision in the plan. */
+        /* A job of release 1.1.0 has its decision in the plan. */
         if (!history_has_decision(c->job) && !(host_plan_find(c->job, &kept) && kept.plan.decided))
                 return fail(reterr, -EPERM, "the decision of job %s is not recorded on this host", c->job);
 

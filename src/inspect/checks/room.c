@@ -178,7 +178,6 @@ void check_new_node_room(Examiner *e, const ViewHost *h) {
                             advise_on(h->address, "For details, run", "df -h"));
 }
 
-/* Only earlier releases do not report the space, and the finding dhetcd-version covers those hosts. */
 static void check_run_room(Examiner *e, const ViewHost *h) {
         int64_t free_bytes = h->facts.run_free_bytes;
         Finding *f;

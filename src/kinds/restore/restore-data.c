@@ -253,7 +253,7 @@ static int deliver_backup(Work *w, Host *h, Error **reterr) {
 }
 
 /* Returns 1 if the host has restored its own copy of the backup, and 0 if the backup has to be sent. The host checks
- * the digest of its copy. A host with dhetcd 1.8 or earlier fails, since it looks for a delivered file. */
+ * the digest of its copy. */
 static int stage_from_copy(Work *w, Host *h, const char *step, RestoreRequest request, Error **reterr) {
         _cleanup_(stored_backups_done) StoredBackups backups = {};
         _cleanup_free_ Error *why = NULL;
@@ -326,15 +326,8 @@ int restore_stage_host(Work *w, Host *h, const char *step, const char *cluster, 
 }
 
 int restore_act(Work *w, Host *h, const char *step, const char *action, Error **reterr) {
-        _cleanup_strv_ char **left_out = left_out_addresses(w);
-        const RestoreRequest request = {
-                .action = action,
-                .kind = w->request->kind->name,
-                .left_out = left_out,
-        };
+        const RestoreRequest request = { .action = action };
 
-        if (!left_out)
-                return -ENOMEM;
         return host_restore(h->client, w->job, step, &request, w->config->step_timeout_usec, reterr);
 }
 

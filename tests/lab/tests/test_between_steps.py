@@ -88,25 +88,6 @@ class HostCalls(LabCase):
             self.assertEqual(self.call("Configure", step="finish", values={"max-txn-ops": "200"}).stderr, "")
         self.assertIn("lacks the values", self.call("Configure", step="finish", values={"max-txn-ops": "300"}).stderr)
 
-    def test_a_backup_in_the_parts_of_release_1_1(self):
-        self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
-        self.assertEqual(self.call("Deliver", backup="b25lIA==", offset=0).stderr, "")
-        self.assertIn("valid Base64", self.call("Deliver", backup="?", offset=4).stderr)
-        self.assertIn("in order", self.call("Deliver", backup="dHdv", offset=5).stderr)
-        self.assertEqual(self.call("Deliver", backup="dHdv", offset=4).stderr, "")
-        self.assertEqual(self.lab.read("dh1", "/var/lib/dhetcd/host/0123abcd/package/etcd.snapshot"), "one two")
-
-    def test_connections_are_tried_for_release_1_0(self):
-        with self.firewall("dh1", 2381):
-            done = self.call("TryConnect", urls=[f"https://{address(1)}:{port}" for port in (2379, 2399, 2381)])
-        self.assertRegex(done.stdout, "results.*connected.*refused.*timed out")
-        self.assertIn("is not https://ADDRESS:PORT", self.call("TryConnect", urls=["nowhere"]).stderr)
-
-    def test_standby_is_accepted_and_starts_nothing(self):
-        self.assertEqual(self.call("Lock", coordinator=address(1)).stderr, "")
-        self.assertEqual(self.call("Standby", step="start", method="Enable").stderr, "")
-        self.assertEqual(self.lab.exec("dh1", ["systemctl", "list-units", "--no-legend", "dhetcd-host-*"]).stdout, "")
-
 
 class TwoInspections(LabCase):
     seconds = 10

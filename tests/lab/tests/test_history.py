@@ -8,7 +8,6 @@ import unittest
 
 from history_case import BUILD, HISTORY, KEY, LOCK, QUICK, HistoryCase, SequenceCase
 from support import CONF, FOUND, REFUSED, STUCK, SUCCEEDED, At, address
-from upgrade import SHAPE, UpgradeCase
 
 
 class Sequences(SequenceCase):
@@ -279,69 +278,6 @@ class RollbackChain(HistoryCase):
         self.do("add", address(3))
         self.assertRegex(self.said("rollback", "--yes", first, expect=REFUSED),
                          rf"job {removal} \(remove\).*dhetcd remove {address(2)}")
-
-
-class UpgradeAfterRefusedRollback(HistoryCase, UpgradeCase):
-    seconds, release = 60, "1.1.0"
-    packages = (release, "present")
-    lab_options = {"hosts": 3, "members": 1, "keys": 100, **SHAPE}
-
-    def test_the_jobs_keep_their_order(self):
-        jobs = [self.do("add", address(2)), self.do("add", address(3))]
-        self.said("rollback", "--yes", jobs[0], expect=REFUSED)
-        self.upgrade("dh2")
-        self.assertEqual([(change["job"], change["left"]) for change in self.history("dh2")],
-                         [(job, []) for job in jobs])
-
-
-class UpgradeWhileWatching(HistoryCase, UpgradeCase):
-    seconds, release = 90, "1.1.0"
-    packages = (release, "present")
-    lab_options = {"hosts": 3, "members": 3, "keys": 100, "dhetcd": False,
-                   "switches": {"ca": "same", "client_files": "old"}}
-    gone, command = ("dh2", "dh3"), ("rescue", "--yes-i-lose-quorum")
-
-    def test_hosts_return_with_the_old_release(self):
-        self.off(*self.gone)
-        job = self.do(*self.command)
-        self.upgrade("dh1")
-        self.wait("the old watcher has gone",
-                  lambda: self.lab.exec("dh1", ["pgrep", "-f", "[w]orker watch"], check=False).returncode)
-        self.wait("dh1 has a history", self.lab.host("dh1").path(HISTORY).exists)
-        self.assertEqual([(c["job"], c["kind"], len(c["missed"])) for c in self.history()],
-                         [(job, self.command[0], len(self.gone))])
-        self.put("dh1", "current")
-        self.on(*self.gone)
-        self.check_return()
-
-    def check_return(self):
-        """Nothing shows the IDs of their data, so a person decides."""
-        self.wait("dh1 reports both", lambda: len(self.state("dh1").get("rivals", [])) == 2)
-        self.assertEqual([self.unit(host)[1] for host in self.gone], ["enabled"] * 2)
-        said = " ".join(self.said("abandon", "--yes", address(2)).split())
-        self.assertIn(f"Stop etcd on {address(3)}", said)
-        self.assertIn("systemctl disable --now dh-etcd", said)
-        self.lab.exec("dh2", ["systemctl", "disable", "--now", "dh-etcd"])
-        self.upgrade("dh3")
-        self.lab.exec("dh1", ["dhetcd", "recover", "--all"])
-
-        # The first abandon could not record whose data dh3 has, so it gave no order.
-        self.wait("dh3 reports the split", lambda: self.state("dh3").get("rivals") == [address(1)])
-        self.assertEqual(self.unit("dh3")[1], "enabled")
-        self.do("abandon", "--yes", address(3))
-        self.wait_retired("dh3")
-        self.assertEqual(self.get("dh3"), "current")
-
-
-class UpgradeAfterRemoval(UpgradeWhileWatching):
-    release = "1.0.0"
-    packages = (release, "present")
-    gone, command = ("dh3",), ("remove", "--yes", address(3))
-
-    def check_return(self):
-        self.lab.exec("dh1", ["systemctl", "start", "dhetcd-recover.service"])  # as its timer does
-        self.wait("dh1 reports it", lambda: "systemctl disable --now" in self.lab.journal("dh1", "-p", "warning"))
-        self.assertEqual(self.unit("dh3")[1], "enabled")
 
 
 if __name__ == "__main__":

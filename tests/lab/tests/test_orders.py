@@ -4,9 +4,8 @@
 import re
 import unittest
 
-from history_case import BUILD, ENDPOINTS, HISTORY, QUICK, HistoryCase, SequenceCase
-from support import CONF, REFUSED, STUCK, At, address
-from upgrade import SHAPE, UpgradeCase
+from history_case import BUILD, ENDPOINTS, HISTORY, HistoryCase, SequenceCase
+from support import REFUSED, STUCK, At, address
 
 from dhlab import by_hand
 
@@ -226,56 +225,6 @@ class Copies(Told, SequenceCase):
         self.assertEqual(self.get("dh4"), "exported")
         self.assertEqual((self.history("dh4")[-1]["left"], self.lab.read("dh1", HISTORY)), ([], history))
         self.assertEqual([self.unit(host) for host in ALL], [SERVING] * 3)
-
-
-class UpgradeWithoutIds(Told, UpgradeCase):
-    """Release 1.2.0 stored no IDs, so its entries give no order."""
-
-    seconds, release = 70, "1.2.0"
-    packages = (release, "present")
-    lab_options = {"hosts": 3, "members": 3, "keys": 100, **SHAPE}
-
-    def test_a_lost_member_is_reported(self):
-        self.upgrade("dh3")
-        self.catch_mail("dh3")
-        self.off("dh3")
-        self.do("remove", "--yes", address(3))
-        self.upgrade("dh1", "dh2")
-        self.on("dh3")
-        self.wait_told("dh3", "systemctl disable --now dh-etcd")
-        self.wait_until_heard()
-        self.assertEqual(self.unit("dh3")[1], "enabled")
-        self.assertIn(address(3), self.lab.read("dh3", ENDPOINTS))
-
-
-class HandoverTo120(HistoryCase, UpgradeCase):
-    """As in Handover, but dh2 still has release 1.2.0, which tells no IDs and does not know the field handed_over."""
-
-    seconds, release = 100, "1.2.0"
-    packages = (release, "present")
-    lab_options = {"hosts": 3, "members": 2, "keys": 100, "dhetcd": False, "switches": {"ca": "same"}}
-
-    def test_the_old_side_is_reported_and_abandoned(self):
-        self.upgrade("dh1", "dh3")
-        backup = self.do("backup")
-        self.off("dh2")
-        self.do("restore", "--yes", "--others-are-off", backup)
-
-        job = self.stuck_after_promotion(3)
-        self.off("dh1")
-        self.lab.write("dh3", CONF, QUICK)
-        self.hold_recovery_timer("dh3")
-        self.said("recover", "--takeover", job, expect=STUCK, host="dh3")
-        rescue = self.do("rescue", "--yes-i-lose-quorum", job, host="dh3")
-        self.assertIn('"handed_over"', self.lab.read("dh3", HISTORY))
-
-        self.on("dh2")
-        self.wait_split("dh3")
-        self.assertIn(f"stopped, with their data kept: {address(2)}",
-                      self.said("abandon", "--yes", address(2), host="dh3"))
-        self.wait_retired("dh2")
-        self.assertEqual(self.lab.read("dh2", HISTORY), self.lab.read("dh3", HISTORY))
-        self.assertIn(rescue, self.said("history", host="dh2"))
 
 
 if __name__ == "__main__":
