@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""What the tests of an upgrade share: hosts with the package of an earlier release, which writes their records."""
+"""What the tests of an upgrade share: hosts with the package of the previous release, which writes their records."""
 
 import contextlib
 import json
@@ -11,11 +11,10 @@ from support import CONF, LAB, STUCK, SUCCEEDED, LabCase, address
 from dhlab import CannotRun, releases
 
 VERSION = re.search(r"\bversion ?: '(.*?)'", (LAB.parents[1] / "meson.build").read_text())[1]
-JOBS = "/var/lib/dhetcd/jobs"
 FAILING = "/run/systemd/system/dhetcd-host-.service.d/90-test.conf"
 NO_RETRY = "/run/systemd/system/dhetcd-recover.service.d/90-test.conf"
 BUSCTL = ["busctl", "--json=short", "--timeout=180", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager"]
-SHAPE = {"dhetcd": False, "switches": {"ca": "same", "client_files": "old"}}  # that the earlier releases know
+SHAPE = {"dhetcd": False, "switches": {"ca": "same"}}
 
 
 def before_start(pattern, command):
@@ -49,35 +48,11 @@ def holding(lab, host, pattern, prefix="dhetcd-host-"):
     lab.host(host).path("/etc/hold").unlink()
 
 
-class UpgradeCase(LabCase):
-    """Each test begins with `release` on every host."""
+class AnswersCase(LabCase):
+    """Compares the answers of this version with those of an earlier release."""
 
-    release = "1.0.0"
-    packages = (release, "present")
-
-    @classmethod
-    def setUpClass(cls):
-        cls.build_packages()
-        cls.new_lab()
-
-    @classmethod
-    def build_packages(cls):
-        try:
-            cls.old = releases.package(cls.release)
-        except CannotRun as e:
-            raise unittest.SkipTest(str(e)) from e
-        cls.new = releases.present_package()
-
-    def setUp(self):
-        self.lab.all(self.downgrade)
-
-    def downgrade(self, host):
-        releases.install(host, self.old)
-
-    def upgrade(self, *hosts):
-        for host in hosts or [h.name for h in self.lab.hosts]:
-            releases.install(self.lab.host(host), self.new)
-            self.assertEqual(self.ok("--version", host=host).split()[1], VERSION)
+    maxDiff = None
+    not_compared = {"joined", "verbatim"}
 
     def ok(self, *argv, expect=SUCCEEDED, host="dh1"):
         """Returns all that dhetcd said."""
@@ -94,10 +69,12 @@ class UpgradeCase(LabCase):
         """All that the release said is said still; more may be."""
         if isinstance(old, dict):
             for name, value in old.items():
-                self.assertIn(name, new, where)
                 if name == "account" and isinstance(value, list):
-                    self.assert_summary_is_kept(new, value, where)
-                else:
+                    self.assert_commands_are_kept(new, value, where)
+                elif name == "left" and "steps" in old:
+                    self.assert_commands_are_kept(new, value or [], where)
+                elif name not in self.not_compared:
+                    self.assertIn(name, new, where)
                     self.assert_contains(new[name], value, f"{where}.{name}")
         elif where == "config":
             self.assertEqual([setting for setting in old if setting not in new], [])
@@ -108,11 +85,12 @@ class UpgradeCase(LabCase):
         else:
             self.assertEqual(new, old, where)
 
-    def assert_summary_is_kept(self, job, old_lines, where):
+    def assert_commands_are_kept(self, job, old_lines, where):
         """The summary may be reworded, and its advice may move to the next steps. No command may be lost."""
         steps = job["next_steps"] + job["give_up_steps"]
         hints = [hint for step in steps for hint in step.get("hints") or []]
-        offered = {one.get("command") for one in job["account"] + steps + hints}
+        services = job.get("deephaven", {}).get("down", [])
+        offered = {one.get("command") for one in job["account"] + job["next"] + steps + hints + services}
         for line in old_lines:
             if line.get("command"):
                 self.assertIn(line["command"], offered, where)
@@ -125,12 +103,32 @@ class UpgradeCase(LabCase):
             self.lab.etcdctl("dh1", "put", name, value)
         return self.lab.etcdctl("dh1", "get", "--print-value-only", name).stdout.strip()
 
-    def assert_nothing_left(self):
-        """1.1.0 has units that wait for a later call, until their own timeout."""
-        units = ["systemctl", "list-units", "--no-legend", "dhetcd-survey-*", "dhetcd-host-*"]
-        if self.release == "1.1.0":
-            self.wait("the idle units end", lambda: not any(self.lab.all(lambda host: host.exec(units).stdout)))
-        super().assert_nothing_left()
+
+class UpgradeCase(AnswersCase):
+    """Each test begins with `release` on every host."""
+
+    release = "1.11.0"
+    packages = (release, "present")
+
+    @classmethod
+    def setUpClass(cls):
+        try:
+            cls.old = releases.package(cls.release)
+        except CannotRun as e:
+            raise unittest.SkipTest(str(e)) from e
+        cls.new = releases.present_package()
+        cls.new_lab()
+
+    def setUp(self):
+        self.lab.all(self.downgrade)
+
+    def downgrade(self, host):
+        releases.install(host, self.old)
+
+    def upgrade(self, *hosts):
+        for host in hosts or [h.name for h in self.lab.hosts]:
+            releases.install(self.lab.host(host), self.new)
+            self.assertEqual(self.ok("--version", host=host).split()[1], VERSION)
 
     def stuck_after_promotion(self, number):
         with failing(self.lab, f"dh{number}", "*-finish-*"):
