@@ -10,6 +10,7 @@
 #include <ini.h>
 #include <inttypes.h>
 #include <stddef.h>
+#include <sys/stat.h>
 
 #include "config-lists.h"
 #include "fs.h"
@@ -17,6 +18,8 @@
 #include "string-util.h"
 
 #define DROPINS_MAX 256U
+#define FILE_SIZE_MAX (64U * 1024U)
+#define PROBLEMS_MAX 20U /* errors that are reported, and as many warnings */
 #define NO_ASSIGNMENT "the line is neither a [section] nor a Key=value"
 #define BOM "\xEF\xBB\xBF"
 
@@ -96,8 +99,15 @@ typedef struct Reader {
 } Reader;
 
 static void note_problem(Reader *r, char ***list, const char *what, const char *detail) {
-        _cleanup_free_ char *text = format("%s:%u: %s%s", r->path, r->line, what, detail);
+        _cleanup_free_ char *text = NULL;
+        size_t n = strv_length(*list);
 
+        if (n > PROBLEMS_MAX)
+                return;
+        if (n == PROBLEMS_MAX)
+                text = format("%s:%u: further problems from this line on are not listed", r->path, r->line);
+        else
+                text = format("%s:%u: %s%s", r->path, r->line, what, detail);
         if (!text || strv_append(list, text) < 0)
                 r->error = -ENOMEM;
 }
@@ -408,10 +418,13 @@ static char *read_config_line(char *buffer, int size, void *stream) {
 /* `text`, unless it is NULL, is read in place of the file. */
 static int read_one(Reader *r, const char *path, const char *text) {
         _cleanup_(fclosep) FILE *file = text ? fmemopen((char *) text, strlen(text), "r") : fopen(path, "re");
+        struct stat st;
         int line;
 
         if (!file)
                 return errno == ENOENT ? 0 : -errno;
+        if (!text && fstat(fileno(file), &st) >= 0 && st.st_size > FILE_SIZE_MAX)
+                return -EFBIG;
 
         r->file = file;
         r->path = path;
@@ -466,7 +479,7 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
                 return -ENOMEM;
         k = read_one(r, main_file, NULL);
         if (k < 0)
-                return fail(reterr, k, "%s cannot be read: %s", main_file, strerror(-k));
+                return fail_to_read(reterr, k, main_file, FILE_SIZE_MAX);
         fd = open(dropins, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         k = fd >= 0 ? list_directory(fd, DROPINS_MAX + 1, &names) : errno == ENOENT ? 0 : -errno;
         if (k < 0)
@@ -485,7 +498,7 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
                         continue;
                 k = path ? read_one(r, path, text) : -ENOMEM;
                 if (k < 0)
-                        return fail(reterr, k, "%s/%s cannot be read: %s", dropins, *name, strerror(-k));
+                        return fail_to_read(reterr, k, path ?: *name, FILE_SIZE_MAX);
         }
         return 0;
 }

@@ -397,6 +397,30 @@ static void test_too_many_dropins(void **state) {
         assert_non_null(strstr(text_of(error), "more than 256 files"));
 }
 
+static void test_size_limit(void **state) {
+        static char text[64 * 1024 + 2];
+        _cleanup_(config_freep) Config *c = NULL;
+        _cleanup_free_ Error *bad_lines = NULL, *too_large = NULL;
+
+        memset(text, '\n', sizeof(text) - 2);
+        put("dhetcd.conf", text);
+        assert_int_equal(config_load(dir, &c, NULL, NULL), 0);
+        c = config_free(c);
+
+        for (size_t i = 0; i < sizeof(text) - 2; i += 2)
+                text[i] = 'x';
+        put("dhetcd.conf", text);
+        assert_int_equal(config_load(dir, &c, NULL, &bad_lines), -EINVAL);
+        assert_non_null(strstr(text_of(bad_lines), "dhetcd.conf:21: further problems"));
+        assert_true(strlen(text_of(bad_lines)) < 4096);
+
+        text[sizeof(text) - 2] = '\n';
+        put("dhetcd.conf", text);
+        assert_int_equal(config_load(dir, &c, NULL, &too_large), -EFBIG);
+        assert_non_null(
+                strstr(text_of(too_large), "dhetcd.conf cannot be read: it is larger than the limit of 64 KiB"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_defaults),
@@ -414,6 +438,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_wrong_values, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_all_errors_are_told, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_too_many_dropins, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_size_limit, setup, teardown),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
