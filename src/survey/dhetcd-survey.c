@@ -98,7 +98,8 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, Error **re
                 if (json_is_null(json_object_get(clients->future, *name)) || find_owner(path, &owner) < 0)
                         continue;
                 if (owners->n_folders == SURVEY_FOLDERS_MAX)
-                        return fail(reterr, -E2BIG, "only the first %u directories are tested", SURVEY_FOLDERS_MAX);
+                        return fail(reterr, -E2BIG, "%s exceeds the limit of %u client directories", DH_CLIENT_DIR,
+                                    SURVEY_FOLDERS_MAX);
 
                 owners->n_folders++;
                 r = add_folder(owners, owner, *name);

@@ -422,7 +422,7 @@ class UnusualHosts(DoctorCase):
     def test_more_client_folders_than_are_tested(self):
         self.addCleanup(self.lab.exec, "dh1", ["sh", "-ec", f"rm -r {CLIENT}/team-*"])
         self.lab.exec("dh1", ["sh", "-ec", f"cd {CLIENT}; for n in $(seq 64); do cp -a schema-ro team-$n; done"])
-        self.assertIn("only the first 64 directories are tested", self.examine()["not-checked"]["evidence"])
+        self.assertIn("the limit of 64 client directories", self.examine()["not-checked"]["evidence"])
 
     def test_host_with_clients_only(self):
         """Without an answer and without a config.yaml, the root client's endpoints stand for the members."""
