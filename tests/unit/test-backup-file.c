@@ -270,6 +270,41 @@ static void test_each_compression(void **state) {
         }
 }
 
+static int check_start_of(const char *command, unsigned bytes) {
+        _cleanup_free_ char *line = format("(%s) 2>/dev/null | head -c %u >start", command, bytes);
+        _cleanup_close_ int fd = -EBADF;
+
+        assert_int_equal(system(line), 0);
+        fd = open("start", O_RDONLY | O_CLOEXEC);
+        assert_return_code(fd, errno);
+        return backup_check_start(fd, "start", NULL);
+}
+
+static void test_start(void **state) {
+        static const char *const filters[] = { "cat", "gzip", "gzip | gzip", "bzip2", "xz", "zstd", "lz4" };
+        static const char *const good[] = { "cat dhetcd-backup/db", "tar c dhetcd-backup",
+                                            "tar c --format=pax dhetcd-backup" };
+        static const char *const bad[] = { "head -c 99999 /dev/zero", "seq 99999", "tar c -C dhetcd-backup db" };
+
+        for (size_t i = PAGE; i < DATABASE; i++)
+                snapshot[i] = (uint8_t) random();
+        assert_return_code(mkdir("dhetcd-backup", 0700), errno);
+        save("dhetcd-backup/db", snapshot, DATABASE);
+
+        for (size_t i = 0; i < ELEMENTSOF(filters); i++)
+                for (size_t k = 0; k < ELEMENTSOF(good); k++) {
+                        _cleanup_free_ char *probe = format("(echo | %s) >/dev/null 2>&1", filters[i]),
+                                            *backup = format("%s | %s", good[k], filters[i]),
+                                            *other = format("%s | %s", bad[k], filters[i]);
+
+                        if (system(probe) != 0)
+                                continue;
+                        assert_int_equal(check_start_of(other, 1U << 20), -EBADMSG);
+                        assert_int_equal(check_start_of(backup, 1U << 20), 1);
+                        assert_true(check_start_of(backup, 4096) >= 0);
+                }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(test_plain, setup, teardown),
@@ -280,6 +315,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(test_compressed, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_each_compression, setup, teardown),
                 cmocka_unit_test_setup_teardown(test_newest, setup, teardown),
+                cmocka_unit_test_setup_teardown(test_start, setup, teardown),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -10,16 +10,16 @@
 #include "basic/string-util.h"
 #include "cli/cli.h"
 #include "cli/waiting.h"
+#include "disk/backup/backup-file.h"
 #include "disk/backup/backup-store.h"
 #include "disk/backup/scratch-file.h"
 #include "protocol/job-kind.h"
 
+#define FIRST_CHECK 4096U
+#define LAST_CHECK (32U << 20)
+
 /* A job cannot read this command's input, so that is kept in a file until the command ends. */
 static ScratchFile spooled;
-
-static void remove_spooled(void) {
-        scratch_file_done(&spooled);
-}
 
 static bool is_stream(const char *name) {
         struct stat st;
@@ -45,24 +45,36 @@ static int spool_stream(const char *name, Error **reterr) {
         if (r < 0)
                 return r;
 
-        (void) atexit(remove_spooled);
+        scratch_file_remove_at_exit(&spooled);
         r = scratch_file_open(BACKUP_HOME(config), &spooled, reterr);
         if (r < 0)
                 return r;
 
-        for (bool empty = true;; empty = false) {
+        for (uint64_t size = 0, check_at = FIRST_CHECK;;) {
                 char block[64 * 1024];
                 ssize_t n = read(fd, block, sizeof(block));
 
                 if (n < 0)
                         return -errno;
-                if (n == 0 && empty)
+                if (n == 0 && size == 0)
                         return fail(reterr, -ENODATA, "the input is empty");
                 if (n == 0)
                         return 0;
                 r = scratch_file_append(&spooled, block, (size_t) n, reterr);
                 if (r < 0)
                         return r;
+
+                size += (uint64_t) n;
+                if (size < check_at)
+                        continue;
+
+                /* Some compressors reveal the first bytes only after a block of several MiB. */
+                r = backup_check_start(spooled.fd, "the input", reterr);
+                if (r < 0)
+                        return r;
+                if (r == 0 && size > LAST_CHECK)
+                        return fail(reterr, -EBADMSG, "the start of the input cannot be decompressed");
+                check_at = r > 0 ? UINT64_MAX : 2 * size;
         }
 }
 

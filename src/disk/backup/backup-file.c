@@ -15,7 +15,8 @@
 #include "basic/json-file.h"
 #include "deephaven/package.h"
 
-#define TOP "dhetcd-backup/"
+#define TOP_NAME "dhetcd-backup"
+#define TOP TOP_NAME "/"
 #define MANIFEST TOP "backup.json"
 #define PACKAGE TOP "dh_etcd_config.tgz"
 #define FILES TOP "files"
@@ -117,6 +118,43 @@ static int add_sum(char ***sums, int fd, const char *name, uint64_t at, uint64_t
 
 /* ---- reading ---- */
 
+static int fail_no_backup(const char *name, Error **reterr) {
+        return fail(reterr, -EBADMSG,
+                    "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export=FILE\"", name,
+                    advise_text("If it was encrypted, decrypt it first"));
+}
+
+int backup_check_start(int fd, const char *name, Error **reterr) {
+        _cleanup_(archive_freep) Archive *a = archive_read_new();
+        char path[FD_PATH_SIZE], start[SECTOR];
+        BoltMeta meta;
+        Entry *e;
+        int r;
+
+        if (!a)
+                return -ENOMEM;
+        (void) archive_read_support_filter_all(a);
+        (void) archive_read_support_format_tar(a);
+        (void) archive_read_support_format_raw(a);
+
+        fd_path(fd, path); /* The file is opened again, so that the caller keeps its offset. */
+        if (archive_read_open_filename(a, path, BLOCK) != ARCHIVE_OK)
+                return 0;
+
+        r = archive_read_next_header(a, &e);
+        if (r == ARCHIVE_EOF) /* Zeros are an empty tar archive. */
+                return fail_no_backup(name, reterr);
+        if (!is_success(r))
+                return 0;
+        if (archive_format(a) != ARCHIVE_FORMAT_RAW)
+                return strstr(archive_entry_pathname(e) ?: "", TOP_NAME) ? 1 : fail_no_backup(name, reterr);
+
+        if (archive_read_data(a, start, sizeof(start)) != sizeof(start))
+                return 0;
+        memcpy(&meta, start, sizeof(meta));
+        return meta.magic == BOLT_MAGIC ? 1 : fail_no_backup(name, reterr);
+}
+
 static int open_reader(int fd, const char *name, Archive **ret, Error **reterr) {
         _cleanup_(archive_freep) Archive *a = archive_read_new();
 
@@ -125,9 +163,7 @@ static int open_reader(int fd, const char *name, Archive **ret, Error **reterr) 
         if (lseek(fd, 0, SEEK_SET) < 0)
                 return fail(reterr, -errno, "%s cannot be read: %s", name, strerror(errno));
         if (archive_read_support_format_tar(a) != ARCHIVE_OK || archive_read_open_fd(a, fd, BLOCK) != ARCHIVE_OK)
-                return fail(reterr, -EBADMSG,
-                            "%s is neither a snapshot of etcd nor an archive of \"dhetcd backup --export=FILE\"", name,
-                            advise_text("If it was encrypted, decrypt it first"));
+                return fail_no_backup(name, reterr);
 
         *ret = TAKE_PTR(a);
         return 0;

@@ -72,6 +72,10 @@ typedef struct Backup {
 Backup *backup_free(Backup *b);
 DEFINE_CLEANUP(Backup *, backup_free)
 
+/* Looks at the start of a file that may be compressed and incomplete. Returns 1 if it starts like a backup, -EBADMSG if
+ * it does not, and 0 if too little of it can be read to decide. */
+int backup_check_start(int fd, const char *name, Error **reterr) _must_check_;
+
 /* Opens a backup and reads all but etcd's data. Returns -EBADMSG if the file is no backup, or is damaged. */
 int backup_open(const char *path, Backup **ret, Error **reterr) _must_check_;
 /* The same for a descriptor, which is duplicated; no configuration.tar is looked for. `name` is for messages. */

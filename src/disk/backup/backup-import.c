@@ -165,6 +165,10 @@ int backup_import(const char *path, const char *scratch, Backup **ret, Error **r
         if (fd < 0 || fstat(fd, &st) < 0 || !S_ISREG(st.st_mode) || st.st_size == 0)
                 return backup_open(path, ret, reterr);
 
+        r = backup_check_start(fd, path, reterr);
+        if (r < 0)
+                return r;
+
         for (unsigned layer = 0; layer < LAYERS_MAX; layer++) {
                 _cleanup_(scratch_file_done) ScratchFile next = {};
 

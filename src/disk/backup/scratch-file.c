@@ -3,6 +3,7 @@
 #include "scratch-file.h"
 
 #include <fcntl.h>
+#include <signal.h>
 #include <sys/file.h>
 #include <sys/statvfs.h>
 
@@ -20,6 +21,32 @@ void scratch_file_done(ScratchFile *f) {
         (void) unlink(f->path);
         close(f->fd);
         free(TAKE_PTR(f->path));
+}
+
+static ScratchFile *registered;
+
+static void remove_registered(void) {
+        scratch_file_done(registered);
+}
+
+static void remove_registered_and_raise(int number) {
+        if (registered->path)
+                (void) unlink(registered->path);
+        (void) raise(number);
+}
+
+void scratch_file_remove_at_exit(ScratchFile *f) {
+        static const int signals[] = { SIGHUP, SIGINT, SIGQUIT, SIGPIPE, SIGTERM };
+        const struct sigaction action = { .sa_handler = remove_registered_and_raise, .sa_flags = (int) SA_RESETHAND };
+
+        registered = f;
+        (void) atexit(remove_registered);
+        for (size_t i = 0; i < ELEMENTSOF(signals); i++) {
+                struct sigaction old;
+
+                if (sigaction(signals[i], NULL, &old) >= 0 && old.sa_handler == SIG_DFL)
+                        (void) sigaction(signals[i], &action, NULL);
+        }
 }
 
 int scratch_file_open(const char *dir, ScratchFile *ret, Error **reterr) {
