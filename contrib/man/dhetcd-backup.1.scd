@@ -54,14 +54,15 @@ _description.json_
 	The archive contains private keys and passwords, and is not encrypted. Only root can export a backup.
 
 *--nightly*
-	Create, verify and distribute a backup, and delete expired ones; see THE NIGHTLY BACKUP.
+	Create, verify and distribute a backup, check the earlier ones, and delete expired ones; see THE
+	NIGHTLY BACKUP.
 
 For the general options and the exit status, see *dhetcd*(1).
 
 # THE NIGHTLY BACKUP
 
 *dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. The service
-runs *dhetcd backup --nightly*, which has the four steps below. Other backups consist of the first step only.
+runs *dhetcd backup --nightly*, which has the five steps below. Other backups consist of the first step only.
 
 *save*
 	Saves a backup. The timer can be enabled on every member, because a nightly job first waits for any
@@ -85,8 +86,14 @@ runs *dhetcd backup --nightly*, which has the four steps below. Other backups co
 	been checked and synced to disk. A former member sends no copies, because its configuration may be out
 	of date.
 
+*check*
+	Has each reachable member in turn read all its backups from disk and compare their checksums. A copy
+	that fails is marked as damaged, and no longer counts as verified. A damaged copy of a nightly backup
+	is replaced with a good one from another member. The job logs a warning in both cases.
+
 *prune*
-	Deletes expired nightly backups on every reachable member, according to that member's own settings.
+	Deletes expired nightly backups on every member whose backups were checked, according to that member's
+	own settings.
 
 # REASONS AND RETENTION
 
@@ -95,7 +102,7 @@ How long a backup is kept depends on the reason it was made. The settings are de
 *nightly*
 	Created by *--nightly*. Each host keeps the newest *KeepBackups=* verified backups, one backup per day
 	for *KeepBackups=* days, and one per week for *KeepWeeks=* weeks. Days and weeks without a backup are
-	not counted. Unverified backups are counted separately.
+	not counted. Unverified and damaged backups are counted separately.
 
 *manual*
 	Created by *dhetcd backup*. Each host keeps the newest *KeepBackups=* of these, regardless of age.
@@ -121,12 +128,14 @@ data into a temporary etcd without network access, logs in with the passwords fr
 key. The result lists anything that could not be checked. For example, a copied _snap/db_ file has no
 checksum.
 
-A backup is marked as damaged only if a checksum is wrong or etcd reports damaged data. After any other
-failure, it keeps its previous state. If only the configuration in an archive is damaged, you can extract
-_etcd.snapshot_ with *tar*(1) and restore that file.
+A backup is marked as damaged only if a checksum is wrong, the nightly check gets a read error, or etcd reports
+damaged data. After any other failure, it keeps its previous state. If only the configuration in an archive is
+damaged, you can extract _etcd.snapshot_ with *tar*(1) and restore that file.
 
-Temporary copies are stored next to the nightly backups. The temporary etcd ignores any _ETCD\*_ variables in
-the environment of systemd.
+Input that does not start like a backup is refused at once. Piped or compressed input is copied to a temporary
+file next to the nightly backups, and is refused if that would leave less than 192 MiB free. The copy of piped
+input is deleted when the command exits, so keep the command running while its job is queued. The temporary
+etcd ignores any _ETCD\*_ variables in the environment of systemd.
 
 # FILES
 

@@ -29,6 +29,7 @@ DEFINE_RECORD(StoredBackup, stored_backup,
         FIELD_RECORD(about, backup_description, .required = true),
         FIELD(path, .required = true),
         FIELD(age_usec),
+        FIELD(mtime_usec),
         FIELD(has_configuration),
         FIELD(stray));
 
@@ -63,6 +64,12 @@ bool backup_is_verified(const BackupDescription *d) {
 
 bool backup_is_verified_night(const BackupDescription *d) {
         return d->verified && streq(d->reason, BACKUP_NIGHTLY);
+}
+
+bool backup_can_replace(const StoredBackup *good, const StoredBackup *copy) {
+        if (!backup_is_verified_night(&good->about))
+                return false;
+        return !copy->about.verified || (good->has_configuration && !copy->has_configuration);
 }
 
 StoredBackup *stored_backups_find(const StoredBackups *list, const char *job) {

@@ -39,12 +39,16 @@ bool backup_is_verified_night(const BackupDescription *d);
 
 typedef struct StoredBackup {
         BackupDescription about;
-        const char *path;  /* of its etcd.snapshot */
-        uint64_t age_usec; /* for how long the host has had it, by that host's own clock */
+        const char *path;    /* of its etcd.snapshot */
+        uint64_t age_usec;   /* for how long the host has had it, by that host's own clock */
+        uint64_t mtime_usec; /* of its etcd.snapshot; equal on hosts that share one file */
         bool has_configuration;
         bool stray; /* it is another installation's, or dated more than a day ahead of the host's clock */
 } StoredBackup;
 DECLARE_RECORD_PART(StoredBackup, stored_backup);
+
+/* Returns whether `good` is a verified nightly backup, and `copy`, with the same ID, is damaged or incomplete. */
+bool backup_can_replace(const StoredBackup *good, const StoredBackup *copy);
 
 /* The answer to ListBackups of org.dhetcd1.Host. */
 typedef struct StoredBackups {

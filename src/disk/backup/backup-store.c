@@ -105,7 +105,8 @@ static int read_backup(const BackupStore *s, const char *job, const char *snapsh
         uint64_t now = now_real();
 
         *ret = (StoredBackup){ .path = pool_strdup(pool, snapshot),
-                               .age_usec = now > stored ? now - stored : stored - now };
+                               .age_usec = now > stored ? now - stored : stored - now,
+                               .mtime_usec = stored };
         if (read_description(snapshot, pool, &ret->about) < 0 || !streq(ret->about.job, job)) {
                 ret->about = describe_by_job(s, job, pool);
                 ret->about.usec = stored;

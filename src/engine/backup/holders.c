@@ -73,6 +73,7 @@ int holder_list_backups(Holder *h, Error **reterr) {
         if (r < 0)
                 return r;
 
+        stored_backups_done(&h->backups);
         if (stored_backups_read(answer, &h->backups, NULL) < 0)
                 return host_client_bad_answer(h->client, "ListBackups", reterr);
         FOREACH_ITEM (b, &h->backups, items)
@@ -184,57 +185,18 @@ int holders_to_catalog(Holders *all, Catalog *ret) {
 
 /* ---- copies ---- */
 
-int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, Error **reterr) {
+int holder_manage(Holder *h, const ManageBackupsRequest *request, Error **reterr) {
         _cleanup_json_ json_t *json = manage_backups_request_write(request);
 
-        if (host_call_add(json, &(HostCall){ .job = w->job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
+        if (host_call_add(json, &(HostCall){ .job = request->backup->about.job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
                 return -ENOMEM;
         return host_client_call(h->client, HOST_METHOD(ManageBackups), TAKE_PTR(json), KEEP_COPY_TIMEOUT + CALL_TIMEOUT,
                                 NULL, reterr);
 }
 
-static int send_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, Error **reterr) {
-        _cleanup_json_ json_t *request =
-                store_copy_request_write(&(StoreCopyRequest){ .configuration = configuration });
-        _cleanup_free_ char *path = backup_path_beside(b->path, backup_file_name(configuration));
-        _cleanup_close_ int fd = -EBADF;
-        struct stat st;
-
-        if (!request || !path)
-                return -ENOMEM;
-        fd = open(path, O_RDONLY | O_CLOEXEC);
-        if (fd < 0 || fstat(fd, &st) < 0)
-                return fail(reterr, -errno, "%s cannot be opened: %s", path, strerror(errno));
-
-        const FileTransfer transfer = {
-                .method = HOST_METHOD(StoreCopy),
-                .job = b->about.job,
-                .request = request,
-                .fd = fd,
-                .size = (uint64_t) st.st_size,
-                .timeout = w->config->step_timeout_usec,
-        };
-
-        return host_send_file(h->client, &transfer, reterr);
-}
-
-int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, Error **reterr) {
-        int r;
-
-        r = holder_manage(w, h, &(ManageBackupsRequest){ .action = "expect", .backup = b }, reterr);
-        if (r < 0)
-                return r;
-
-        r = send_part_of_copy(w, h, b, /* configuration= */ false, reterr);
-        if (r < 0)
-                return r;
-
-        if (b->has_configuration) {
-                r = send_part_of_copy(w, h, b, /* configuration= */ true, reterr);
-                if (r < 0)
-                        return r;
-        }
-        return holder_manage(w, h, &(ManageBackupsRequest){ .action = "keep", .backup = b }, reterr);
+int holder_check_backup(Work *w, Holder *h, const StoredBackup *b, Error **reterr) {
+        work_progress(w, "checking backup %s on %s", b->about.job, h->address);
+        return holder_manage(h, &(ManageBackupsRequest){ .action = "check", .backup = b }, reterr);
 }
 
 static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool configuration, ScratchFile *ret,
@@ -264,6 +226,61 @@ static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool co
         };
 
         return host_fetch_file(h->client, &transfer, reterr);
+}
+
+/* The file comes from this host's disk if `from` is NULL. */
+static int send_part_of_copy(Work *w, Holder *from, Holder *to, const StoredBackup *b, bool configuration,
+                             Error **reterr) {
+        _cleanup_json_ json_t *request =
+                store_copy_request_write(&(StoreCopyRequest){ .configuration = configuration });
+        _cleanup_free_ char *own = backup_path_beside(b->path, backup_file_name(configuration));
+        _cleanup_(scratch_file_done) ScratchFile fetched = {};
+        _cleanup_close_ int fd = -EBADF;
+        const char *path = own;
+        struct stat st;
+
+        if (!request || !own)
+                return -ENOMEM;
+        if (from) {
+                int r = fetch_part_of_copy(w, from, b, configuration, &fetched, reterr);
+                if (r < 0)
+                        return r;
+                path = fetched.path;
+        }
+
+        fd = open(path, O_RDONLY | O_CLOEXEC);
+        if (fd < 0 || fstat(fd, &st) < 0)
+                return fail(reterr, -errno, "%s cannot be opened: %s", path, strerror(errno));
+
+        const FileTransfer transfer = {
+                .method = HOST_METHOD(StoreCopy),
+                .job = b->about.job,
+                .request = request,
+                .fd = fd,
+                .size = (uint64_t) st.st_size,
+                .timeout = w->config->step_timeout_usec,
+        };
+
+        return host_send_file(to->client, &transfer, reterr);
+}
+
+int holder_send_copy(Work *w, Holder *from, Holder *to, const StoredBackup *b, Error **reterr) {
+        int r;
+
+        r = holder_manage(to, &(ManageBackupsRequest){ .action = "expect", .backup = b }, reterr);
+        if (r < 0)
+                return r;
+
+        r = send_part_of_copy(w, from, to, b, /* configuration= */ false, reterr);
+        if (r < 0)
+                return r;
+
+        if (b->has_configuration) {
+                r = send_part_of_copy(w, from, to, b, /* configuration= */ true, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return holder_manage(to, &(ManageBackupsRequest){ .action = "keep", .backup = b }, reterr);
 }
 
 int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, Error **reterr) {

@@ -38,7 +38,10 @@ int holders_gather(const Work *w, Holders *ret, Error **reterr) _must_check_;
 /* Merges the copies of each backup into one entry. The catalog borrows from the holders. */
 int holders_to_catalog(Holders *all, Catalog *ret) _must_check_;
 
-int holder_manage(const Work *w, Holder *h, const ManageBackupsRequest *request, Error **reterr) _must_check_;
-int holder_send_copy(Work *w, Holder *h, const StoredBackup *b, Error **reterr) _must_check_;
+int holder_manage(Holder *h, const ManageBackupsRequest *request, Error **reterr) _must_check_;
+/* The host reads its copy, and marks it if it is damaged. The result is in the next list of its backups. */
+int holder_check_backup(Work *w, Holder *h, const StoredBackup *b, Error **reterr) _must_check_;
+/* Sends the backup that `from` has, or this host if `from` is NULL. It replaces a damaged copy. */
+int holder_send_copy(Work *w, Holder *from, Holder *to, const StoredBackup *b, Error **reterr) _must_check_;
 /* Fetches a backup into temporary files, and checks it. */
 int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, Error **reterr) _must_check_;

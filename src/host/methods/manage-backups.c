@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* ManageBackups: this host's part of a nightly backup. It needs no lock, since it changes only the store of backups. */
+/* ManageBackups: receives, checks and deletes backups. It needs no lock, since it changes only the store of backups. */
 
 #include <fcntl.h>
 #include <inttypes.h>
+#include <libgen.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
@@ -96,6 +97,8 @@ static int settle_file(const char *arrival, const char *folder, const char *name
 static int complete_copy(const char *arrival, const char *folder, const StoredBackup *b, Error **reterr) {
         _cleanup_free_ char *snapshot = format("%s/" BACKUP_SNAPSHOT, folder);
         _cleanup_(backup_freep) Backup *copy = NULL;
+        uint64_t usec = now_real() - b->age_usec;
+        const struct timespec stored = { (time_t) (usec / USEC_PER_SEC), (long) (usec % USEC_PER_SEC * 1000) };
         int r;
 
         if (!snapshot)
@@ -121,7 +124,32 @@ static int complete_copy(const char *arrival, const char *folder, const StoredBa
         if (r < 0)
                 return r;
 
+        /* The age of the file tells which backup is last night's, so an old backup must stay old. */
+        (void) futimens(copy->fd, (struct timespec[]){ { .tv_nsec = UTIME_OMIT }, stored });
         return backup_store_describe(snapshot, &b->about, reterr);
+}
+
+/* Replaces the files of a damaged copy one by one. The description comes last, so the copy counts as damaged until all
+ * of them have been checked. */
+static int replace_copy(const Call *c, const char *arrival, const StoredBackup *present, const StoredBackup *b,
+                        Error **reterr) {
+        _cleanup_free_ char *path = strdup(present->path);
+        int r;
+
+        if (!path)
+                return -ENOMEM;
+
+        /* A transfer that has gone wrong must not overwrite what is left of the copy. */
+        r = complete_copy(arrival, arrival, b, reterr);
+        if (r < 0)
+                return r;
+
+        r = complete_copy(arrival, dirname(path), b, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_HOST_CHANGED, LOG_NOTICE, "Replaced the damaged copy of backup %s", c->job);
+        return 0;
 }
 
 static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b, Error **reterr) {
@@ -133,11 +161,12 @@ static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b,
         if (!arrival)
                 return -ENOMEM;
 
-        /* The call is a repeated one, or the hosts share their Directory=. No backup is ever replaced. */
         if (backup_store_find(s, c->job, &pool, &present) >= 0) {
-                if (!streq(present.about.sha256, b->about.sha256))
+                if (present.about.sha256 && !streq(present.about.sha256, b->about.sha256))
                         return fail(reterr, -EEXIST, "another backup has the ID %s", c->job);
-                return 0;
+                if (backup_can_replace(b, &present))
+                        return replace_copy(c, arrival, &present, b, reterr);
+                return 0; /* The call is a repeated one, or the hosts share their Directory=. */
         }
 
         if (s->directory) {
@@ -158,6 +187,58 @@ static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b,
 
         CALL_FAILPOINT(c, "kept");
         call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "Received a copy of backup %s", c->job);
+        return 0;
+}
+
+static int read_from_disk(const StoredBackup *stored, Error **reterr) {
+        _cleanup_(backup_freep) Backup *b = NULL;
+        int r;
+
+        r = backup_open(stored->path, &b, reterr);
+        if (r < 0)
+                return r;
+
+        /* Cached pages would hide damage on the disk. Afterwards, they would displace the pages of etcd. */
+        (void) posix_fadvise(b->fd, 0, 0, POSIX_FADV_DONTNEED);
+        r = backup_check(b, stored->about.sha256, reterr);
+        (void) posix_fadvise(b->fd, 0, 0, POSIX_FADV_DONTNEED);
+        return r;
+}
+
+/* Marks the backup as damaged if it no longer matches its checksums. Fails only if its state remains unknown. */
+static int check_stored(const Call *c, StoredBackup *b, Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = read_from_disk(b, &why);
+        if (r >= 0 || path_exists(b->path) == 0)
+                return 0;
+        if (r != -EBADMSG && r != -EIO && r != -EUCLEAN)
+                return fail_with(reterr, r, why);
+
+        call_event(c, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, "Backup %s has failed its check: %s", c->job,
+                   error_text(why, r));
+        b->about.damaged = true;
+        b->about.verified = false;
+        return backup_store_describe(b->path, &b->about, reterr);
+}
+
+static int check_or_remove(const Call *c, const BackupStore *s, bool check, Error **reterr) {
+        _cleanup_(pool_freep) Pool *pool = NULL;
+        StoredBackup b;
+        int r;
+
+        r = backup_store_find(s, c->job, &pool, &b);
+        if (r < 0)
+                return r == -ENOENT ? 0 : r;
+        if (check)
+                return check_stored(c, &b, reterr);
+
+        r = backup_store_remove(&b, reterr);
+        if (r < 0)
+                return r;
+
+        call_event(c, EVENT_HOST_CHANGED, LOG_NOTICE, "Deleted the copy of backup %s", c->job);
         return 0;
 }
 
@@ -208,7 +289,7 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
 
         const TransientUnit u = {
                 .name = unit,
-                .description = "Keeping or pruning nightly backups",
+                .description = "Keeping, checking or deleting backups",
                 .type = "oneshot",
                 .argv = (const char *const[]){ program, c->method, NULL },
                 .start_timeout = call_timeout(c),
@@ -232,10 +313,11 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
 int manage_backups_run(const Call *c, json_t **ret, Error **reterr) {
         const ManageBackupsRequest *request = &c->request.manage_backups;
         _cleanup_(config_freep) Config *config = NULL;
-        bool in_unit = c->request.call.host;
+        bool in_unit = c->request.call.host, check = streq(request->action, "check");
         int r;
 
-        if (!streq(request->backup->about.job, c->job) || !streq(request->backup->about.reason, BACKUP_NIGHTLY))
+        if (!streq(request->backup->about.job, c->job) ||
+            (!check && !streq(request->backup->about.reason, BACKUP_NIGHTLY)))
                 return fail(reterr, -EINVAL, "the backup is not the job's nightly backup");
 
         r = config_load(NULL, &config, NULL, reterr);
@@ -245,6 +327,8 @@ int manage_backups_run(const Call *c, json_t **ret, Error **reterr) {
         if (config->backup_directory && !in_unit)
                 return run_with_directory(c, config->backup_directory, ret, reterr);
 
+        if (check || streq(request->action, "remove"))
+                return check_or_remove(c, BACKUP_STORE(config), check, reterr);
         if (streq(request->action, "expect"))
                 return expect_copy(BACKUP_STORE(config), request->backup, reterr);
         if (streq(request->action, "keep"))

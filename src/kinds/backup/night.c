@@ -20,11 +20,12 @@
 
 typedef struct Night {
         Pool *pool;
-        Holders holders; /* with the backups that they had before this job's */
+        Holders holders; /* until the step "check", without this job's backup */
         int turn;
         bool former_member;
         StoredBackup made;
-        char **copies; /* the hosts that have got one */
+        char **copies;              /* the hosts that have got one */
+        unsigned replaced, damaged; /* copies of earlier backups; the damaged ones remain so */
 } Night;
 
 /* The other host's backup that this host's timer was last content with. One backup stands in for one run only, so a
@@ -180,6 +181,111 @@ static int keep_backup(void *world, Error **reterr) {
         return 0;
 }
 
+/* ---- checking the earlier backups ---- */
+
+static int check_holder(Work *w, Holder *h, Error **reterr) {
+        FOREACH_ITEM (b, &h->backups, items) {
+                int r;
+
+                if (b->stray || b->about.damaged)
+                        continue;
+                r = holder_check_backup(w, h, b, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return holder_list_backups(h, reterr);
+}
+
+/* Tries each host that has a good copy. Returns 1 if the copy was replaced, and 0 if it was not. */
+static int replace_from_others(Work *w, Night *n, Holder *to, const StoredBackup *copy) {
+        FOREACH_HOLDER (from, &n->holders) {
+                const StoredBackup *good = stored_backups_find(&from->backups, copy->about.job);
+                _cleanup_free_ Error *why = NULL;
+                int r;
+
+                if (from->result < 0 || !good || !backup_can_replace(good, copy))
+                        continue;
+
+                work_progress(w, "replacing backup %s on %s", copy->about.job, to->address);
+                r = holder_send_copy(w, from == n->holders.items ? NULL : from, to, good, &why);
+                if (r == -ECANCELED)
+                        return r;
+                if (r >= 0) {
+                        work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                                   "Backup %s was damaged on %s, and was replaced with the copy on %s", copy->about.job,
+                                   to->address, from->address);
+                        return 1;
+                }
+
+                work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL, "Backup %s was not replaced on %s: %s",
+                           copy->about.job, to->address, CAUSE(why, r));
+                if (host_is_unreachable(r))
+                        break;
+        }
+        return 0;
+}
+
+static int replace_damaged(Work *w, Night *n, Holder *h) {
+        FOREACH_ITEM (b, &h->backups, items) {
+                int r;
+
+                if (b->stray)
+                        continue;
+                r = replace_from_others(w, n, h, b);
+                if (r < 0)
+                        return r;
+
+                if (r > 0)
+                        n->replaced++;
+                else if (b->about.damaged) {
+                        n->damaged++;
+                        work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                                   "Backup %s is damaged on %s, and could not be replaced with a good copy",
+                                   b->about.job, h->address);
+                }
+        }
+        return 0;
+}
+
+/* One host reads at a time, so that the disks of a quorum are never busy together. */
+static int night_check_apply(void *world, Error **reterr) {
+        Work *w = world;
+        Night *n = w->state;
+        int r;
+
+        FOREACH_HOLDER (h, &n->holders) {
+                _cleanup_free_ Error *why = NULL;
+
+                if (h->result < 0)
+                        continue;
+                h->result = check_holder(w, h, &why);
+                if (h->result == -ECANCELED)
+                        return h->result;
+                if (h->result < 0)
+                        work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
+                                   "The backups on %s could not be checked, so none is deleted there: %s", h->address,
+                                   CAUSE(why, h->result));
+        }
+
+        FOREACH_HOLDER (h, &n->holders) {
+                if (h->result < 0)
+                        continue;
+                r = replace_damaged(w, n, h);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+const Step step_night_check = {
+        .name = "check",
+        .title = "Checking the earlier backups and their copies",
+        .refuses = true,
+        .check = check_nightly,
+        .apply = night_check_apply,
+        .abandon = keep_backup,
+};
+
 /* ---- pruning ---- */
 
 /* A host that was off when the keys fell learns of the held backup on a later night. */
@@ -206,21 +312,24 @@ static int prune_holder(Work *w, Holder *h, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return holder_manage(w, h, &(ManageBackupsRequest){ .action = "prune", .backup = &n->made, .held = held },
-                             reterr);
+        return holder_manage(h, &(ManageBackupsRequest){ .action = "prune", .backup = &n->made, .held = held }, reterr);
 }
 
 static int summarize_night(Work *w, const Night *n, Error **reterr) {
         _cleanup_free_ char *copies = strv_join(n->copies, ", ");
         const BackupDescription *d = &n->made.about;
+        char damage[128] = "";
 
         if (!copies)
                 return -ENOMEM;
-        return note_summary(w, reterr, "saved and verified a backup of %" PRId64 " keys%s, %s%s%s%s", d->keys,
+        if (n->replaced + n->damaged > 0)
+                (void) snprintf(damage, sizeof(damage), ". Damaged copies of earlier backups: %u found, %u replaced",
+                                n->replaced + n->damaged, n->replaced);
+        return note_summary(w, reterr, "saved and verified a backup of %" PRId64 " keys%s, %s%s%s%s%s", d->keys,
                             n->made.has_configuration ? "" : " without the configuration",
                             n->copies ? "and copied it to " : "which is on this host only", copies,
                             d->fell_from ? ". The keys have fallen by half or more since backup " : "",
-                            d->fell_from ?: "");
+                            d->fell_from ?: "", damage);
 }
 
 static int night_prune_apply(void *world, Error **reterr) {
@@ -328,7 +437,8 @@ static int night_prove_apply(void *world, Error **reterr) {
         r = prove_made(w, reterr);
         if (r < 0) {
                 /* Unverified backups must not fill the disk. They displace no verified one. */
-                (void) prune_holder(w, n->holders.items, NULL);
+                if (check_holder(w, n->holders.items, NULL) >= 0)
+                        (void) prune_holder(w, n->holders.items, NULL);
                 return fail_prefix(reterr, r, "the backup was saved, but neither verified nor copied");
         }
 
@@ -359,7 +469,7 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, Error **reterr) {
                 return fail_with(reterr, h->result, h->error);
 
         work_progress(w, "copying the backup to %s", h->address);
-        r = holder_send_copy(w, h, &n->made, reterr);
+        r = holder_send_copy(w, /* from= */ NULL, h, &n->made, reterr);
         if (host_is_unreachable(r))
                 h->result = r;
         return r;

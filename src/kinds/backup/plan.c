@@ -111,6 +111,7 @@ static const Step step_save = {
         .apply = save_apply,
 };
 
-static const Step *const steps[] = { &step_save, &step_night_prove, &step_night_copy, &step_night_prune };
+static const Step *const steps[] = { &step_save, &step_night_prove, &step_night_copy, &step_night_check,
+                                     &step_night_prune };
 
 const Plan plan_backup = { PLAN_STEPS(steps), .examination = &examination, .state_free = night_free };
