@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "basic/names.h"
 #include "engine/aftermath.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
@@ -36,15 +37,33 @@ static void add_remainder(Tasks *remains, const char *id, char *text, char *comm
         free(command);
 }
 
+static bool is_former_member(const Work *w, const Host *h) {
+        return w->request->kind->removes && h->role == ROLE_LEFT && !work_replaces_in_place(w);
+}
+
+/* No job deletes these files: the host may go on as a Deephaven node, or become a member again. */
+static void add_secrets(const Host *h, Tasks *remains) {
+        const char *elsewhere = h->facts.backup_directory.path;
+
+        add_remainder(remains, "secrets",
+                      format("The job did not delete the cluster's keys and passwords on %s, including those of the "
+                             "root client. Before you retire that host, delete " DH_ETCD_DIR ", " DH_SYSCONFIG_DIR
+                             ", and the backups and snapshots in " DHETCD_STATE_DIR "%s%s",
+                             h->address, elsewhere ? " and " : "", elsewhere ?: ""),
+                      /* command= */ NULL);
+}
+
 static void add_data_of_host(const Work *w, const Host *h, Tasks *remains) {
         FOREACH_ITEM (folder, &h->facts, set_aside) {
                 if (!streq(folder->job, w->job) || path_is_below(folder->path, DISPLACED_DIR))
                         continue;
 
-                add_remainder(remains, "data",
-                              format("%s has a copy of etcd's data in %s (%" PRIu64 " MiB). To delete it", h->address,
-                                     folder->path, (folder->bytes + MIB - 1) / MIB),
-                              format("dhetcd prune-data --of-job=%s", w->job));
+                add_remainder(
+                        remains, "data",
+                        format("%s has a copy of etcd's data in %s (%" PRIu64 " MiB). To delete it%s", h->address,
+                               folder->path, (folder->bytes + MIB - 1) / MIB,
+                               is_former_member(w, h) ? ", and any backups there that the members also have" : ""),
+                        format("dhetcd prune-data --of-job=%s", w->job));
         }
 }
 
@@ -105,6 +124,8 @@ void remains_note(Work *w) {
         (void) (query_hosts(w, refresh_facts, /* userdata= */ NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 add_data_of_host(w, h, &remains);
+                if (is_former_member(w, h))
+                        add_secrets(h, &remains);
                 if (may_be_out_of_date(w, h))
                         add_remainder(&remains, "host",
                                       format("The job continued without %s, so that host may be out of date. Once it "

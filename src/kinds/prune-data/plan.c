@@ -12,30 +12,55 @@
 #include "engine/notes.h"
 #include "engine/steps/skeleton.h"
 #include "engine/steps/steps.h"
+#include "former-backups.h"
 #include "inspect/checks/subjects.h"
 #include "kinds/plans.h"
 
 #define NOTHING_ASIDE "no host that answers has data that was set aside"
 
 typedef struct PruneNotes {
-        char *const *paths; /* of all hosts; each has the ID of its job in it */
+        char *const *paths;   /* of all hosts; each has the ID of its job in it */
+        const char *former;   /* the address of the member that the job of --of-job= has removed */
+        char *const *backups; /* the IDs of the backups to delete there */
 } PruneNotes;
 DECLARE_RECORD_PART(PruneNotes, prune_notes);
 
 /* clang-format off */
 DEFINE_RECORD(PruneNotes, prune_notes,
-        FIELD(paths));
+        FIELD(paths),
+        FIELD(former),
+        FIELD(backups));
 /* clang-format on */
 
-/* A node that a job of this host has removed, or has not added after all, keeps that job's data. */
-static int add_nodes_of_job(Work *w, const char *job) {
+/* Loads the record of the job of --of-job=. Returns false if this host has none. */
+static bool load_named_job(const Work *w, JobRecord *ret) {
+        const char *job = w->request->options.of_job;
+        _cleanup_free_ char *path = job ? format(DHETCD_JOBS_DIR "/%s/job.json", job) : NULL;
+
+        return path && job_record_load(path, ret, NULL) >= 0;
+}
+
+/* Returns the host that the job of --of-job= has removed, if it answers and has not become a member again. */
+static Host *find_former_member(const Work *w, const View *v) {
         _cleanup_(job_record_done) JobRecord record = {};
-        _cleanup_free_ char *path = format(DHETCD_JOBS_DIR "/%s/job.json", job);
+        const char *old;
+        Host *h;
+
+        if (!load_named_job(w, &record))
+                return NULL;
+
+        old = streq(record.order.kind, "remove") && record.order.nodes ? record.order.nodes[0]
+                                                                       : record.order.options.old;
+        h = old ? work_find_host(w, old) : NULL;
+        return h && host_facts_known(&h->facts) && !view_member_at(v, h->address) ? h : NULL;
+}
+
+/* A node that a job of this host has removed, or has not added after all, keeps that job's data. */
+static int add_nodes_of_job(Work *w) {
+        _cleanup_(job_record_done) JobRecord record = {};
         int r;
 
-        if (!path)
-                return -ENOMEM;
-        if (job_record_load(path, &record, NULL) < 0)
+        if (!load_named_job(w, &record))
                 return 0;
 
         r = add_examined_hosts(w, record.order.nodes);
@@ -53,7 +78,7 @@ static int find_hosts(Work *w, Examined *x, Error **reterr) {
                 return fail(reterr, -EINVAL, "--of-job: '%s' is not a whole job ID", SHORT(job),
                             advise("For details, run", "dhetcd plan prune-data"));
 
-        r = job ? add_nodes_of_job(w, job) : 0;
+        r = add_nodes_of_job(w);
         if (r < 0)
                 return r;
 
@@ -81,7 +106,23 @@ static int list_folders(Work *w, const Host *h, char ***paths, uint64_t *bytes) 
         return n;
 }
 
+static int summarize(Work *w, size_t n, uint64_t bytes, const Host *former, unsigned kept, Error **reterr) {
+        char rest[256] = "";
+
+        if (kept > 0)
+                (void) snprintf(
+                        rest, sizeof(rest),
+                        ". The former member %s keeps %u backup%s, for which no good copy was found on a member",
+                        former->address, kept, kept == 1 ? "" : "s");
+        if (n == 0)
+                return note_summary(w, reterr, NOTHING_ASIDE "%s", rest);
+        return note_summary(w, reterr, "deleted %" PRIu64 " MiB of old data in %zu %s%s", bytes >> 20, n,
+                            n == 1 ? "directory" : "directories", rest);
+}
+
 static int choose_folders(Work *w, Examined *x, Error **reterr) {
+        _cleanup_(former_backups_done) FormerBackups backups = {};
+        Host *former = find_former_member(w, &x->view);
         _cleanup_strv_ char **paths = NULL;
         uint64_t bytes = 0;
         int r;
@@ -104,9 +145,15 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
                 host_set_lost(h, r == 0 && !h->this_host);
         }
 
-        if (!paths) {
+        if (former) {
+                r = former_backups_choose(w, &x->view, former, &backups, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (!paths && !backups.chosen) {
                 w->needless = NOTHING_ASIDE;
-                return note_summary(w, reterr, NOTHING_ASIDE);
+                return summarize(w, 0, 0, former, backups.kept, reterr);
         }
 
         if (x->view.cluster.source != LIST_OF_QUORUM)
@@ -117,8 +164,19 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return note_summary(w, reterr, "deleted %" PRIu64 " MiB of old data in %zu %s", bytes >> 20, strv_length(paths),
-                            paths[1] ? "directories" : "directory");
+        if (backups.chosen) {
+                host_set_lost(former, false);
+                r = NOTE(w, prune_notes, former, former->address, reterr);
+                if (r < 0)
+                        return r;
+
+                r = NOTE(w, prune_notes, backups, backups.chosen, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        return summarize(w, strv_length(paths) + strv_length(backups.chosen), bytes + backups.bytes, former,
+                         backups.kept, reterr);
 }
 
 static int name_cluster(Work *w, Examined *x, Error **reterr) {
@@ -133,8 +191,15 @@ static int ignore_cluster(Work *w, Examined *x, Error **reterr) {
 
 static int prune_host(Work *w, Host *h, Error **reterr) {
         const PruneDataRequest request = { .paths = NOTES(w, prune_notes).paths };
+        int r;
 
-        return host_prune_data(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
+        r = host_prune_data(h->client, w->job, w->step->name, &request, w->config->step_timeout_usec, reterr);
+        if (r < 0)
+                return r;
+
+        if (!streq(h->address, NOTES(w, prune_notes).former))
+                return 0;
+        return former_backups_remove(h, NOTES(w, prune_notes).backups, reterr);
 }
 
 static int prune_apply(void *world, Error **reterr) {

@@ -1,18 +1,32 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A restore sends a nightly backup only to the members that have no intact copy."""
+"""The copies of nightly backups: how a restore uses them, how they are repaired, and when they are deleted."""
 
+import json
 import os
 import unittest
 
-from support import CONF
+from support import CONF, address
 from test_restore import KEY, RestoreCase
 
 from dhlab.client import Client
 
 
 class RestoreFromCopies(RestoreCase):
-    seconds = 70
+    seconds = 95
     lab_options = {"hosts": 3, "members": 3, "keys": 10}
+
+    def nightly(self) -> str:
+        self.lab.exec("dh3", ["mkdir", "-p", "-m", "700", "/srv/backups"])
+        self.lab.write("dh3", CONF, "[backup]\nDirectory=/srv/backups\n")
+        return json.loads(self.dhetcd("--json=short", "backup", "--nightly").stdout)["job"]
+
+    def file(self, host: str, backup: str, name: str = "etcd.snapshot"):
+        return self.lab.host(host).path("/srv/backups" if host == "dh3" else "/var/lib/dhetcd/backups") / backup / name
+
+    def damage(self, host: str, backup: str, name: str = "etcd.snapshot") -> None:
+        with self.file(host, backup, name).open("r+b") as file:
+            file.seek(600)
+            file.write(b"damaged")
 
     def received_bytes(self, host: str) -> int:
         return int(self.lab.exec(host, ["awk", "/host0:/ { print $2 }", "/proc/net/dev"]).stdout)
@@ -30,16 +44,36 @@ class RestoreFromCopies(RestoreCase):
         for number in range(160):
             client.put(f"/large/{number}", os.urandom(25_000).hex(), timeout=30)
         client.close()
-        self.lab.exec("dh3", ["mkdir", "-m", "700", "/srv/backups"])
-        self.lab.write("dh3", CONF, "[backup]\nDirectory=/srv/backups\n")
-        self.run_dhetcd("backup", "--nightly")
-        backup = self.newest_job()["job"]
+        backup = self.nightly()
         self.assertEqual(self.restore_and_list_receivers(backup), [])
 
         self.lab.exec("dh2", ["dd", "if=/dev/urandom", f"of=/var/lib/dhetcd/backups/{backup}/etcd.snapshot",
                               "seek=4000", "count=1", "conv=notrunc"])
         self.lab.exec("dh3", ["rm", "-r", f"/srv/backups/{backup}"])
         self.assertEqual(self.restore_and_list_receivers(backup), ["dh2", "dh3"])
+
+    def test_repair_and_former_member(self):
+        repaired, lost = self.nightly(), self.nightly()
+        files = {name: self.file("dh1", repaired, name).read_bytes() for name in ("etcd.snapshot", "configuration.tar")}
+        self.damage("dh1", repaired)
+        self.damage("dh3", repaired, "configuration.tar")
+        for host in ("dh1", "dh2", "dh3"):
+            self.damage(host, lost)
+        last = self.nightly()
+
+        listed = {b["job"]: (b["state"], len(b.get("copies") or []))
+                  for b in json.loads(self.dhetcd("--json=short", "backup", "--list").stdout)}
+        self.assertEqual((listed[repaired], listed[lost]), (("verified", 3), ("damaged", 0)))
+        for host in ("dh1", "dh3"):
+            self.assertEqual({name: self.file(host, repaired, name).read_bytes() for name in files}, files)
+            self.assertLess(self.file(host, repaired).stat().st_mtime, self.file(host, last).stat().st_mtime)
+
+        self.assertIn("root client", self.run_dhetcd("remove", "--yes", address(3)))
+        removal = self.newest_job()["job"]
+        self.damage("dh1", last)
+        self.damage("dh2", last)
+        self.assertIn(f"/srv/backups/{last}", self.run_dhetcd("prune-data", "--yes", f"--of-job={removal}"))
+        self.assertEqual([self.file("dh3", backup).exists() for backup in (repaired, last)], [False, True])
 
 
 if __name__ == "__main__":
