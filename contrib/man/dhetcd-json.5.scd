@@ -534,6 +534,7 @@ In these objects, a value is null if it is unknown or the event has not happened
 	- "file": a file that someone else changed, and that was therefore not rolled back
 	- "displaced": a saved copy of a file that changed while a script ran, and was rolled back
 	- "host": a host that the job continued without
+	- "secrets": the keys, passwords and backups on a member that was removed
 
 ## The installer
 
@@ -1112,7 +1113,7 @@ Unknown values are omitted, except where null is mentioned.
 	Whether the backup has passed verification.
 
 *damaged* (boolean)
-	Whether verification found it to be damaged.
+	Whether a verification or the nightly check found it to be damaged.
 
 *ready* (boolean)
 	Whether verification found nothing that a restore would have to repair.

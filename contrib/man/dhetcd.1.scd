@@ -447,6 +447,10 @@ For details of these options, see *dhetcd-install*(1).
 	With *prune-data*, delete only the data that this job moved aside. If you run it on the job's host,
 	this includes data on those of the job's nodes that are not members. The ID cannot be abbreviated.
 
+	After *remove* or *replace*, this also deletes each backup on the former member of which a member has a
+	good copy. That copy is checked first. The other backups are listed and kept, as are all of them if the
+	cluster has no quorum.
+
 *--brief*
 	With *show*, omit the changed files, the steps and other details, and print only the last three lines
 	of script output.
@@ -639,6 +643,8 @@ dhetcd rejects requests and files that exceed these limits:
 
 - Nodes in one job: 16
 - Jobs in the queue of one host: 64
+- Client directories on one host: 64
+- _dhetcd.conf_ and each of its drop-ins: 64 KiB
 - _config.yaml_: 1 MiB and 4096 values
 - _cluster.cnf_: 1 MiB, 5000 lines and 999 nodes
 - The configuration package: 16 MiB, or 64 MiB and 4096 entries when unpacked

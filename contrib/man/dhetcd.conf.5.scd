@@ -28,7 +28,7 @@ because a line is repeated. Notifications are configured in a separate file; see
 - A file consists of section headers in square brackets and lines of the form _Name_=_value_. Section and
   setting names are not case-sensitive.
 - A comment starts with "#" or ";", at the start of a line or after a space or tab.
-- A line can have up to 198 characters. A trailing backslash continues it on the next line.
+- A file can have up to 64 KiB, and a line up to 198 characters. A trailing backslash continues a line.
 - Booleans and time spans are written as for systemd, for example _yes_, _90_ or _5min_. Unless stated
   otherwise, a time span must be between 1 and 31622400 seconds.
 - An empty value resets a name or a path to its default.
