@@ -25,8 +25,6 @@ Advice *advise_text(const char *fmt, ...) {
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
-        if (!text)
-                return NULL;
 
         return advise_hint(&(Hint){ .text = text });
 }
@@ -38,8 +36,6 @@ Advice *advise_on(const char *host, const char *purpose, const char *command, ..
         va_start(ap, command);
         line = format_args(command, ap);
         va_end(ap);
-        if (!line)
-                return NULL;
 
         return advise_hint(&(Hint){ .text = purpose, .command = line, .host = host });
 }
@@ -66,8 +62,6 @@ Phrase *quote_lines(const char *host, const char *source, char *const *lines, co
         assert(strv_length(lines) > 0);
 
         line = text_limit(shown ?: lines[strv_length(lines) - 1], QUOTED_LINE_SIZE, /* printable= */ true);
-        if (!line)
-                return NULL;
 
         words = format("\"%s\"", line);
         return as_phrase(error_copy(&(Error){ .text = words, .evidence = &q, .n_evidence = 1 }));
@@ -80,17 +74,13 @@ Phrase *quote(const char *host, const char *source, const char *line) {
 }
 
 char **output_last_lines(const char *output) {
-        _cleanup_free_ char *copy = strdup(output);
+        _cleanup_free_ char *copy = xstrdup(output);
         _cleanup_strv_ char **lines = NULL;
         char *rest = NULL;
 
-        if (!copy)
-                return NULL;
-
         for (char *line = strtok_r(copy, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest)) {
                 text_make_printable(line);
-                if (strv_append(&lines, line) < 0)
-                        return NULL;
+                strv_append(&lines, line);
                 if (strv_length(lines) <= QUOTED_LINES_MAX)
                         continue;
 

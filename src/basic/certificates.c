@@ -32,20 +32,14 @@ bool certificates_contain(const Certificates *list, const X509 *certificate) {
 }
 
 int certificates_add(Certificates *list, X509 *certificate) {
-        X509 **grown;
-
         assert(certificate);
 
         if (certificates_contain(list, certificate))
                 return 0;
         if (list->n >= CERTIFICATES_MAX)
                 return -E2BIG;
-        grown = reallocarray(list->items, list->n + 1, sizeof(X509 *));
-        if (!grown)
-                return -ENOMEM;
-        list->items = grown;
-        if (!X509_up_ref(certificate))
-                return -ENOMEM;
+        list->items = xreallocarray(list->items, list->n + 1, sizeof(X509 *));
+        X509_up_ref(certificate);
         list->items[list->n++] = certificate;
         return 0;
 }
@@ -91,9 +85,7 @@ int certificate_next(const char *pem, const char **cursor, const char **ret_star
         if ((size_t) (end - start) > PEM_SIZE_MAX)
                 return fail(reterr, -EFBIG, "a certificate has more than %u bytes", PEM_SIZE_MAX);
 
-        bio = BIO_new_mem_buf(start, (int) (end - start));
-        if (!bio)
-                return -ENOMEM;
+        bio = check_alloc(BIO_new_mem_buf(start, (int) (end - start)));
         *ret = PEM_read_bio_X509_AUX(bio, NULL, NULL, NULL);
         if (!*ret) {
                 ERR_clear_error();
@@ -127,18 +119,16 @@ int certificates_parse(const char *pem, Certificates *list, Error **reterr) {
 }
 
 char *certificates_format(const Certificates *list) {
-        _cleanup_(BIO_free_allp) BIO *bio = BIO_new(BIO_s_mem());
+        _cleanup_(BIO_free_allp) BIO *bio = check_alloc(BIO_new(BIO_s_mem()));
         char *data;
         long size;
 
-        if (!bio)
-                return NULL;
         for (size_t i = 0; i < list->n; i++)
                 if (!PEM_write_bio_X509(bio, list->items[i]))
-                        return NULL;
+                        out_of_memory();
 
         size = BIO_get_mem_data(bio, &data);
-        return size > 0 ? strndup(data, (size_t) size) : strdup("");
+        return size > 0 ? xstrndup(data, (size_t) size) : xstrdup("");
 }
 
 bool certificate_is_authority(X509 *certificate) {
@@ -157,11 +147,10 @@ bool certificate_names_server(X509 *certificate, const char *host) {
 
 /* Without `parameters`, dates are ignored. */
 static bool verify_with(X509 *anchor, X509 *leaf, STACK_OF(X509) * untrusted, const X509_VERIFY_PARAM *parameters) {
-        _cleanup_(X509_STORE_freep) X509_STORE *store = X509_STORE_new();
-        _cleanup_(X509_STORE_CTX_freep) X509_STORE_CTX *context = X509_STORE_CTX_new();
+        _cleanup_(X509_STORE_freep) X509_STORE *store = check_alloc(X509_STORE_new());
+        _cleanup_(X509_STORE_CTX_freep) X509_STORE_CTX *context = check_alloc(X509_STORE_CTX_new());
 
-        if (!store || !context || !X509_STORE_add_cert(store, anchor) ||
-            !X509_STORE_CTX_init(context, store, leaf, untrusted))
+        if (!X509_STORE_add_cert(store, anchor) || !X509_STORE_CTX_init(context, store, leaf, untrusted))
                 return false;
         if (!parameters)
                 X509_STORE_CTX_set_flags(context, X509_V_FLAG_NO_CHECK_TIME);
@@ -180,9 +169,7 @@ bool certificate_verifies(X509 *anchor, const Certificates *chain) {
         if (X509_cmp(anchor, chain->items[0]) == 0)
                 return true;
 
-        untrusted = sk_X509_new_null();
-        if (!untrusted)
-                return false;
+        untrusted = check_alloc(sk_X509_new_null());
         for (size_t i = 1; i < chain->n && verified; i++)
                 verified = sk_X509_push(untrusted, chain->items[i]) > 0;
         verified = verified && verify_with(anchor, chain->items[0], untrusted, NULL);

@@ -32,7 +32,7 @@ int certificate_next(const char *pem, const char **cursor, const char **ret_star
                      Error **reterr) _must_check_;
 /* Adds all certificates of a PEM text, which may be NULL, to the list. */
 int certificates_parse(const char *pem, Certificates *list, Error **reterr) _must_check_;
-/* Returns the list as PEM, "" if it is empty. Caller frees; NULL on OOM. */
+/* Returns the list as PEM, "" if it is empty. Caller frees. */
 char *certificates_format(const Certificates *list);
 
 /* Returns whether it has basicConstraints CA, or is self-signed and of version 1. */

@@ -5,11 +5,7 @@
 #include "problem.h"
 #include "string-util.h"
 
-int next_commands_list(const NextCommands *next, char ***list) {
-        FOREACH_ITEM (item, next, items) {
-                int r = strv_append_once(list, item->command);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+void next_commands_list(const NextCommands *next, char ***list) {
+        FOREACH_ITEM (item, next, items)
+                strv_append_once(list, item->command);
 }

@@ -12,12 +12,9 @@
 
 int host_names_add(char ***list, const char *value, const char **ret_wrong) {
         size_t n = strcspn(value, BLANKS);
-        _cleanup_free_ char *first = strndup(value, n), *item = NULL;
+        _cleanup_free_ char *first = xstrndup(value, n), *item = NULL;
         const char *name = value + n + strspn(value + n, BLANKS);
         char address[ADDRESS_MAX], other[ADDRESS_MAX];
-
-        if (!first)
-                return -ENOMEM;
 
         *ret_wrong = "must be a node's etcd address, a space, and the name or address that ssh connects to";
         if (!address_canonical(first, address))
@@ -28,9 +25,8 @@ int host_names_add(char ***list, const char *value, const char **ret_wrong) {
                 return -EINVAL;
 
         item = format("%s %s", address, name);
-        if (!item)
-                return -ENOMEM;
-        return strv_append(list, item);
+        strv_append(list, item);
+        return 0;
 }
 
 const char *host_names_find(char *const *list, const char *address) {
@@ -45,22 +41,18 @@ const char *host_names_find(char *const *list, const char *address) {
 
 int host_ports_add(char ***list, const char *value, const char **ret_wrong) {
         size_t n = strcspn(value, BLANKS);
-        _cleanup_free_ char *first = strndup(value, n), *item = NULL;
+        _cleanup_free_ char *first = xstrndup(value, n), *item = NULL;
         const char *digits = value + n + strspn(value + n, BLANKS);
         unsigned long port = strtoul(digits, NULL, 10);
         char address[ADDRESS_MAX];
-
-        if (!first)
-                return -ENOMEM;
 
         *ret_wrong = "must be a node's etcd address, a space, and the port of its sshd";
         if (!address_canonical(first, address) || digits[strspn(digits, "0123456789")] || port < 1 || port > 65535)
                 return -EINVAL;
 
         item = format("%s %lu", address, port);
-        if (!item)
-                return -ENOMEM;
-        return strv_append(list, item);
+        strv_append(list, item);
+        return 0;
 }
 
 unsigned host_ports_find(char *const *list, const char *address, unsigned usual) {
@@ -86,24 +78,18 @@ static const char *take_word(const char *text, char *word) {
 }
 
 int assignments_add(char ***list, const char *value, const char **ret_wrong) {
-        _cleanup_free_ char *word = strdup(value);
-
-        if (!word)
-                return -ENOMEM;
+        _cleanup_free_ char *word = xstrdup(value);
 
         *ret_wrong = "must be NAME=VALUE, separated by spaces; put quotes around a value that has spaces";
         while (*value) {
                 size_t n;
-                int r;
 
                 value = take_word(value, word);
                 n = strspn(word, VARIABLE_CHARACTERS);
                 if (!value || n == 0 || word[n] != '=')
                         return -EINVAL;
 
-                r = strv_append(list, word);
-                if (r < 0)
-                        return r;
+                strv_append(list, word);
         }
         return 0;
 }
@@ -112,7 +98,8 @@ int answers_add(char ***list, const char *value, const char **ret_wrong) {
         *ret_wrong = "must be a part of the question, \" => \", and the answer";
         if (!strstr(value, ARROW))
                 return -EINVAL;
-        return strv_append(list, value);
+        strv_append(list, value);
+        return 0;
 }
 
 const char *answers_find(char *const *list, const char *question) {

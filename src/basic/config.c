@@ -94,7 +94,6 @@ typedef struct Reader {
         unsigned line;
         Config *config;
         char **errors, **warnings;
-        int error;                 /* -ENOMEM */
         const char *dropin, *text; /* of config_load_with(), or NULL */
 } Reader;
 
@@ -108,41 +107,33 @@ static void note_problem(Reader *r, char ***list, const char *what, const char *
                 text = format("%s:%u: further problems from this line on are not listed", r->path, r->line);
         else
                 text = format("%s:%u: %s%s", r->path, r->line, what, detail);
-        if (!text || strv_append(list, text) < 0)
-                r->error = -ENOMEM;
+        strv_append(list, text);
 }
 
-static int set_string(char **field, const char *value) {
+static void set_string(char **field, const char *value) {
         char *copy = NULL;
 
         if (*value != '\0') { /* an empty value resets the setting */
-                copy = strdup(value);
-                if (!copy)
-                        return -ENOMEM;
+                copy = xstrdup(value);
         }
         free(*field);
         *field = copy;
-        return 0;
 }
 
 /* The paths are kept with spaces between them, even if the file has tabs. */
 static int set_paths(char **field, const char *value) {
-        int r;
-
         for (const char *p = value + strspn(value, " \t"); *p; p += strcspn(p, " \t"), p += strspn(p, " \t"))
                 if (*p != '/')
                         return -EINVAL;
 
-        r = set_string(field, value);
-        if (r < 0)
-                return r;
+        set_string(field, value);
 
         for (char *p = *field; p && (p = strchr(p, '\t'));)
                 *p = ' ';
         return 0;
 }
 
-/* 0, -ENOMEM, or -EINVAL with what is wrong in *ret_wrong. */
+/* 0, or -EINVAL with what is wrong in *ret_wrong. */
 static int set_key(Config *c, const Key *key, const char *value, const char **ret_wrong) {
         void *field = (char *) c + key->offset;
         uint64_t n = 0;
@@ -154,16 +145,25 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
                 if (*value == '-' ||
                     strspn(value, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-.") != strlen(value))
                         return -EINVAL;
-                return set_string(field, value);
+                set_string(field, value);
+                return 0;
         case KEY_PATH:
                 *ret_wrong = "must be an absolute path";
-                return *value != '\0' && *value != '/' ? -EINVAL : set_string(field, value);
+                if (*value != '\0' && *value != '/')
+                        return -EINVAL;
+
+                set_string(field, value);
+                return 0;
         case KEY_PATHS:
                 *ret_wrong = "must be absolute paths, separated by spaces";
                 return set_paths(field, value);
         case KEY_RESTART:
                 *ret_wrong = "must be \"needed\" or \"always\"";
-                return streq(value, "needed") || streq(value, "always") ? set_string(field, value) : -EINVAL;
+                if (!(streq(value, "needed") || streq(value, "always")))
+                        return -EINVAL;
+
+                set_string(field, value);
+                return 0;
         case KEY_LIST:
                 if (*value != '\0')
                         return key->add(field, value, ret_wrong);
@@ -200,7 +200,7 @@ static int set_key(Config *c, const Key *key, const char *value, const char **re
         return -EINVAL;
 }
 
-/* The value as a file would have it. Caller frees; NULL on OOM. */
+/* The value as a file would have it. Caller frees. */
 static char *value_of(const Config *c, const Key *key) {
         const void *field = (const char *) c + key->offset;
 
@@ -209,40 +209,36 @@ static char *value_of(const Config *c, const Key *key) {
         case KEY_PATH:
         case KEY_PATHS:
         case KEY_RESTART:
-                return strdup(*(char *const *) field ?: "");
+                return xstrdup(*(char *const *) field ?: "");
         case KEY_LIST:
                 return strv_join(*(char **const *) field, "\n");
         case KEY_BOOLEAN:
-                return strdup(*(const bool *) field ? "yes" : "no");
+                return xstrdup(*(const bool *) field ? "yes" : "no");
         case KEY_UNSIGNED:
         case KEY_UNSIGNED_SECONDS:
                 return format("%u", *(const unsigned *) field);
         case KEY_UINT64:
                 return format("%" PRIu64, *(const uint64_t *) field);
         case KEY_SECONDS:
-                return format("%" PRIu64, *(const uint64_t *) field / USEC_PER_SEC);
+                break;
         }
-        return NULL;
+        return format("%" PRIu64, *(const uint64_t *) field / USEC_PER_SEC);
 }
 
-static int note_source(const Reader *r, size_t key, bool set) {
+static void note_source(const Reader *r, size_t key, bool set) {
         char *source = NULL;
 
-        if (set) {
+        if (set)
                 source = format("%s:%u", r->path, r->line);
-                if (!source)
-                        return -ENOMEM;
-        }
         free(r->config->sources[key]);
         r->config->sources[key] = source;
-        return 0;
 }
 
 static bool has_all_words(const char *text, const char *words) {
         for (const char *p = words + strspn(words, " "); *p; p += strcspn(p, " "), p += strspn(p, " ")) {
                 _cleanup_free_ char *word = format(" %.*s ", (int) strcspn(p, " "), p), *all = format(" %s ", text);
 
-                if (!word || !all || !strstr(all, word))
+                if (!strstr(all, word))
                         return false;
         }
         return true;
@@ -266,23 +262,19 @@ static int assign_key(Reader *r, size_t key, const char *value, const char **ret
         _cleanup_free_ char *before = value_of(r->config, keys + key), *after = NULL;
         int k;
 
-        if (!before)
-                return -ENOMEM;
-
         k = set_key(r->config, keys + key, value, ret_wrong);
         if (k < 0)
                 return k;
 
         after = value_of(r->config, keys + key);
-        if (!after)
-                return -ENOMEM;
 
         if (drops_value(r, key, before, after)) {
                 _cleanup_free_ char *what = format("%s= is repeated, and drops the value of ", keys[key].name);
 
-                note_problem(r, &r->warnings, what ?: keys[key].name, r->config->sources[key]);
+                note_problem(r, &r->warnings, what, r->config->sources[key]);
         }
-        return note_source(r, key, *value != '\0');
+        note_source(r, key, *value != '\0');
+        return 0;
 }
 
 static int on_key(void *userdata, const char *section, const char *name, const char *value) {
@@ -296,23 +288,21 @@ static int on_key(void *userdata, const char *section, const char *name, const c
                 if (strcasecmp(keys[i].section, section) != 0 || strcasecmp(keys[i].name, name) != 0)
                         continue;
                 k = assign_key(r, i, value, &wrong);
-                if (k == -ENOMEM)
-                        r->error = k;
-                else if (k < 0 && keys[i].type == KEY_LIST) { /* the value may be secret */
+                if (k < 0 && keys[i].type == KEY_LIST) { /* the value may be secret */
                         _cleanup_free_ char *what = format("%s= ", name);
 
-                        note_problem(r, &r->errors, what ?: name, wrong);
+                        note_problem(r, &r->errors, what, wrong);
                 } else if (k < 0) {
                         _cleanup_free_ char *what = format("%s= %s, not ", name, wrong);
                         _cleanup_free_ char *quoted = format("\"%s\"", value);
 
-                        note_problem(r, &r->errors, what ?: name, quoted ?: value);
+                        note_problem(r, &r->errors, what, quoted);
                 }
                 return 1;
         }
 
         _cleanup_free_ char *full = format("[%s] %s", section, name);
-        note_problem(r, &r->warnings, "unknown setting, ignored: ", full ?: name);
+        note_problem(r, &r->warnings, "unknown setting, ignored: ", full);
         return 1;
 }
 
@@ -431,7 +421,7 @@ static int read_one(Reader *r, const char *path, const char *text) {
         r->line = 0;
         line = ini_parse_stream(read_config_line, r, on_key, r);
         if (line < 0)
-                return -ENOMEM;
+                out_of_memory();
         if (line > 0) { /* no handler returned 0, so it is a line inih could not split */
                 r->line = (unsigned) line;
                 note_problem(r, &r->errors, NO_ASSIGNMENT, "");
@@ -439,7 +429,7 @@ static int read_one(Reader *r, const char *path, const char *text) {
 
         r->file = NULL;
         r->path = NULL;
-        return ferror(file) ? -EIO : r->error;
+        return ferror(file) ? -EIO : 0;
 }
 
 static int set_defaults(Config *c) {
@@ -454,18 +444,17 @@ static int set_defaults(Config *c) {
 }
 
 /* What may not stay empty goes back to its default; the identity's default counts only where the file is. */
-static int fill_defaults(Config *c) {
+static void fill_defaults(Config *c) {
         static const char *const identities[] = { CONFIG_IDENTITY_FILE("ed25519"), CONFIG_IDENTITY_FILE("ecdsa"),
                                                   CONFIG_IDENTITY_FILE("rsa") };
 
-        if (!c->ssh_user && !(c->ssh_user = strdup("root")))
-                return -ENOMEM;
-        if (!c->ssh_known_hosts_file && !(c->ssh_known_hosts_file = strdup(CONFIG_KNOWN_HOSTS_FILE)))
-                return -ENOMEM;
+        if (!c->ssh_user)
+                c->ssh_user = xstrdup("root");
+        if (!c->ssh_known_hosts_file)
+                c->ssh_known_hosts_file = xstrdup(CONFIG_KNOWN_HOSTS_FILE);
         for (size_t i = 0; i < ELEMENTSOF(identities) && !c->ssh_identity_file; i++)
-                if (path_exists(identities[i]) > 0 && !(c->ssh_identity_file = strdup(identities[i])))
-                        return -ENOMEM;
-        return 0;
+                if (path_exists(identities[i]) > 0)
+                        c->ssh_identity_file = xstrdup(identities[i]);
 }
 
 static int read_config_files(Reader *r, const char *dir, Error **reterr) {
@@ -475,8 +464,6 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
         _cleanup_close_ int fd = -EBADF;
         int k;
 
-        if (!main_file || !dropins)
-                return -ENOMEM;
         k = read_one(r, main_file, NULL);
         if (k < 0)
                 return fail_to_read(reterr, k, main_file, FILE_SIZE_MAX);
@@ -486,8 +473,8 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
                 return fail(reterr, k, "%s cannot be read: %s", dropins, strerror(-k));
         if (strv_length(names) > DROPINS_MAX)
                 return fail(reterr, -E2BIG, "%s has more than %u files", dropins, DROPINS_MAX);
-        if (r->dropin && strv_append_once(&names, r->dropin) < 0)
-                return -ENOMEM;
+        if (r->dropin)
+                strv_append_once(&names, r->dropin);
 
         strv_sort(names);
         STRV_FOREACH (name, names) {
@@ -496,26 +483,23 @@ static int read_config_files(Reader *r, const char *dir, Error **reterr) {
 
                 if (**name == '.' || !streq(dot, ".conf"))
                         continue;
-                k = path ? read_one(r, path, text) : -ENOMEM;
+                k = read_one(r, path, text);
                 if (k < 0)
-                        return fail_to_read(reterr, k, path ?: *name, FILE_SIZE_MAX);
+                        return fail_to_read(reterr, k, path, FILE_SIZE_MAX);
         }
         return 0;
 }
 
 static int load(const char *dir, const char *dropin, const char *text, Config **ret, char ***ret_warnings,
                 Error **reterr) {
-        _cleanup_(config_freep) Config *c = calloc(1, sizeof(Config));
+        _cleanup_(config_freep) Config *c = xcalloc(1, sizeof(Config));
         _cleanup_strv_ char **errors = NULL, **warnings = NULL;
         _cleanup_free_ char *joined = NULL;
         Reader reader = { .config = c, .dropin = dropin, .text = text };
         int r;
 
-        if (!c || set_defaults(c) < 0)
-                return -ENOMEM;
-        c->sources = calloc(ELEMENTSOF(keys), sizeof(char *));
-        if (!c->sources)
-                return -ENOMEM;
+        set_defaults(c);
+        c->sources = xcalloc(ELEMENTSOF(keys), sizeof(char *));
 
         r = read_config_files(&reader, dir ?: CONFIG_DIR, reterr);
         errors = reader.errors;
@@ -524,11 +508,9 @@ static int load(const char *dir, const char *dropin, const char *text, Config **
                 return r;
         if (errors) {
                 joined = strv_join(errors, "; ");
-                return fail(reterr, -EINVAL, "%s", joined ?: errors[0]);
+                return fail(reterr, -EINVAL, "%s", joined);
         }
-        r = fill_defaults(c);
-        if (r < 0)
-                return r;
+        fill_defaults(c);
 
         if (ret_warnings)
                 *ret_warnings = TAKE_PTR(warnings);
@@ -544,23 +526,18 @@ int config_load_with(const char *dir, const char *dropin, const char *text, Conf
         return load(dir, dropin, text, ret, NULL, reterr);
 }
 
-int config_load_lenient(const char *dir, Config **ret) {
-        _cleanup_(config_freep) Config *c = calloc(1, sizeof(Config));
+Config *config_load_lenient(const char *dir) {
+        _cleanup_(config_freep) Config *c = xcalloc(1, sizeof(Config));
         Reader reader = { .config = c };
 
-        if (!c || set_defaults(c) < 0)
-                return -ENOMEM;
-        c->sources = calloc(ELEMENTSOF(keys), sizeof(char *));
-        if (!c->sources)
-                return -ENOMEM;
+        set_defaults(c);
+        c->sources = xcalloc(ELEMENTSOF(keys), sizeof(char *));
 
         (void) read_config_files(&reader, dir ?: CONFIG_DIR, NULL);
         strv_free(reader.errors);
         strv_free(reader.warnings);
-        if (fill_defaults(c) < 0)
-                return -ENOMEM;
-        *ret = TAKE_PTR(c);
-        return 0;
+        fill_defaults(c);
+        return TAKE_PTR(c);
 }
 
 Config *config_free(Config *c) {
@@ -586,9 +563,6 @@ int config_each(const Config *c,
         for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
                 _cleanup_free_ char *value = value_of(c, keys + i);
                 char *rest = value;
-
-                if (!value)
-                        return -ENOMEM;
 
                 while (rest) { /* a list has a line for each item */
                         int r = callback(userdata, keys[i].section, keys[i].name, strsep(&rest, "\n"), c->sources[i]);

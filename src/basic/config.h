@@ -67,7 +67,7 @@ int config_load(const char *dir, Config **ret, char ***ret_warnings, Error **ret
 /* As config_load(), as if the drop-in of that name had this text. */
 int config_load_with(const char *dir, const char *dropin, const char *text, Config **ret, Error **reterr) _must_check_;
 /* As config_load(), but passes over invalid lines. It is for reporting a failure, whose cause may be such a line. */
-int config_load_lenient(const char *dir, Config **ret) _must_check_;
+Config *config_load_lenient(const char *dir);
 Config *config_free(Config *c);
 DEFINE_CLEANUP(Config *, config_free)
 

@@ -21,22 +21,28 @@ void hex_encode(const uint8_t *data, size_t size, char *ret_hex) {
         ret_hex[2 * size] = '\0';
 }
 
-int digest_bytes(const void *data, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) {
+/* Hashing fails only if memory runs out or OpenSSL is broken. No program can continue in either case. */
+static void check_hashing(int success) {
+        if (success)
+                return;
+
+        fprintf(stderr, "%s: OpenSSL cannot compute SHA-256\n", program_invocation_short_name);
+        _exit(EXIT_FAILURE);
+}
+
+void digest_bytes(const void *data, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) {
         uint8_t hash[DIGEST_SIZE];
 
-        if (!EVP_Digest(data, size, hash, NULL, EVP_sha256(), NULL))
-                return -ENOMEM;
+        check_hashing(EVP_Digest(data, size, hash, NULL, EVP_sha256(), NULL));
         hex_encode(hash, sizeof(hash), ret_hex);
-        return 0;
 }
 
 ssize_t digest_next(int fd, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) {
-        _cleanup_(EVP_MD_CTX_freep) EVP_MD_CTX *context = EVP_MD_CTX_new();
+        _cleanup_(EVP_MD_CTX_freep) EVP_MD_CTX *context = check_alloc(EVP_MD_CTX_new());
         uint8_t buffer[64 * 1024], hash[DIGEST_SIZE];
         size_t done = 0;
 
-        if (!context || !EVP_DigestInit_ex(context, EVP_sha256(), NULL))
-                return -ENOMEM;
+        check_hashing(EVP_DigestInit_ex(context, EVP_sha256(), NULL));
 
         while (done < size) {
                 size_t left = size - done;
@@ -49,13 +55,11 @@ ssize_t digest_next(int fd, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) {
                 }
                 if (n == 0)
                         break;
-                if (!EVP_DigestUpdate(context, buffer, (size_t) n))
-                        return -ENOMEM;
+                check_hashing(EVP_DigestUpdate(context, buffer, (size_t) n));
                 done += (size_t) n;
         }
 
-        if (!EVP_DigestFinal_ex(context, hash, NULL))
-                return -ENOMEM;
+        check_hashing(EVP_DigestFinal_ex(context, hash, NULL));
         hex_encode(hash, sizeof(hash), ret_hex);
         return (ssize_t) done;
 }
@@ -78,10 +82,13 @@ int digest_file(const char *path, char ret_hex[static DIGEST_HEX_SIZE]) {
 }
 
 char *base64_encode(const void *data, size_t size) {
-        unsigned char *text = size <= BASE64_SIZE_MAX ? malloc(size / 3 * 4 + 5) : NULL;
+        unsigned char *text;
 
-        if (text)
-                text[EVP_EncodeBlock(text, data, (int) size)] = '\0';
+        if (size > BASE64_SIZE_MAX)
+                return NULL;
+
+        text = xmalloc(size / 3 * 4 + 5);
+        text[EVP_EncodeBlock(text, data, (int) size)] = '\0';
         return (char *) text;
 }
 
@@ -92,9 +99,7 @@ int base64_decode(const char *text, void **ret, size_t *ret_size) {
 
         if (n % 4 != 0 || n > BASE64_SIZE_MAX)
                 return -EINVAL;
-        data = malloc(n / 4 * 3 + 1);
-        if (!data)
-                return -ENOMEM;
+        data = xmalloc(n / 4 * 3 + 1);
         decoded = EVP_DecodeBlock(data, (const unsigned char *) text, (int) n);
         if (decoded < 0)
                 return -EINVAL;

@@ -6,17 +6,10 @@
 
 #define COMMAND_SIZE 4096U
 
-/* Takes ownership of an allocated string. After an allocation failure it returns "", and the draft cannot finish. */
+/* Takes ownership of an allocated string. */
 static char *keep(ErrorDraft *d, char *string) {
-        char *kept = pool_take(&d->pool, string);
-
-        if (!kept) {
-                d->out_of_memory = true;
-                return (char *) "";
-        }
-
-        d->size += strlen(kept) + 1;
-        return kept;
+        d->size += strlen(string) + 1;
+        return pool_take(&d->pool, string);
 }
 
 static char *copy_line(ErrorDraft *d, const char *line, size_t max) {
@@ -42,7 +35,7 @@ void draft_add_reason(ErrorDraft *d, const char *text, const char *host) {
         if (d->n_reasons == REASONS_MAX)
                 *last = (Reason){ keep(d, format("%s; %s", last->text, text)) };
         else
-                d->reasons[d->n_reasons++] = (Reason){ keep(d, strdup(text)), copy_line(d, host, HOST_MAX) };
+                d->reasons[d->n_reasons++] = (Reason){ keep(d, xstrdup(text)), copy_line(d, host, HOST_MAX) };
 }
 
 /* A cause may use the space that the causes before it have left over. */
@@ -163,29 +156,19 @@ static void add_command(ErrorDraft *d, const NextCommand *command) {
 }
 
 static char *join_parts(const ErrorDraft *d) {
-        char *text = NULL;
-        bool failed = false;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&text, &size);
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         for (size_t i = 0; i < d->n_reasons; i++)
                 fprintf(f, "%s%s", i > 0 ? "; " : "", d->reasons[i].text);
         for (size_t i = 0; i < d->n_hints; i++) {
                 _cleanup_free_ char *hint = hint_to_string(d->hints + i);
 
-                if (!hint)
-                        failed = true;
-                else if (*hint)
+                if (*hint)
                         fprintf(f, "%s%s", ftell(f) > 0 ? ". " : "", hint);
         }
 
-        if (fclose(f) != 0 || failed)
-                free(TAKE_PTR(text));
-        return text;
+        return memstream_finish(&stream);
 }
 
 /* ---- packing ---- */
@@ -206,9 +189,7 @@ static Error *pack(const ErrorDraft *d) {
         Error *e;
 
         arrays += d->n_reasons * sizeof(Reason) + d->n_hints * sizeof(Hint);
-        e = calloc(1, sizeof(Error) + arrays + d->size);
-        if (!e)
-                return NULL;
+        e = xcalloc(1, sizeof(Error) + arrays + d->size);
 
         e->reasons = (Reason *) (e + 1);
         e->hints = (Hint *) (e->reasons + d->n_reasons);
@@ -257,7 +238,7 @@ static Error *pack(const ErrorDraft *d) {
 }
 
 static Error *pack_and_release(ErrorDraft *d) {
-        Error *error = d->out_of_memory ? NULL : pack(d);
+        Error *error = pack(d);
 
         pool_free(TAKE_PTR(d->pool));
         return error;
@@ -273,7 +254,7 @@ Error *draft_finish(ErrorDraft *d) {
 }
 
 Error *draft_finish_as(ErrorDraft *d, const Error *original) {
-        d->text = keep(d, strdup(original->text));
+        d->text = keep(d, xstrdup(original->text));
         for (size_t i = 0; i < original->next.n_items; i++)
                 add_command(d, original->next.items + i);
 

@@ -10,7 +10,6 @@
 typedef struct ErrorDraft {
         Pool *pool;
         size_t size; /* at least the size of all strings */
-        bool out_of_memory;
 
         const char *host;
         bool several_hosts;
@@ -38,7 +37,7 @@ void draft_add_error(ErrorDraft *d, const Error *from);
 /* Shortens the causes so that they have at most `max` bytes together. */
 void draft_limit_reasons(ErrorDraft *d, size_t max);
 
-/* These release the draft and return the error, or NULL on OOM. The first derives `text` and `next` from the
+/* These release the draft and return the error. The first derives `text` and `next` from the
  * parts. The second takes them from `original`, so that a stored error reads as it was written. */
 Error *draft_finish(ErrorDraft *d);
 Error *draft_finish_as(ErrorDraft *d, const Error *original);

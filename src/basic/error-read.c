@@ -21,7 +21,7 @@ char *hint_to_string(const Hint *hint) {
         if (!hint->command && hint->host)
                 return format("%s: %s", hint->host, hint->text);
         if (!hint->command)
-                return strdup(hint->text);
+                return xstrdup(hint->text);
 
         return format("%s%s%s: %s%s%s", *hint->text ? hint->text : "Run", hint->host ? " on " : "", hint->host ?: "",
                       hint->command, hint->comment ? " # " : "", hint->comment ?: "");

@@ -30,8 +30,6 @@ Error *error_limit(const Error *error, size_t max) {
 
         shortened = *error;
         shortened.text = text = text_limit(error->text, max, /* printable= */ false);
-        if (!text)
-                return NULL;
 
         draft_add_error(&draft, &shortened);
         draft_limit_reasons(&draft, max);
@@ -72,11 +70,7 @@ void error_delete_string(Error *error, const char *string) {
                 delete_string(error->next.items[i].command, string);
 }
 
-/* Keeps the old error if there was no memory for the new one. */
 static void replace_error(Error **error, Error *replacement) {
-        if (!replacement)
-                return;
-
         free(*error);
         *error = replacement;
 }
@@ -130,9 +124,9 @@ static const char *common_host(const ErrorPart parts[static PARTS_MAX]) {
 
 _printf_(2, 0) static Error *format_parts(ErrorPart parts[static PARTS_MAX], const char *fmt, va_list ap) {
         _cleanup_free_ char *cause = format_args(fmt, ap);
-        ErrorDraft draft = { .out_of_memory = !cause };
+        ErrorDraft draft = {};
 
-        draft_add_reason(&draft, cause ?: "", common_host(parts));
+        draft_add_reason(&draft, cause, common_host(parts));
         for (size_t slot = PARTS_MAX; slot-- > 0;) {
                 const Error *part = parts[slot].error;
 
@@ -197,7 +191,7 @@ int fail_prefix(Error **reterr, int r, const char *format, ...) {
         context = format_args(format, ap);
         va_end(ap);
 
-        return fail(reterr, r, "%s: %s", context ?: "failed", CAUSE(*reterr, r));
+        return fail(reterr, r, "%s: %s", context, CAUSE(*reterr, r));
 }
 
 int fail_to_read(Error **reterr, int r, const char *path, size_t max) {

@@ -24,7 +24,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "cleanup.h"
+#include "alloc.h"
 
 #define NEXT_COMMANDS_MAX 32U
 #define HINTS_MAX NEXT_COMMANDS_MAX
@@ -94,10 +94,10 @@ typedef struct Phrase Phrase;
 const char *error_text(const Error *error, int r);
 const char *error_first_cause(const Error *error, int r);
 
-/* Returns a hint as it is printed, which may be empty. Caller frees; NULL on OOM. */
+/* Returns a hint as it is printed, which may be empty. Caller frees. */
 char *hint_to_string(const Hint *hint);
 
-/* Returns a new Error, or NULL if memory runs out. A NULL Error, Phrase or Advice adds nothing. */
+/* Returns a new Error. A NULL Error, Phrase or Advice adds nothing. */
 #define error_new(...) WITH_PARTS(error_format(_parts, PARTS_FORMAT(__VA_ARGS__)))
 
 /* Sets *reterr and returns `r`, which must be negative. Any other value is a mistake of the caller and becomes
@@ -117,8 +117,8 @@ int fail_to_read(Error **reterr, int r, const char *path, size_t max);
  * the first error, and adds the causes, evidence and hints of `why` to *reterr, without repeating any. */
 int fail_also(Error **reterr, int first, int r, const Error *why);
 
-/* These return a copy within the limits above, so the original may be untrusted. They return NULL for NULL, and if
- * memory runs out. error_limit() also shortens the causes to about `max` bytes in total, and the text likewise. */
+/* These return a copy within the limits above, so the original may be untrusted. They return NULL for NULL.
+ * error_limit() also shortens the causes to about `max` bytes in total, and the text likewise. */
 Error *error_copy(const Error *error);
 Error *error_limit(const Error *error, size_t max);
 

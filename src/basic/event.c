@@ -47,7 +47,7 @@ static void fields_add(Fields *f, const char *name, const char *format, ...) {
         value = format_args(format, ap);
         va_end(ap);
 
-        if (f->n >= FIELDS_MAX || !value || asprintf(&field, "%s=%s", name, value) < 0)
+        if (f->n >= FIELDS_MAX || asprintf(&field, "%s=%s", name, value) < 0)
                 return;
         f->iov[f->n++] = (struct iovec){ field, strlen(field) };
 }
@@ -99,14 +99,14 @@ void log_event_args(EventKind kind, int priority, const EventContext *context, c
 
         message = format_args(format, ap);
 
-        fields_add(&f, "MESSAGE", "%s", message ?: format);
+        fields_add(&f, "MESSAGE", "%s", message);
         fields_add(&f, "MESSAGE_ID", "%s", event_message_id(kind));
         fields_add(&f, "PRIORITY", "%d", priority);
         fields_add_context(&f, context ?: &nothing);
 
         r = sd_journal_sendv(f.iov, (int) f.n);
         if (r < 0 || isatty(STDERR_FILENO))
-                fprintf(stderr, "%s\n", message ?: format);
+                fprintf(stderr, "%s\n", message);
 
         for (size_t i = 0; i < f.n; i++)
                 free(f.iov[i].iov_base);

@@ -65,7 +65,7 @@ static void note_hit(const char *name) {
         _cleanup_close_ int fd = open(FILE_HIT, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
         _cleanup_free_ char *line = format("%s\n", name);
 
-        if (fd < 0 || !line || syscall(SYS_write, fd, line, strlen(line)) < 0)
+        if (fd < 0 || syscall(SYS_write, fd, line, strlen(line)) < 0)
                 abort(); /* a test that cannot be trusted */
 }
 
@@ -84,7 +84,7 @@ static unsigned find_lines(const char *path, const char *name, char **ret) {
                         found++;
                         if (ret && line[n] == ' ') {
                                 free(*ret);
-                                *ret = strdup(line + n + 1);
+                                *ret = xstrdup(line + n + 1);
                         }
                 }
         return found;
@@ -134,15 +134,11 @@ void failpoint(const char *phase, const char *step, const char *point) {
         _cleanup_free_ char *name =
                 format("%s%s%s%s.%s", recovering ? "recover-" : "", phase, step ? "." : "", step ?: "", point);
 
-        if (!name)
-                abort();
         (void) hit(name);
 }
 
 bool failpoint_loses(const char *call) {
         _cleanup_free_ char *name = format("reply.%s", call);
 
-        if (!name)
-                abort();
         return hit(name);
 }

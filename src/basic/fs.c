@@ -56,9 +56,7 @@ int read_open_file(int fd, size_t max, char **ret, size_t *ret_size) {
                 return -EFBIG;
 
         /* One byte more than it had, so that a file that grows meanwhile is noticed. */
-        data = malloc((size_t) st.st_size + 2);
-        if (!data)
-                return -ENOMEM;
+        data = xmalloc((size_t) st.st_size + 2);
 
         for (;;) {
                 ssize_t n = read(fd, data + size, (size_t) st.st_size + 1 - size);
@@ -290,37 +288,26 @@ int open_directory(int dir_fd, DIR **ret) {
 
         if (fd < 0)
                 return -errno;
-        *ret = fdopendir(fd);
-        if (!*ret) {
-                close(fd);
-                return -ENOMEM;
-        }
+        *ret = check_alloc(fdopendir(fd));
         return 0;
 }
 
 int list_directory(int dir_fd, size_t max, char ***ret) {
-        _cleanup_strv_ char **names = calloc(1, sizeof(char *));
+        _cleanup_strv_ char **names = xcalloc(1, sizeof(char *));
         _cleanup_(closedirp) DIR *dir = NULL;
         size_t n = 0, room = 0;
         struct dirent *entry;
-        int r = names ? open_directory(dir_fd, &dir) : -ENOMEM;
+        int r = open_directory(dir_fd, &dir);
 
         if (r < 0)
                 return r;
         while (n < max && (errno = 0, entry = readdir(dir))) {
                 if (streq(entry->d_name, ".") || streq(entry->d_name, ".."))
                         continue;
-                if (n == room) {
-                        char **grown = reallocarray(names, (room = 2 * room + 16) + 1, sizeof(char *));
-
-                        if (!grown)
-                                return -ENOMEM;
-                        names = grown;
-                }
+                if (n == room)
+                        names = xreallocarray(names, (room = 2 * room + 16) + 1, sizeof(char *));
                 names[n + 1] = NULL;
-                names[n] = strdup(entry->d_name);
-                if (!names[n++])
-                        return -ENOMEM;
+                names[n++] = xstrdup(entry->d_name);
         }
         if (n < max && errno > 0)
                 return -errno;
@@ -344,11 +331,8 @@ static int descend(Ancestors *a, int *fd, const char *name) {
 
         if (a->n == a->room) {
                 size_t room = 2 * a->room + 64;
-                void *grown = reallocarray(a->items, room, sizeof(*a->items));
 
-                if (!grown)
-                        return -ENOMEM;
-                a->items = grown;
+                a->items = xreallocarray(a->items, room, sizeof(*a->items));
                 a->room = room;
         }
         if (fstat(*fd, &st) < 0)

@@ -25,21 +25,21 @@ int record_take_format(json_t *record, const char *path, Error **reterr) {
 }
 
 json_t *record_with_format(const json_t *record) {
-        _cleanup_json_ json_t *copy = json_pack("{si}", "format", RECORD_FORMAT);
+        json_t *copy = json_pack("{si}", "format", RECORD_FORMAT);
 
-        /* json_object_update_missing() would drop a member silently when memory runs out. */
-        if (json_object_update(copy, (json_t *) record) < 0 ||
-            json_object_set_new(copy, "format", json_integer(RECORD_FORMAT)) < 0)
+        if (json_object_update_missing(copy, (json_t *) record) < 0) {
+                json_decref(copy);
                 return NULL;
-        return TAKE_PTR(copy);
+        }
+        return copy;
 }
 
 int json_file_read(const char *path, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *v = NULL;
         _cleanup_free_ char *text = NULL;
-        int r = path ? read_file(path, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) : -ENOMEM;
+        int r = read_file(path, FILE_SIZE_MAX, /* follow= */ false, &text, NULL);
 
-        if (r == -ENOENT || r == -ENOMEM)
+        if (r == -ENOENT)
                 return r;
         if (r < 0)
                 return fail_to_read(reterr, r, path, FILE_SIZE_MAX);
@@ -55,11 +55,11 @@ int json_file_read(const char *path, json_t **ret, Error **reterr) {
 
 int json_file_write(const char *path, const json_t *v, Error **reterr) {
         _cleanup_json_ json_t *record = json_is_object(v) ? record_with_format(v) : json_incref((json_t *) v);
-        _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
+        _cleanup_free_ char *text = record ? json_dumps(record, JSON_INDENT(2)) : NULL;
         int r;
 
-        if (!path || !text)
-                return -ENOMEM;
+        if (!text)
+                return -EILSEQ;
         r = write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
         return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
 }

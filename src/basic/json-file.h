@@ -15,13 +15,13 @@
  * Returns -EPROTONOSUPPORT for a newer format, and -EBADMSG for an invalid one. */
 int record_take_format(json_t *record, const char *path, Error **reterr) _must_check_;
 
-/* Returns a shallow copy of an object with "format" as its first member; NULL on OOM. */
+/* Returns a shallow copy of an object with "format" as its first member. */
 json_t *record_with_format(const json_t *record);
 
 /* Reads a JSON object or array. Returns -EBADMSG for anything else, -EPROTONOSUPPORT for an object of a newer format,
  * and -ENOENT, without a text, if there is no file. */
 int json_file_read(const char *path, json_t **ret, Error **reterr) _must_check_;
 
-/* Writes the file durably, readable only by root. A NULL value or path is -ENOMEM, so that a caller need not check what
- * it has just made. */
+/* Writes the file durably, readable only by root. Returns -EILSEQ for a NULL value, which is what a record's writer
+ * returns for text that is not UTF-8. */
 int json_file_write(const char *path, const json_t *v, Error **reterr) _must_check_;

@@ -29,38 +29,25 @@ static inline bool json_has_string(const json_t *array, const char *s) {
         return false;
 }
 
-/* Joins the strings of an array, with "?" for other values. Caller frees; NULL on OOM. */
+/* Joins the strings of an array, with "?" for other values. Caller frees. */
 static inline char *json_join(const json_t *array, const char *separator) {
         _cleanup_strv_ char **all = NULL;
 
         for (size_t i = 0; i < json_array_size(array); i++)
-                if (strv_append(&all, json_string_value(json_array_get(array, i)) ?: "?") < 0)
-                        return NULL;
+                strv_append(&all, json_string_value(json_array_get(array, i)) ?: "?");
         return strv_join(all, separator);
 }
 
-/* An array of the strings; NULL out of memory. */
+/* An array of the strings. */
 static inline json_t *json_from_strv(char *const *list) {
         json_t *array = json_array();
 
-        for (; array && list && *list; list++)
+        for (; list && *list; list++)
                 if (json_array_append_new(array, json_string(*list)) < 0) {
                         json_decref(array);
                         return NULL;
                 }
         return array;
-}
-
-/* The value as text, owned; NULL out of memory. Unlike json_dumps, which goes on past an allocation that failed in
- * the midst of a key and returns damaged text, it allocates the text once. */
-static inline char *json_to_text(const json_t *json, size_t flags) {
-        size_t size = json_dumpb(json, NULL, 0, flags);
-        _cleanup_free_ char *text = size > 0 ? malloc(size + 1) : NULL;
-
-        if (!text || json_dumpb(json, text, size, flags) != size)
-                return NULL;
-        text[size] = '\0';
-        return TAKE_PTR(text);
 }
 
 #if JANSSON_VERSION_HEX < 0x020d00 /* 2.13 */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 basic_sources = files(
   'advice.c',
+  'alloc.c',
   'certificates.c',
   'command-list.c',
   'config-lists.c',

@@ -46,9 +46,8 @@ char *node_name_of_unit(const char *unit) {
         if (!at || !suffix || suffix <= at + 1)
                 return NULL;
 
-        instance = strndup(at + 1, (size_t) (suffix - at - 1));
-        if (instance)
-                node_name_from_instance(instance);
+        instance = xstrndup(at + 1, (size_t) (suffix - at - 1));
+        node_name_from_instance(instance);
         return instance;
 }
 

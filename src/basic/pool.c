@@ -27,11 +27,7 @@ static void *take(Pool **pool, void *item, void (*release)(void *item)) {
         if (!item)
                 return NULL;
 
-        entry = malloc(sizeof(Pool));
-        if (!entry) {
-                release(item);
-                return NULL;
-        }
+        entry = xmalloc(sizeof(Pool));
         *entry = (Pool){ *pool, item, release };
         *pool = entry;
         return item;
@@ -58,7 +54,7 @@ char **pool_take_strv(Pool **pool, char **list) {
 }
 
 void *pool_calloc(Pool **pool, size_t n, size_t size) {
-        return pool_take(pool, calloc(n ?: 1, size));
+        return pool_take(pool, xcalloc(n, size));
 }
 
 char *pool_strdup(Pool **pool, const char *s) {
@@ -88,10 +84,7 @@ char **pool_texts(Pool **pool, char *const *list) {
         size_t n = strv_length(list);
         char **copy = pool_calloc(pool, n + 1, sizeof(char *));
 
-        for (size_t i = 0; copy && i < n; i++) {
+        for (size_t i = 0; i < n; i++)
                 copy[i] = pool_text(pool, list[i]);
-                if (!copy[i])
-                        return NULL;
-        }
         return copy;
 }

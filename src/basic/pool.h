@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Allocations that are freed together. NULL is an empty pool. Every function returns NULL if memory runs out. */
+/* Allocations that are freed together. NULL is an empty pool. */
 
 #include <jansson.h>
 
-#include "cleanup.h"
+#include "alloc.h"
 
 typedef struct Pool Pool;
 

@@ -22,4 +22,4 @@ int problem_of_reply(sd_bus_message *reply, Pool **pool, Error *ret) _must_check
 const char *error_cause(const Error *error, Pool **pool);
 
 /* Appends the command lines to a list, without repeating any. */
-int next_commands_list(const NextCommands *next, char ***list) _must_check_;
+void next_commands_list(const NextCommands *next, char ***list);

@@ -22,12 +22,8 @@ int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
         sigset_t none, all;
         int r;
 
-        if (posix_spawn_file_actions_init(&actions) != 0)
-                return -ENOMEM;
-        if (posix_spawnattr_init(&attributes) != 0) {
-                posix_spawn_file_actions_destroy(&actions);
-                return -ENOMEM;
-        }
+        if (posix_spawn_file_actions_init(&actions) != 0 || posix_spawnattr_init(&attributes) != 0)
+                out_of_memory();
         sigemptyset(&none);
         sigfillset(&all);
         sigdelset(&all, SIGKILL);
@@ -52,32 +48,26 @@ int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
 
 /* Environment and deadline are those of env(1) and timeout(1), whose exit statuses say what they could not do. */
 static int run_captured(const char *const *argv, unsigned seconds, bool with_errors, char **ret_output) {
-        _cleanup_free_ char *buffer = calloc(1, PROGRAM_OUTPUT_MAX), *limit = format("%u", seconds);
+        _cleanup_free_ char *buffer = xcalloc(1, PROGRAM_OUTPUT_MAX), *limit = format("%u", seconds);
         const char *const before[] = { "env",      "-i",
                                        "LC_ALL=C", "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
                                        "timeout",  "-k1",
                                        limit,      NULL };
         _cleanup_close_ int nothing = open("/dev/null", O_RDWR | O_CLOEXEC), out = -EBADF;
         _cleanup_strv_ char **command = NULL;
-        int pair[2], r = limit && buffer ? 0 : -ENOMEM, status;
+        int pair[2], r = 0, status;
         size_t n;
         FILE *in;
         pid_t pid;
 
-        for (const char *const *word = before; *word && r >= 0; word++)
-                r = strv_append(&command, *word);
-        for (const char *const *word = argv; *word && r >= 0; word++)
-                r = strv_append(&command, *word);
-        if (r < 0)
-                return r;
+        for (const char *const *word = before; *word; word++)
+                strv_append(&command, *word);
+        for (const char *const *word = argv; *word; word++)
+                strv_append(&command, *word);
         if (nothing < 0 || pipe2(pair, O_CLOEXEC) < 0)
                 return -errno;
         out = pair[1];
-        in = fdopen(pair[0], "r");
-        if (!in) {
-                close(pair[0]);
-                return -ENOMEM;
-        }
+        in = check_alloc(fdopen(pair[0], "r"));
         r = process_spawn(command, nothing, out, with_errors ? out : nothing, &pid);
         close(TAKE_FD(out));
         n = r < 0 ? 0 : fread(buffer, 1, PROGRAM_OUTPUT_MAX, in);
@@ -113,9 +103,6 @@ int program_read(const char *const *argv, unsigned seconds, char **ret_output) {
 int program_call(const char *const *argv, unsigned seconds, Error **reterr) {
         _cleanup_free_ char *output = NULL, *command = strv_join((char *const *) argv, " ");
         int r;
-
-        if (!command)
-                return -ENOMEM;
 
         r = run_captured(argv, seconds, /* with_errors= */ true, &output);
         if (r < 0)

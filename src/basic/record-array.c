@@ -13,8 +13,6 @@ static const char *only_key(const RecordType *type) {
 int record_read_array(const RecordType *type, const json_t *array, void *ret, Error **reterr) {
         _cleanup_json_ json_t *object = json_pack("{sO?}", only_key(type), array);
 
-        if (!object)
-                return -ENOMEM;
         return record_read_owned(type, object, ret, reterr);
 }
 

@@ -78,8 +78,6 @@ static int read_strv(const Field *f, const json_t *value, Pool **pool, const cha
                 return wrong_type(f, "an array", reterr);
 
         list = pool_calloc(pool, json_array_size(value) + 1, sizeof(char *));
-        if (!list)
-                return -ENOMEM;
 
         for (size_t i = 0; i < json_array_size(value); i++) {
                 list[i] = json_string_value(json_array_get(value, i));
@@ -112,8 +110,6 @@ static int read_pointer(const Field *f, const json_t *value, Pool **pool, void *
                 return 0;
 
         nested = pool_calloc(pool, 1, f->record()->size);
-        if (!nested)
-                return -ENOMEM;
 
         r = read_nested(f, value, pool, nested, reterr);
         if (r < 0)
@@ -133,8 +129,6 @@ static int read_list(const Field *f, const json_t *value, Pool **pool, char *rec
                 return wrong_type(f, "an array", reterr);
 
         items = pool_calloc(pool, n, size);
-        if (!items)
-                return -ENOMEM;
 
         for (size_t i = 0; i < n; i++) {
                 int r = read_nested(f, json_array_get(value, i), pool, items + i * size, reterr);
@@ -214,8 +208,8 @@ int record_read_owned(const RecordType *type, const json_t *json, void *ret, Err
         int r;
 
         memset(ret, 0, type->size);
-        if (json && !pool_take_json(&pool, json_incref((json_t *) json)))
-                return -ENOMEM;
+        if (json)
+                pool_take_json(&pool, json_incref((json_t *) json));
 
         r = record_read(type, json, &pool, ret, reterr);
         if (r < 0) {
@@ -317,16 +311,19 @@ static int write_field(const Field *f, const char *record, json_t *object) {
         char component[KEY_MAX];
 
         if (!value)
-                return -ENOMEM;
-        if (f->flat)
-                return json_object_update(object, value) < 0 ? -ENOMEM : 0;
+                return -EILSEQ;
+        if (f->flat) {
+                json_object_update(object, value);
+                return 0;
+        }
 
         while ((rest = split_key(rest, component))) {
-                if (!json_object_get(object, component) && json_object_set_new(object, component, json_object()) < 0)
-                        return -ENOMEM;
+                if (!json_object_get(object, component))
+                        json_object_set_new(object, component, json_object());
                 object = json_object_get(object, component);
         }
-        return json_object_set(object, component, value) < 0 ? -ENOMEM : 0;
+        json_object_set(object, component, value);
+        return 0;
 }
 
 json_t *record_write(const RecordType *type, const void *record) {

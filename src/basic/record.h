@@ -73,7 +73,7 @@ int record_read(const RecordType *type, const json_t *json, Pool **pool, void *r
  * after a failure. */
 int record_read_owned(const RecordType *type, const json_t *json, void *ret, Error **reterr) _must_check_;
 
-/* Returns NULL if memory runs out or a string is not UTF-8. The result shares no JSON with the record, so several
+/* Returns NULL if a string is not UTF-8. The result shares no JSON with the record, so several
  * threads may write the same one. */
 json_t *record_write(const RecordType *type, const void *record);
 

@@ -14,7 +14,7 @@
 /* The kernel's number of the mount that an open file is on; 0 where it does not say. */
 static long mount_of(int fd) {
         _cleanup_free_ char *path = format("/proc/self/fdinfo/%d", fd);
-        _cleanup_(fclosep) FILE *f = path ? fopen(path, "re") : NULL;
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
         char line[128];
         long id = 0;
 
@@ -36,10 +36,10 @@ static int check_attributes(int fd, const char *path, Error **reterr) {
 }
 
 static int check_file(int dir_fd, const char *name, const char *path, Error **reterr) {
-        _cleanup_free_ char *dir = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        _cleanup_free_ char *dir = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         _cleanup_close_ int at = -EBADF, fd = -EBADF;
         struct stat st;
-        int r = dir ? check_attributes(dir_fd, dir, reterr) : -ENOMEM;
+        int r = check_attributes(dir_fd, dir, reterr);
 
         if (r < 0)
                 return r;
@@ -73,11 +73,11 @@ int replaceable_check(int dir_fd, const char *name, const char *path, Error **re
 
 /* Of a path that is not there yet: what it will be made in. */
 static int check_parent(const char *path, Error **reterr) {
-        _cleanup_free_ char *dir = strdup(path);
+        _cleanup_free_ char *dir = xstrdup(path);
         _cleanup_close_ int fd = -EBADF;
         char *slash;
 
-        while (dir && fd < 0 && (slash = strrchr(dir, '/')) && slash != dir) {
+        while (fd < 0 && (slash = strrchr(dir, '/')) && slash != dir) {
                 *slash = '\0';
                 fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         }
@@ -93,9 +93,9 @@ int replaceable_check_path(const char *path, Error **reterr) {
                 return errno == ENOENT ? check_parent(path, reterr)
                                        : fail(reterr, -errno, "%s cannot be accessed: %s", path, strerror(errno));
         slash = strrchr(real, '/');
-        dir = strndup(real, (size_t) (slash - real) ?: 1);
-        fd = dir ? open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1;
+        dir = xstrndup(real, (size_t) (slash - real) ?: 1);
+        fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (fd < 0)
-                return dir ? fail(reterr, -errno, "%s cannot be opened: %s", dir, strerror(errno)) : -ENOMEM;
+                return fail(reterr, -errno, "%s cannot be opened: %s", dir, strerror(errno));
         return check_file(fd, slash + 1, real, reterr);
 }

@@ -50,34 +50,25 @@ bool strv_covers(char *const *roots, const char *path) {
         return false;
 }
 
-int strv_append(char ***v, const char *string) {
+void strv_append(char ***v, const char *string) {
         size_t n = strv_length(*v);
-        _cleanup_free_ char *copy = strdup(string);
-        char **grown;
 
-        if (!copy)
-                return -ENOMEM;
-        grown = reallocarray(*v, n + 2, sizeof(char *));
-        if (!grown)
-                return -ENOMEM;
-        grown[n] = TAKE_PTR(copy);
-        grown[n + 1] = NULL;
-        *v = grown;
-        return 0;
+        *v = xreallocarray(*v, n + 2, sizeof(char *));
+        (*v)[n] = xstrdup(string);
+        (*v)[n + 1] = NULL;
 }
 
-int strv_append_once(char ***v, const char *s) {
-        return strv_contains(*v, s) ? 0 : strv_append(v, s);
+void strv_append_once(char ***v, const char *s) {
+        if (!strv_contains(*v, s))
+                strv_append(v, s);
 }
 
 char **strv_copy(char *const *v) {
-        char **copy = calloc(1, sizeof(char *));
+        size_t n = strv_length(v);
+        char **copy = xcalloc(n + 1, sizeof(char *));
 
-        STRV_FOREACH (s, v)
-                if (!copy || strv_append(&copy, *s) < 0) {
-                        strv_free(copy);
-                        return NULL;
-                }
+        for (size_t i = 0; i < n; i++)
+                copy[i] = xstrdup(v[i]);
         return copy;
 }
 
@@ -104,9 +95,7 @@ char *strv_join(char *const *v, const char *separator) {
 
         STRV_FOREACH (s, v)
                 size += strlen(*s) + strlen(separator);
-        p = joined = malloc(size);
-        if (!joined)
-                return NULL;
+        p = joined = xmalloc(size);
         *p = '\0';
         STRV_FOREACH (s, v)
                 p = stpcpy(stpcpy(p, s == v ? "" : separator), *s);
@@ -116,7 +105,9 @@ char *strv_join(char *const *v, const char *separator) {
 char *format_args(const char *fmt, va_list ap) {
         char *s = NULL;
 
-        return vasprintf(&s, fmt, ap) < 0 ? NULL : s;
+        if (vasprintf(&s, fmt, ap) < 0)
+                out_of_memory();
+        return check_alloc(s);
 }
 
 char *format(const char *fmt, ...) {
@@ -181,7 +172,7 @@ char *text_limit(const char *s, size_t max, bool printable) {
                         n--;
         }
         text = format("%.*s%s", (int) n, s, cut ? dots : "");
-        if (text && printable)
+        if (printable)
                 text_make_printable(text);
         return text;
 }
@@ -189,7 +180,7 @@ char *text_limit(const char *s, size_t max, bool printable) {
 const char *text_short(char ret[static SHORT_SIZE], const char *s) {
         _cleanup_free_ char *text = text_limit(s, SHORT_SIZE - 1, true);
 
-        return text ? strcpy(ret, text) : "?";
+        return strcpy(ret, text);
 }
 
 static int address_check_ipv4(const char *s, const struct in_addr *a) {
@@ -221,11 +212,10 @@ int address_check(const char *s) {
 int address_list(char ***ret) {
         _cleanup_strv_ char **list = NULL;
         struct ifaddrs *all;
-        int r = 0;
 
         if (getifaddrs(&all) < 0)
                 return -errno;
-        for (struct ifaddrs *i = all; i && r >= 0; i = i->ifa_next) {
+        for (struct ifaddrs *i = all; i; i = i->ifa_next) {
                 int family = i->ifa_addr ? i->ifa_addr->sa_family : AF_UNSPEC;
                 const void *address = family == AF_INET    ? (void *) &((struct sockaddr_in *) i->ifa_addr)->sin_addr
                                       : family == AF_INET6 ? (void *) &((struct sockaddr_in6 *) i->ifa_addr)->sin6_addr
@@ -233,12 +223,11 @@ int address_list(char ***ret) {
                 char text[ADDRESS_MAX];
 
                 if (address && inet_ntop(family, address, text, sizeof(text)))
-                        r = strv_append(&list, text);
+                        strv_append(&list, text);
         }
         freeifaddrs(all);
-        if (r >= 0)
-                *ret = TAKE_PTR(list);
-        return r;
+        *ret = TAKE_PTR(list);
+        return 0;
 }
 
 int address_is_local(const char *s) {
@@ -332,8 +321,6 @@ int url_from_endpoint(const char *text, char **ret) {
         char host[HOST_MAX];
         uint16_t port;
 
-        if (!url)
-                return -ENOMEM;
         if (host_from_url(url, host, &port) < 0)
                 return -EINVAL;
         *ret = TAKE_PTR(url);
@@ -343,7 +330,7 @@ int url_from_endpoint(const char *text, char **ret) {
 char *user_name(uint32_t uid) {
         const struct passwd *entry = getpwuid(uid);
 
-        return entry ? strdup(entry->pw_name) : format("user %u", uid);
+        return entry ? xstrdup(entry->pw_name) : format("user %u", uid);
 }
 
 static uint64_t now(clockid_t clock) {
@@ -380,7 +367,7 @@ char *strv_join_and(char *const *list) {
         char *all = strv_join(list, ", "), *result;
         size_t n = strv_length(list), length;
 
-        if (!all || n < 2)
+        if (n < 2)
                 return all;
 
         length = strlen(all) - strlen(list[n - 1]) - strlen(", ");

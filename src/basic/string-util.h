@@ -8,7 +8,7 @@
 #include <stdint.h>
 #include <string.h>
 
-#include "cleanup.h"
+#include "alloc.h"
 
 #define ADDRESS_MAX 46U /* INET6_ADDRSTRLEN */
 #define HOST_MAX 254U   /* a name, or an address */
@@ -17,14 +17,9 @@ static inline bool streq(const char *a, const char *b) {
         return a == b || (a && b && strcmp(a, b) == 0);
 }
 
-/* Returns a copy that the caller frees; NULL for NULL, and on OOM. */
+/* Returns a copy that the caller frees; NULL for NULL. */
 static inline char *copy_or_null(const char *s) {
-        return s ? strdup(s) : NULL;
-}
-
-static inline int copy_optional(const char *s, char **ret) {
-        *ret = copy_or_null(s);
-        return s && !*ret ? -ENOMEM : 0;
+        return s ? xstrdup(s) : NULL;
 }
 
 /* Wipes a password or a key, and frees it. */
@@ -46,18 +41,18 @@ bool strv_contains(char *const *v, const char *s);
 /* Whether the path is the root, or lies below it, by the names alone; strv_covers(): any of the roots. */
 bool path_is_below(const char *path, const char *root);
 bool strv_covers(char *const *roots, const char *path);
-int strv_append(char ***v, const char *s) _must_check_;      /* copies s */
-int strv_append_once(char ***v, const char *s) _must_check_; /* unless it is there */
+void strv_append(char ***v, const char *s);      /* copies s */
+void strv_append_once(char ***v, const char *s); /* unless it is there */
 char **strv_copy(char *const *v);
 void strv_sort(char **v);
-char *strv_join(char *const *v, const char *separator); /* NULL on OOM */
-char *strv_join_and(char *const *list);                 /* "a, b and c" */
+char *strv_join(char *const *v, const char *separator);
+char *strv_join_and(char *const *list); /* "a, b and c" */
 #define STRV_FOREACH(s, v) for (char *const *s = (v); s && *s; s++)
 
 /* Returns what follows the prefix and the separator, or the whole text if it lacks them. `prefix` may be NULL. */
 const char *skip_prefix(const char *text, const char *prefix, const char *separator);
 
-/* asprintf() that returns the string, or NULL on OOM. */
+/* asprintf() that returns the string. */
 char *format(const char *fmt, ...) _printf_(1, 2);
 char *format_args(const char *fmt, va_list ap) _printf_(1, 0);
 
@@ -68,7 +63,7 @@ void text_make_printable(char *s);
 size_t text_width(const char *text); /* columns on a terminal, of UTF-8 */
 
 /* At most `max` bytes of a text; one that is longer is cut between two characters of UTF-8, and ends with "…". With
- * `printable`, as text_make_printable() makes it. NULL on OOM. */
+ * `printable`, as text_make_printable() makes it. */
 char *text_limit(const char *s, size_t max, bool printable);
 
 /* As much of a caller's or a file's text as a message takes, in one line; there until the block ends. A precision,
@@ -99,7 +94,7 @@ int host_from_url(const char *url, char ret_host[static HOST_MAX], uint16_t *ret
  * frees. -EINVAL for any other; http too. */
 int url_from_endpoint(const char *text, char **ret) _must_check_;
 
-/* "alice"; "user 1001" where this host has no name for the number. Caller frees; NULL on OOM. */
+/* "alice"; "user 1001" where this host has no name for the number. Caller frees. */
 char *user_name(uint32_t uid);
 
 /* CLOCK_BOOTTIME and CLOCK_REALTIME in microseconds. A deadline is a now_boot() + duration. */

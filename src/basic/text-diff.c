@@ -27,8 +27,6 @@ int diff_texts(const char *old, const char *new, const char *path, char **ret) {
 
         if (old_fd < 0 || new_fd < 0)
                 return old_fd < 0 ? old_fd : new_fd;
-        if (!from || !to || !label)
-                return -ENOMEM;
         r = program_read((const char *const[]){ "diff", "--text", "--unified", "--label", path, "--label", label, from,
                                                 to, NULL },
                          DIFF_SECONDS, &diff);

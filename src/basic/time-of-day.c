@@ -46,10 +46,10 @@ char *time_of_day_to_string(uint64_t usec) {
         struct tm then, today;
 
         if (!localtime_r(&at, &then) || !localtime_r(&now, &today))
-                return strdup("?");
+                return xstrdup("?");
         (void) strftime(text, sizeof(text),
                         then.tm_yday == today.tm_yday && then.tm_year == today.tm_year ? "%H:%M:%S"
                                                                                        : "%Y-%m-%d %H:%M:%S",
                         &then);
-        return strdup(text);
+        return xstrdup(text);
 }

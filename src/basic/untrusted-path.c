@@ -85,14 +85,14 @@ static bool follow_latest(Resolve *s) {
             readlink(s->real, target, sizeof(target) - 1) <= 0)
                 return false;
 
-        path = *target == '/' ? strdup(target) : format("%s/%s", parent, target);
+        path = *target == '/' ? xstrdup(target) : format("%s/%s", parent, target);
         name = basename(target);
-        if (!path || strspn(name, "./") == strlen(name))
+        if (strspn(name, "./") == strlen(name))
                 return false;
 
         above = realpath(dirname(path), NULL);
         sibling = format("%s/%s", parent, name);
-        if (!streq(above, parent) || !sibling || lstat(sibling, &st) < 0 || !S_ISDIR(st.st_mode))
+        if (!streq(above, parent) || lstat(sibling, &st) < 0 || !S_ISDIR(st.st_mode))
                 return false;
 
         (void) snprintf(s->real, sizeof(s->real), "%s", sibling);
@@ -163,8 +163,8 @@ static int resolve_symlinks(const char *path, bool roots, uid_t *guide, char **r
                         return r;
         }
 
-        *ret = strdup(s.real[0] ? s.real : "/");
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(s.real[0] ? s.real : "/");
+        return 0;
 }
 
 int untrusted_path_resolve(const char *path, char **ret, Error **reterr) {
@@ -251,9 +251,7 @@ int untrusted_path_read(const char *path, size_t max, char **ret, size_t *ret_si
         r = resolve_symlinks(path, /* roots= */ false, &guide, &real, reterr);
         if (r < 0)
                 return r;
-        parent = strndup(real, (size_t) (strrchr(real, '/') - real) ?: 1);
-        if (!parent)
-                return -ENOMEM;
+        parent = xstrndup(real, (size_t) (strrchr(real, '/') - real) ?: 1);
         dir = untrusted_path_open(parent);
         fd = dir < 0 ? dir
                      : openat(dir, strrchr(real, '/') + 1, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -283,8 +281,8 @@ int untrusted_path_make(const char *path, mode_t mode) {
 
 int untrusted_path_remove(const char *path) {
         const char *slash = strrchr(path, '/');
-        _cleanup_free_ char *parent = slash ? strndup(path, (size_t) (slash - path) ?: 1) : NULL;
-        _cleanup_close_ int fd = parent ? untrusted_path_open(parent) : slash ? -ENOMEM : -EINVAL;
+        _cleanup_free_ char *parent = slash ? xstrndup(path, (size_t) (slash - path) ?: 1) : NULL;
+        _cleanup_close_ int fd = parent ? untrusted_path_open(parent) : -EINVAL;
 
         if (fd < 0)
                 return fd;

@@ -50,29 +50,29 @@ static bool may_fail(const char *name) {
 
 /* Its names, sorted, and without those of the kernel. -EFBIG where they are more than the kernel can list. */
 static int list_names(const char *path, char ***ret) {
-        _cleanup_free_ char *names = malloc(XATTR_LIST_MAX);
+        _cleanup_free_ char *names = xmalloc(XATTR_LIST_MAX);
         _cleanup_strv_ char **list = NULL;
-        ssize_t n = names ? listxattr(path, names, XATTR_LIST_MAX) : -1;
+        ssize_t n = listxattr(path, names, XATTR_LIST_MAX);
 
         if (n < 0)
-                return !names ? -ENOMEM : errno == ENOTSUP ? 0 : errno == E2BIG ? -EFBIG : -errno;
+                return errno == ENOTSUP ? 0 : errno == E2BIG ? -EFBIG : -errno;
         for (const char *name = names; name < names + n; name += strlen(name) + 1)
-                if (!is_kernels(name) && strv_append(&list, name) < 0)
-                        return -ENOMEM;
+                if (!is_kernels(name))
+                        strv_append(&list, name);
         strv_sort(list);
         *ret = TAKE_PTR(list);
         return 0;
 }
 
 int xattrs_copy(int from, int to) {
-        _cleanup_free_ char *value = malloc(XATTR_SIZE_MAX);
+        _cleanup_free_ char *value = xmalloc(XATTR_SIZE_MAX);
         _cleanup_strv_ char **names = NULL, **old = NULL;
         char source[FD_PATH_SIZE], target[FD_PATH_SIZE];
         int r;
 
         fd_path(from, source);
         fd_path(to, target);
-        r = value ? list_names(source, &names) : -ENOMEM;
+        r = list_names(source, &names);
         if (r >= 0)
                 r = list_names(target, &old);
         if (r < 0)
@@ -103,18 +103,17 @@ int xattrs_digest(int fd, char ret[static DIGEST_HEX_SIZE]) {
         r = list_names(path, &names);
         if (r < 0 || !names)
                 return r;
-        value = malloc(XATTR_SIZE_MAX);
+        value = xmalloc(XATTR_SIZE_MAX);
         STRV_FOREACH (name, names) {
-                ssize_t size = value ? getxattr(path, *name, value, XATTR_SIZE_MAX) : -1;
+                ssize_t size = getxattr(path, *name, value, XATTR_SIZE_MAX);
 
                 if (size < 0)
-                        return !value ? -ENOMEM : errno == ENODATA ? -EAGAIN : -errno;
-                r = digest_bytes(value, (size_t) size, digest);
-                if (r < 0)
-                        return r;
-                if (strv_append(&all, *name) < 0 || strv_append(&all, digest) < 0)
-                        return -ENOMEM;
+                        return errno == ENODATA ? -EAGAIN : -errno;
+                digest_bytes(value, (size_t) size, digest);
+                strv_append(&all, *name);
+                strv_append(&all, digest);
         }
         text = strv_join(all, "\n");
-        return text ? digest_bytes(text, strlen(text), ret) : -ENOMEM;
+        digest_bytes(text, strlen(text), ret);
+        return 0;
 }

@@ -79,7 +79,7 @@ typedef struct Option {
 /* Set by options_collect(). Options of the same verbs are adjacent, and the last has no name. */
 extern const Option *options;
 
-int options_collect(const Verb *verbs); /* the last verb has no name */
+void options_collect(const Verb *verbs); /* the last verb has no name */
 
 /* Returns what --help says about the option for this verb, which may be NULL. */
 const char *option_help(const Option *o, const char *verb);

@@ -103,7 +103,7 @@ static void draw(Follow *f) {
         text = live_draw(f->live, width > 0 ? width - 1 : 79, height > 6 ? height - 3 : 4, now_real(), STDOUT_FILENO);
         for (const char *c = text; c && *c; c++)
                 f->drawn += *c == '\n';
-        fputs(text ?: "", stdout);
+        fputs(text, stdout);
         fflush(stdout);
 }
 
@@ -131,7 +131,7 @@ static Colour line_colour(const JournalLine *l) {
 static void print_journal_line(const JournalLine *l) {
         _cleanup_free_ char *when = time_to_string(l->usec, TIME_CLOCK);
 
-        printf("%s%s%s ", colour_on(1, COLOUR_GREY), when ?: "", colour_off(1));
+        printf("%s%s%s ", colour_on(1, COLOUR_GREY), when, colour_off(1));
         if (l->host && !streq(l->host, l->node) && !strstr(l->message, l->host))
                 printf("%s: ", l->host);
         fputs(colour_on(1, line_colour(l)), stdout);
@@ -170,9 +170,9 @@ static bool is_worth_a_line(const Follow *f, const JournalLine *l, bool end) {
 
 static void print_account(const char *text) {
         while (*text) {
-                _cleanup_free_ char *line = strndup(text, strcspn(text, "\n"));
+                _cleanup_free_ char *line = xstrndup(text, strcspn(text, "\n"));
 
-                say(line ?: "");
+                say(line);
                 text += strcspn(text, "\n");
                 text += *text == '\n';
         }
@@ -199,7 +199,7 @@ static void on_journal_line(void *userdata, const JournalLine *l) {
         f->any_line = true;
         if (streq(l->message_id, event_message_id(EVENT_JOB_ACCOUNT))) {
                 free(f->account);
-                f->account = strdup(skip_prefix(l->message, PURPOSE(JOB_SUMMARY_TITLE("%s"), f->job), "\n"));
+                f->account = xstrdup(skip_prefix(l->message, PURPOSE(JOB_SUMMARY_TITLE("%s"), f->job), "\n"));
                 return;
         }
 
@@ -228,7 +228,7 @@ static void on_state(Follow *f, const char *state, const char *text) {
         if (f->end || (state_exit_code(state) < 0 && !news))
                 return;
         free(f->text);
-        f->text = strdup(text);
+        f->text = xstrdup(text);
         if (state_exit_code(state) < 0) {
                 if (args.unit)
                         (void) sd_notifyf(0, "STATUS=%s", text);
@@ -239,7 +239,7 @@ static void on_state(Follow *f, const char *state, const char *text) {
                 return;
         }
 
-        f->end = strdup(state);
+        f->end = xstrdup(state);
         f->leave_at = now_boot() + LAST_LINE_USEC;
         if (!f->journal)
                 (void) sd_event_exit(f->event, 0);
@@ -375,7 +375,7 @@ static void remind_of_job(Follow *f) {
 
         erase(f);
         when = time_to_string(now_real(), TIME_CLOCK);
-        printf("%s Still waiting: ", when ?: "");
+        printf("%s Still waiting: ", when);
         say(f->text ?: "dhetcdd has not answered yet");
         f->printed_at = now_boot();
 }
@@ -537,8 +537,6 @@ static int print_end(Follow *f) {
                 (void) client_get_job(bus, f->job, &job, &v);
 
         end = format(JOB_END_PREFIX("%s", "%s") "%s", f->job, f->end, job.cause ?: f->text ?: "");
-        if (!end)
-                return client_fail(-ENOMEM);
 
         text_make_printable(end);
         if (args.unit)

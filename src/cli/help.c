@@ -83,7 +83,7 @@ void help_overview(const Verb *verbs) {
         for (size_t i = 1; i < ELEMENTSOF(tasks); i++) {
                 _cleanup_free_ char *names = strv_join((char *const *) tasks[i].verbs, ", ");
 
-                print_text(printf("%s:", tasks[i].title), names ?: "");
+                print_text(printf("%s:", tasks[i].title), names);
         }
 
         putchar('\n');

@@ -19,10 +19,10 @@ static bool is_abbreviation(const char *word) {
         return !word[n] && n >= ABBREVIATION_MIN && n < JOB_ID_DIGITS;
 }
 
-static int add_match(char ***matches, const char *word, const char *id) {
+static void add_match(char ***matches, const char *word, const char *id) {
         if (!job_id_is_valid(id) || strncmp(id, word, strlen(word)) != 0 || strv_contains(*matches, id))
-                return 0;
-        return strv_append(matches, id);
+                return;
+        strv_append(matches, id);
 }
 
 static int find_matches(const char *word, bool is_backup, char ***matches) {
@@ -40,16 +40,14 @@ static int find_matches(const char *word, bool is_backup, char ***matches) {
                 return k;
 
         FOREACH_ITEM (job, &jobs, items)
-                if (add_match(matches, word, job->job) < 0)
-                        return client_fail(-ENOMEM);
+                add_match(matches, word, job->job);
 
         /* A backup may be another host's, and may have outlived its job's record. */
         if (!is_backup || backup_catalog(bus, &catalog, NULL) < 0)
                 return EXIT_DONE;
 
         FOREACH_ITEM (backup, &catalog, backups)
-                if (add_match(matches, word, backup->about.job) < 0)
-                        return client_fail(-ENOMEM);
+                add_match(matches, word, backup->about.job);
         return EXIT_DONE;
 }
 
@@ -67,13 +65,11 @@ static int expand(char **word, bool is_backup) {
         if (matches[1]) {
                 _cleanup_free_ char *all = strv_join(matches, ", ");
 
-                fprintf(stderr, "dhetcd: The ID %s is ambiguous: %s\n", *word, all ?: "?");
+                fprintf(stderr, "dhetcd: The ID %s is ambiguous: %s\n", *word, all);
                 return EXIT_FAILED;
         }
 
         *word = pool_strdup(&whole_ids, matches[0]);
-        if (!*word)
-                return client_fail(-ENOMEM);
         return EXIT_DONE;
 }
 

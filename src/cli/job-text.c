@@ -13,14 +13,14 @@
 static char *host_to_string(const JobHost *host) {
         const char *name = host->hostname, *address = host->address ?: "?";
 
-        return name ? format("%s (%s)", name, address) : strdup(address);
+        return name ? format("%s (%s)", name, address) : xstrdup(address);
 }
 
 char *job_host(const JobView *job, const char *address) {
         FOREACH_ITEM (host, job, hosts)
                 if (streq(host->address, address))
                         return host_to_string(host);
-        return strdup(address);
+        return xstrdup(address);
 }
 
 /* "etcd-1 on dh1 (10.0.0.1), …"; NULL where it is not known who they were. */
@@ -35,9 +35,8 @@ static char *members_to_string(const JobView *job, bool after) {
                         return NULL;
                 if (!member)
                         continue;
-                one = format("%s on %s", host->name ?: "a member", on ?: "?");
-                if (!one || strv_append(&all, one) < 0)
-                        return NULL;
+                one = format("%s on %s", host->name ?: "a member", on);
+                strv_append(&all, one);
         }
         return all ? strv_join(all, ", ") : NULL;
 }
@@ -51,9 +50,9 @@ static char *option_to_string(const char *name, const json_t *value) {
                 return time_to_string((uint64_t) json_integer_value(value), TIME_ZONE);
         if (json_is_integer(value)) { /* all others are durations */
                 span_to_string((uint64_t) json_integer_value(value), span);
-                return strdup(span);
+                return xstrdup(span);
         }
-        return strdup(json_string_value(value) ?: yes_no(json_is_true(value)));
+        return xstrdup(json_string_value(value) ?: yes_no(json_is_true(value)));
 }
 
 /* "restart: needed, wait-timeout: 24h 0min"; what is empty or switched off is left out. */
@@ -63,12 +62,11 @@ static char *options_to_string(const json_t *options) {
         json_t *value;
 
         json_object_foreach ((json_t *) options, name, value) {
-                _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text ?: "?");
+                _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text);
 
                 if (json_is_false(value) || streq(text, ""))
                         continue;
-                if (!one || strv_append(&all, one) < 0)
-                        return NULL;
+                strv_append(&all, one);
         }
         return all ? strv_join(all, ", ") : NULL;
 }
@@ -86,13 +84,13 @@ static char *cnf_edit_to_string(const JobView *job) {
 static char *installer_run_to_string(const JobView *job) {
         if (!job->installer_ran)
                 return NULL;
-        return strdup("its changes are not listed here, and cannot be rolled back");
+        return xstrdup("its changes are not listed here, and cannot be rolled back");
 }
 
 char *job_change(const FileChange *change) {
         const char *what = change->what ?: "?";
 
-        return streq(what, "new") || streq(what, "removed") ? strdup(what) : format("changed (%s)", what);
+        return streq(what, "new") || streq(what, "removed") ? xstrdup(what) : format("changed (%s)", what);
 }
 
 /* ---- all of it ---- */
@@ -107,11 +105,10 @@ void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
                 _cleanup_free_ char *who = requester_to_string(&rollback->requested_by);
                 _cleanup_free_ char *when = time_to_string(rollback->queued_usec, TIME_ZONE);
                 _cleanup_free_ char *line =
-                        format("%s, by %s%s: %s", when ?: "?", who ?: "?", rollback->force ? ", with --force" : "",
+                        format("%s, by %s%s: %s", when, who ?: "?", rollback->force ? ", with --force" : "",
                                rollback->end.text ?: job->record.text);
 
-                if (line)
-                        on_field(userdata, "Rollback", line, last_command(job));
+                on_field(userdata, "Rollback", line, last_command(job));
         }
 }
 
@@ -123,7 +120,7 @@ static void print_last_words(const Error *problem, JobField on_field, void *user
         for (size_t i = first; i < n; i++) {
                 _cleanup_free_ char *line = format("| %s", problem->evidence[0].lines[i]);
 
-                if (line && !strstr(problem->text, problem->evidence[0].lines[i]))
+                if (!strstr(problem->text, problem->evidence[0].lines[i]))
                         on_field(userdata, "", line, NULL);
         }
 }

@@ -16,7 +16,7 @@ void job_fields(const JobView *job, JobField on_field, void *userdata);
 /* What became of the files that an entry of GetChanges names: "new", "changed (content)". Caller frees. */
 char *job_change(const FileChange *change);
 
-/* "dh1 (10.0.0.1)"; the address alone where its name is not known. Caller frees; NULL on OOM. */
+/* "dh1 (10.0.0.1)"; the address alone where its name is not known. Caller frees. */
 char *job_host(const JobView *job, const char *address);
 
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata);

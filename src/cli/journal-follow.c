@@ -29,7 +29,7 @@ static char *get_field(sd_journal *j, const char *name) {
 
         if (sd_journal_get_data(j, name, &data, &size) < 0 || size < prefix)
                 return NULL;
-        return strndup((const char *) data + prefix, size - prefix);
+        return xstrndup((const char *) data + prefix, size - prefix);
 }
 
 static uint64_t get_number(sd_journal *j, const char *name, uint64_t otherwise) {
@@ -86,7 +86,7 @@ static int add_matches(sd_journal *j, const char *job) {
         static const char *const trusted[] = { "_UID=0", "_SYSTEMD_SLICE=dhetcd.slice" };
         _cleanup_free_ char *match = format("DHETCD_JOB=%s", job),
                             *worker = format("_SYSTEMD_UNIT=" DHETCD_JOB_UNIT, job);
-        int r = match && worker ? 0 : -ENOMEM;
+        int r = 0;
 
         for (size_t i = 0; i < ELEMENTSOF(trusted) && r >= 0; i++) {
                 r = sd_journal_add_match(j, match, 0);
@@ -99,11 +99,9 @@ static int add_matches(sd_journal *j, const char *job) {
 }
 
 int journal_follow_new(const char *job, uint64_t since, JournalCallback callback, void *userdata, JournalFollow **ret) {
-        _cleanup_(journal_follow_freep) JournalFollow *f = calloc(1, sizeof(JournalFollow));
+        _cleanup_(journal_follow_freep) JournalFollow *f = xcalloc(1, sizeof(JournalFollow));
         int r;
 
-        if (!f)
-                return -ENOMEM;
         *f = (JournalFollow){ .callback = callback, .userdata = userdata };
         r = sd_journal_open(&f->journal, SD_JOURNAL_LOCAL_ONLY);
         if (r >= 0)

@@ -66,21 +66,20 @@ void print_explanation(const char *label, const Error *error) {
         FOREACH_ITEM (hint, error, hints) {
                 _cleanup_free_ char *text = hint_to_string(hint);
 
-                if (text && *text)
+                if (*text)
                         field_print(&layout, "Next", text, hint->command);
         }
 }
 
 void say_taken_error(Error *taken) {
-        _cleanup_free_ Error *owned = taken;
-        const Error *error = CAUSE(owned, -ENOMEM);
+        _cleanup_free_ Error *error = taken;
         size_t width = field_layout(stderr, 0).width;
 
-        error_make_printable(owned);
+        error_make_printable(error);
         if (real_stderr)
                 (void) fail_also(&problem, problem ? -EINVAL : 0, -EINVAL, error);
 
-        if (!owned || real_stderr || width == 0 || strlen(MESSAGE_PREFIX) + strlen(error->text) <= width)
+        if (real_stderr || width == 0 || strlen(MESSAGE_PREFIX) + strlen(error->text) <= width)
                 fprintf(stderr, MESSAGE_PREFIX "%s\n", error->text);
         else
                 print_explanation("dhetcd", error);
@@ -91,13 +90,13 @@ void say_taken_note(Error *taken) {
 
         json_failure_advise(note);
         fflush(stdout);
-        fprintf(stderr, "%s\n", error_text(note, -ENOMEM));
+        fprintf(stderr, "%s\n", note->text);
 }
 
 int print_failure(const char *prefix, const Error *why, int error) {
         _cleanup_free_ Error *limited = error_limit(CAUSE(why, error), MESSAGES_SIZE_MAX);
 
-        say_error("%s%s", prefix, CAUSE(limited, -ENOMEM));
+        say_error("%s%s", prefix, limited);
         return EXIT_FAILED;
 }
 

@@ -69,11 +69,10 @@ static void forget_rows(Live *l) {
 }
 
 Live *live_new(const char *job) {
-        Live *l = calloc(1, sizeof(Live));
+        Live *l = xcalloc(1, sizeof(Live));
 
-        if (l)
-                l->job = strdup(job);
-        return l && l->job ? l : live_free(l);
+        l->job = xstrdup(job);
+        return l;
 }
 
 Live *live_free(Live *l) {
@@ -96,8 +95,8 @@ static Row *find_row(Live *l, const JournalLine *line) {
                         return l->rows + i;
         if (l->n == STEPS_MAX)
                 return NULL;
-        l->rows[l->n] = (Row){ .index = line->step_index, .step = strdup(line->step), .begun = line->usec };
-        return l->rows[l->n].step ? l->rows + l->n++ : NULL;
+        l->rows[l->n] = (Row){ .index = line->step_index, .step = xstrdup(line->step), .begun = line->usec };
+        return l->rows + l->n++;
 }
 
 static void set_mark(Live *l, Row *row, const JournalLine *line) {
@@ -147,8 +146,8 @@ void live_feed(Live *l, const JournalLine *line) {
         l->present = row;
         set_mark(l, row, line);
         replace_string(&row->last, sentence(line->message));
-        if (line->host && strv_length(row->hosts) < HOSTS_MAX && strv_append_once(&row->hosts, line->host) < 0)
-                return;
+        if (line->host && strv_length(row->hosts) < HOSTS_MAX)
+                strv_append_once(&row->hosts, line->host);
         if (line->what) {
                 replace_string(&l->what, line->what);
                 l->done = line->done;
@@ -174,8 +173,8 @@ static void draw_line(const Canvas *c, Colour colour, const char *fmt, ...) {
         va_start(ap, fmt);
         text = format_args(fmt, ap);
         va_end(ap);
-        cut = text ? text_cut(text, c->width) : NULL;
-        fprintf(c->f, "%s%s%s\n", colour_on(c->fd, colour), cut ?: "", colour_off(c->fd));
+        cut = text_cut(text, c->width);
+        fprintf(c->f, "%s%s%s\n", colour_on(c->fd, colour), cut, colour_off(c->fd));
 }
 
 static int step_column_width(const Live *l) {
@@ -196,8 +195,8 @@ static void draw_row(const Live *l, const Canvas *c, const Row *row, uint64_t no
 
         span_to_string(ended > row->begun ? ended - row->begun : 0, took);
         draw_line(c, marks[row->mark].colour, "%s %2u/%u %-*s %8s  %s%s%s", marks[row->mark].sign, row->index,
-                  l->count, step_column_width(l), row->step, took, hosts ?: "",
-                  hosts && *hosts && !brief ? "  " : "", brief ? "" : row->last ?: "");
+                  l->count, step_column_width(l), row->step, took, hosts,
+                  *hosts && !brief ? "  " : "", brief ? "" : row->last ?: "");
 }
 
 /* "69.9M of 220.7M, 69.4M/s, left: 2.1s", or "12 of 16065 entries". */
@@ -217,28 +216,25 @@ static char *progress_to_string(const Live *l) {
         }
         if (l->rate > 0 && l->total > l->done)
                 span_to_string((uint64_t) ((double) (l->total - l->done) / (double) l->rate * USEC_PER_SEC), left);
-        tail = l->rate > 0 ? format(", %s/s%s%s", rate, *left ? ", left: " : "", left) : strdup("");
-        return tail ? format("%s of %s%s%s%s", done, total, bytes ? "" : " ", bytes ? "" : l->what, tail) : NULL;
+        tail = l->rate > 0 ? format(", %s/s%s%s", rate, *left ? ", left: " : "", left) : xstrdup("");
+        return format("%s of %s%s%s%s", done, total, bytes ? "" : " ", bytes ? "" : l->what, tail);
 }
 
 /* The bar has what room the numbers leave. */
 static void draw_progress(const Live *l, const Canvas *c) {
         _cleanup_free_ char *numbers = progress_to_string(l), *bar = NULL;
-        size_t used = 3 + (numbers ? text_width(numbers) : 0), room = c->width > used ? c->width - used : 0;
+        size_t used = 3 + (text_width(numbers)), room = c->width > used ? c->width - used : 0;
 
-        if (!numbers)
-                return;
         bar = progress_bar(l->done, l->total, room < BAR_WIDTH_MAX ? room : BAR_WIDTH_MAX, true);
-        draw_line(c, COLOUR_NONE, "  %s %s", room >= BAR_WIDTH_MIN && bar ? bar : "", numbers);
+        draw_line(c, COLOUR_NONE, "  %s %s", room >= BAR_WIDTH_MIN ? bar : "", numbers);
 }
 
 char *live_draw(const Live *l, size_t width, size_t height, uint64_t now, int fd) {
-        char *text = NULL, span[32];
-        size_t size, room = height > 2 ? height - 2 : 1, from = l->n > room ? l->n - room + 1 : 0;
-        Canvas c = { .f = open_memstream(&text, &size), .width = width, .fd = fd };
+        char span[32];
+        size_t room = height > 2 ? height - 2 : 1, from = l->n > room ? l->n - room + 1 : 0;
+        MemStream stream;
+        Canvas c = { .f = memstream_open(&stream), .width = width, .fd = fd };
 
-        if (!c.f)
-                return NULL;
         now = l->ended > 0 ? l->ended : now;
         span_to_string(l->begun > 0 && now > l->begun ? now - l->begun : 0, span);
         draw_line(&c, COLOUR_BOLD, "Job %s%s%s, %s", l->job, l->node ? ": node " : "", l->node ?: "", span);
@@ -250,9 +246,5 @@ char *live_draw(const Live *l, size_t width, size_t height, uint64_t now, int fd
                 draw_progress(l, &c);
         else if (l->status && l->ended == 0 && !(l->present && streq(l->present->last, sentence(l->status))))
                 draw_line(&c, COLOUR_YELLOW, "  %s", l->status);
-        if (fclose(c.f) != 0) {
-                free(text);
-                return NULL;
-        }
-        return text;
+        return memstream_finish(&stream);
 }

@@ -9,7 +9,7 @@
 
 typedef struct Live Live;
 
-Live *live_new(const char *job); /* NULL on OOM */
+Live *live_new(const char *job);
 Live *live_free(Live *l);
 DEFINE_CLEANUP(Live *, live_free)
 
@@ -22,5 +22,5 @@ void live_feed(Live *l, const JournalLine *line);
 void live_status(Live *l, const char *text);
 
 /* Returns at most `height` lines (3 or more) of at most `width` columns, each ended by a newline; `now` is
- * CLOCK_REALTIME. Colours where descriptor `fd` has them. NULL on OOM. */
+ * CLOCK_REALTIME. Colours where descriptor `fd` has them. */
 char *live_draw(const Live *l, size_t width, size_t height, uint64_t now, int fd);

@@ -66,7 +66,7 @@ static int ask_for_address(const char *name, bool member, char ret[static ADDRES
 
         if (resolve_answer_read(answer, &resolved, NULL) < 0 || !address_canonical(resolved.address, ret)) {
                 args.bad_name = probe_failure_error(answer) ?: error_new("The name could not be resolved");
-                return args.bad_name ? EXIT_DONE : client_fail(-ENOMEM);
+                return EXIT_DONE;
         }
         if (!args.quiet)
                 fprintf(stderr, "%s is %s.\n", name, ret);
@@ -90,8 +90,7 @@ static int resolve(char **word, bool member) {
                 if (k != EXIT_DONE || args.bad_name)
                         return k;
         }
-        if (strv_append(&addresses, address) < 0)
-                return client_fail(-ENOMEM);
+        strv_append(&addresses, address);
 
         *word = addresses[strv_length(addresses) - 1];
         return EXIT_DONE;

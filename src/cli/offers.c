@@ -64,13 +64,14 @@ static bool is_host(const char *s) {
         return p > s && !*p;
 }
 
-/* Adds the host, unless it is there already; "[ADDRESS]:PORT" without its port. -ENOMEM. */
-static int add_host_name(char ***hosts, char *name) {
+/* Adds the host, unless it is there already; "[ADDRESS]:PORT" without its port. */
+static void add_host_name(char ***hosts, char *name) {
         if (*name == '[') {
                 name++;
                 name[strcspn(name, "]")] = '\0';
         }
-        return is_host(name) && !strv_contains(*hosts, name) ? strv_append(hosts, name) : 0;
+        if (is_host(name) && !strv_contains(*hosts, name))
+                strv_append(hosts, name);
 }
 
 static void add_known_hosts(char ***hosts, const char *path) {
@@ -83,7 +84,7 @@ static void add_known_hosts(char ***hosts, const char *path) {
                 char *rest = keys.items[i].hosts, *name;
 
                 while ((name = strsep(&rest, ",")))
-                        (void) add_host_name(hosts, name);
+                        add_host_name(hosts, name);
         }
 }
 
@@ -159,10 +160,9 @@ static void offer_jobs_of(const Typed *typed, const char *states) {
                 return;
 
         FOREACH_ITEM (job, &jobs, items) {
-                _cleanup_free_ char *nodes = strv_join(job->nodes, " "),
-                                    *text = format("%s %s", job->state, nodes ?: "");
+                _cleanup_free_ char *nodes = strv_join(job->nodes, " "), *text = format("%s %s", job->state, nodes);
 
-                if (text && (!states || has_word(states, job->state)))
+                if ((!states || has_word(states, job->state)))
                         offer(typed, job->job, text);
         }
 }

@@ -84,10 +84,10 @@ char *time_to_string(uint64_t usec, const char *how) {
         struct tm tm;
 
         if (usec == 0)
-                return strdup("-");
+                return xstrdup("-");
         if (!localtime_r(&seconds, &tm) || strftime(text, sizeof(text), how, &tm) == 0)
-                return strdup("?");
-        return strdup(text);
+                return xstrdup("?");
+        return xstrdup(text);
 }
 
 static bool json_printed;
@@ -107,7 +107,7 @@ int print_json(const json_t *v) {
 int print_json_string(const char *key, const char *value) {
         _cleanup_json_ json_t *v = json_pack("{s:s}", key, value);
 
-        return v ? print_json(v) : client_fail(-ENOMEM);
+        return v ? print_json(v) : client_fail(-EILSEQ);
 }
 
 void print_clean(FILE *f, const char *text) {
@@ -145,14 +145,14 @@ int confirm(const char *what) {
 void print_diff(const char *diff) {
         while (*diff) {
                 size_t n = strcspn(diff, "\n");
-                _cleanup_free_ char *line = strndup(diff, strcspn(diff, "\r\n"));
+                _cleanup_free_ char *line = xstrndup(diff, strcspn(diff, "\r\n"));
                 Colour colour = *diff == '+'   ? COLOUR_GREEN
                                 : *diff == '-' ? COLOUR_RED
                                 : *diff == '@' ? COLOUR_GREY
                                                : COLOUR_NONE;
 
                 fputs(colour_on(1, colour), stdout);
-                print_clean(stdout, line ?: "");
+                print_clean(stdout, line);
                 printf("%s\n", colour_off(1));
                 diff += n + (diff[n] == '\n');
         }

@@ -29,12 +29,9 @@ char **pager_command(const char *systemd_pager, const char *pager_variable, bool
         asked = asked ?: "less";
         while (*(asked += strspn(asked, " \t"))) {
                 size_t n = strcspn(asked, " \t");
-                _cleanup_free_ char *word = strndup(asked, n);
+                _cleanup_free_ char *word = xstrndup(asked, n);
 
-                if (!word || strv_append(&words, word) < 0) {
-                        strv_free(words);
-                        return NULL;
-                }
+                strv_append(&words, word);
                 asked += n;
         }
         if (words && words[0] && streq(words[0], "cat")) {
@@ -58,7 +55,7 @@ static int spawn_pager(char *const *command, int input) {
         int r;
 
         if (posix_spawn_file_actions_init(&actions) != 0)
-                return -ENOMEM;
+                out_of_memory();
         r = posix_spawn_file_actions_adddup2(&actions, input, STDIN_FILENO);
         if (r == 0)
                 r = posix_spawnp(&pager, command[0], &actions, NULL, command, environ);

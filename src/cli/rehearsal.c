@@ -24,8 +24,7 @@ int rehearse_now(char **nodes) {
                 return k;
 
         /* The window and the retries are those of the night, and the JSON is that of the schedule. */
-        if (job_options_copy(&of_schedule.options, &args.options) < 0)
-                return client_fail(-ENOMEM);
+        args.options = job_options_copy(&of_schedule.options);
         job_options_remove(&args.options, "retry");
         args.until = NULL;
         args.quiet = args.quiet || args.json != JSON_OFF;
@@ -76,15 +75,14 @@ void print_rehearsal(const JobEntry *rehearsal, char *const *nodes) {
                          advise_job(/* host= */ NULL, "To test it now without changing anything, run",
                                     &(JobCommand){ "rehearse", args.options, nodes }));
         else if (is_of_other_host(rehearsal))
-                say_note("Last rehearsed: %s, on %s", when ?: "?", SHORT(rehearsal->host),
+                say_note("Last rehearsed: %s, on %s", when, SHORT(rehearsal->host),
                          advise_on(rehearsal->host, "For the result, run", "dhetcd show %s", job));
         else if (streq(rehearsal->state, "succeeded") && rehearsal->partial)
-                fprintf(stderr, "Last rehearsed: %s, passed, but only as a partial rehearsal (job %s).\n", when ?: "?",
-                        job);
+                fprintf(stderr, "Last rehearsed: %s, passed, but only as a partial rehearsal (job %s).\n", when, job);
         else if (streq(rehearsal->state, "succeeded"))
-                fprintf(stderr, "Last rehearsed: %s, passed (job %s).\n", when ?: "?", job);
+                fprintf(stderr, "Last rehearsed: %s, passed (job %s).\n", when, job);
         else
-                say_note("Last rehearsed: %s, failed", when ?: "?", advise("For details, run", "dhetcd show %s", job));
+                say_note("Last rehearsed: %s, failed", when, advise("For details, run", "dhetcd show %s", job));
 }
 
 json_t *rehearsal_to_json(const JobEntry *rehearsal) {

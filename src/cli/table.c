@@ -15,11 +15,9 @@ static bool is_continuation(char c) {
 }
 
 char *text_cut(const char *text, size_t width) {
-        _cleanup_free_ char *copy = strdup(text);
+        _cleanup_free_ char *copy = xstrdup(text);
         size_t n = 0;
 
-        if (!copy)
-                return NULL;
         text_make_printable(copy);
         if (text_width(copy) <= width)
                 return TAKE_PTR(copy);
@@ -51,9 +49,7 @@ char *progress_bar(uint64_t done, uint64_t total, size_t width, bool blocks) {
                 done = total;
         percent = total > 0 ? (unsigned) ((double) done * 100 / (double) total) : 0;
         full = inner * percent / 100;
-        bar = end = calloc(1, inner * 3 + 16);
-        if (!bar)
-                return NULL;
+        bar = end = xcalloc(1, inner * 3 + 16);
         *end++ = '[';
         for (size_t i = 0; i < inner; i++)
                 end = stpcpy(end, i >= full ? " " : blocks ? "█" : "#");
@@ -98,10 +94,10 @@ static char *integer_to_string(CellFormat format_, json_int_t value) {
         switch (format_) {
         case CELL_BYTES:
                 bytes_to_string(n, text);
-                return strdup(text);
+                return xstrdup(text);
         case CELL_SPAN:
                 span_to_string(n, text);
-                return strdup(text);
+                return xstrdup(text);
         case CELL_TIME:
                 return time_to_string(n, TIME_SHORT);
         case CELL_DAY:
@@ -117,30 +113,27 @@ static char *cell_to_string(const Column *column, const json_t *row) {
         const json_t *v = json_object_get(row, column->key);
         char *text = json_is_integer(v) ? integer_to_string(column->format, json_integer_value(v))
                      : json_is_array(v) ? json_join(v, ",")
-                                        : strdup(json_string_value(v) ?: "");
+                                        : xstrdup(json_string_value(v) ?: "");
 
-        if (text && !*text) {
+        if (!*text) {
                 free(text);
-                return strdup("-");
+                return xstrdup("-");
         }
-        if (text)
-                text_make_printable(text);
+        text_make_printable(text);
         return text;
 }
 
-/* Those of the headings, then those of the rows; NULL on OOM. */
+/* Those of the headings, then those of the rows. */
 static char **make_cells(const Column *columns, size_t n, const json_t *rows) {
         _cleanup_strv_ char **cells = NULL;
 
         for (size_t c = 0; c < n; c++)
-                if (strv_append(&cells, columns[c].title) < 0)
-                        return NULL;
+                strv_append(&cells, columns[c].title);
         for (size_t i = 0; i < json_array_size(rows); i++)
                 for (size_t c = 0; c < n; c++) {
                         _cleanup_free_ char *text = cell_to_string(columns + c, json_array_get(rows, i));
 
-                        if (!text || strv_append(&cells, text) < 0)
-                                return NULL;
+                        strv_append(&cells, text);
                 }
         return TAKE_PTR(cells);
 }
@@ -158,7 +151,7 @@ static void print_row(const Column *columns, size_t n, char *const *cells, bool 
                         continue;
                 if (columns[c].right)
                         fprintf(f, "%*s", (int) (widths[c] - w), "");
-                fprintf(f, "%s%s%s", heading ? "" : colour_on(fd, word_colour(cells[c], columns[c].colour)), cut ?: "",
+                fprintf(f, "%s%s%s", heading ? "" : colour_on(fd, word_colour(cells[c], columns[c].colour)), cut,
                         colour_off(fd));
                 if (c + 1 < n)
                         fprintf(f, "%*s", (int) (columns[c].right ? 2 : widths[c] - w + 2), "");
@@ -167,12 +160,10 @@ static void print_row(const Column *columns, size_t n, char *const *cells, bool 
         fputc('\n', f);
 }
 
-int table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width, bool legend) {
+void table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width, bool legend) {
         size_t widths[TABLE_COLUMNS_MAX] = {}, sum = 0, first = legend ? 0 : n;
         _cleanup_strv_ char **cells = make_cells(columns, n, rows);
 
-        if (!cells)
-                return -ENOMEM;
         for (size_t i = first; cells[i]; i++)
                 widths[i % n] = text_width(cells[i]) > widths[i % n] ? text_width(cells[i]) : widths[i % n];
         for (size_t c = 0; c < n; c++)
@@ -187,11 +178,10 @@ int table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, in
                 }
         for (size_t i = first; cells[i]; i += n)
                 print_row(columns, n, cells + i, i == 0, widths, f, fd, width);
-        return 0;
 }
 
 int table_show(const Column *columns, size_t n, const json_t *rows) {
-        int r = table_print(columns, n, rows, stdout, STDOUT_FILENO, terminal_width(STDOUT_FILENO), args.legend);
+        table_print(columns, n, rows, stdout, STDOUT_FILENO, terminal_width(STDOUT_FILENO), args.legend);
 
-        return r < 0 ? client_fail(r) : EXIT_DONE;
+        return EXIT_DONE;
 }

@@ -23,14 +23,12 @@ typedef struct Column {
 } Column;
 
 /* Prints the table; `width` 0 means unlimited. Uses colours if descriptor `fd` supports them. */
-int table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width,
-                bool legend) _must_check_;
+void table_print(const Column *columns, size_t n, const json_t *rows, FILE *f, int fd, size_t width, bool legend);
 
 /* Prints the table to standard output as the options say. Returns an exit code. */
 int table_show(const Column *columns, size_t n, const json_t *rows);
 
-/* Returns at most `width` columns of the text, with "…" where something was cut, without control characters; NULL on
- * OOM. */
+/* Returns at most `width` columns of the text, with "…" where something was cut, without control characters. */
 char *text_cut(const char *text, size_t width);
 
 /* Formats a size, such as "12.3M". */

@@ -17,7 +17,7 @@ static void add_unit(char *taken) {
         _cleanup_free_ char *unit = taken;
 
         if (unit)
-                (void) (strv_append_once(&units, unit) < 0);
+                strv_append_once(&units, unit);
 }
 
 void unit_error_add_nodes(char *const *nodes) {
@@ -30,11 +30,11 @@ static void log_unit_error(const char *unit, const Error *error) {
         _cleanup_strv_ char **commands = NULL;
 
         /* journald cannot tell the unit of a process that has already exited. */
-        add_unit(strdup(unit));
+        add_unit(xstrdup(unit));
         if (fnmatch("dhetcd-scheduled@*", unit, 0) == 0)
                 add_unit(format("dhetcd-add%s", strchr(unit, '@')));
 
-        (void) (next_commands_list(&error->next, &commands) < 0);
+        next_commands_list(&error->next, &commands);
         log_event(EVENT_UNIT_ERROR, LOG_WARNING,
                   &(EventContext){ .unit = unit, .job_units = units, .commands = commands }, "%s", error->text);
 }
@@ -55,5 +55,5 @@ int unit_error_report(const Error *error) {
 int unit_error_take(Error *error) {
         _cleanup_free_ Error *owned = error;
 
-        return unit_error_report(CAUSE(owned, -ENOMEM));
+        return unit_error_report(owned);
 }

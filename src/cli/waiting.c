@@ -48,9 +48,7 @@ Waiting *waiting_begin(const char *text) {
         if (args.quiet || args.json != JSON_OFF || !isatty(STDERR_FILENO))
                 return NULL;
 
-        w = malloc(sizeof(Waiting));
-        if (!w)
-                return NULL;
+        w = xmalloc(sizeof(Waiting));
 
         *w = (Waiting){ .text = text, .stop = eventfd(0, EFD_CLOEXEC) };
         if (w->stop < 0)

@@ -48,12 +48,9 @@ static size_t column_after(size_t column, char blank) {
 }
 
 char *text_keep_words(const char *text, size_t width) {
-        size_t column = 0, size;
-        char *result = NULL;
-        FILE *f = open_memstream(&result, &size);
-
-        if (!f)
-                return NULL;
+        size_t column = 0;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         while (*text) {
                 const char *end = end_of_word(text);
@@ -72,18 +69,14 @@ char *text_keep_words(const char *text, size_t width) {
                 text = end;
         }
 
-        if (fclose(f) != 0) {
-                free(result);
-                return NULL;
-        }
-        return result;
+        return memstream_finish(&stream);
 }
 
 /* The streams are buffered by lines, so each write begins a line, except after a prompt. A pager gets no spaces. */
 static ssize_t write_wrapped(void *cookie, const char *data, size_t size) {
         int fd = (int) (intptr_t) cookie, r;
         size_t width = isatty(fd) ? terminal_width(fd) : 0;
-        _cleanup_free_ char *text = width > 0 && !memchr(data, '\0', size) ? strndup(data, size) : NULL;
+        _cleanup_free_ char *text = width > 0 && !memchr(data, '\0', size) ? xstrndup(data, size) : NULL;
         _cleanup_free_ char *wrapped = text ? text_keep_words(text, width) : NULL;
 
         r = write_all(fd, wrapped ?: data, wrapped ? strlen(wrapped) : size);

@@ -29,11 +29,11 @@ static int format_certificates(const Certificates *list, const Certificates *exc
                     (except && certificates_contain(except, list->items[i])))
                         continue;
                 if (certificates_add(&chosen, list->items[i]) < 0)
-                        return -ENOMEM;
+                        return -E2BIG;
         }
 
         *ret = certificates_format(&chosen);
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 int authorities_of(const char *pem, char **ret_pem, Error **reterr) {
@@ -150,8 +150,7 @@ static int search_certificates(Candidate *c, const char *text, Error **reterr) {
         for (size_t i = 0; i < list.n && !c->certificate; i++) {
                 if (certificate_is_authority(list.items[i]))
                         continue;
-                if (!X509_up_ref(list.items[i]))
-                        return -ENOMEM;
+                X509_up_ref(list.items[i]);
                 c->certificate = list.items[i];
         }
 
@@ -165,23 +164,19 @@ static int search_file(Search *s, const char *path, Error **reterr) {
         size_t size;
         int r;
 
-        *c = (Candidate){ .path = strdup(path) };
-        if (!c->path)
-                return -ENOMEM;
+        *c = (Candidate){ .path = xstrdup(path) };
         s->n++;
 
         r = untrusted_path_read(path, PEM_SIZE_MAX, &text, &size, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0)
                 return 0; /* a directory, too large, or unreadable: skip it */
 
         r = search_certificates(c, text, reterr);
-        bio = r < 0 ? NULL : BIO_new_mem_buf(text, (int) size);
+        bio = r < 0 ? NULL : check_alloc(BIO_new_mem_buf(text, (int) size));
         if (bio)
                 c->key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
         explicit_bzero(text, size);
-        return r < 0 ? r : (bio ? 0 : -ENOMEM);
+        return r < 0 ? r : (0);
 }
 
 static int search_directory(Search *s, const char *dir, Error **reterr) {
@@ -194,14 +189,12 @@ static int search_directory(Search *s, const char *dir, Error **reterr) {
         if ((unsigned) n > FILES_MAX)
                 r = fail(reterr, -E2BIG, "%s has more than %u entries", dir, FILES_MAX);
 
-        s->items = calloc((size_t) n + 1, sizeof(Candidate));
-        if (!s->items)
-                r = -ENOMEM;
+        s->items = xcalloc((size_t) n + 1, sizeof(Candidate));
         for (int i = 0; i < n; i++) {
                 _cleanup_free_ char *path = format("%s/%s", dir, entries[i]->d_name);
 
                 if (r >= 0)
-                        r = path ? search_file(s, path, reterr) : -ENOMEM;
+                        r = search_file(s, path, reterr);
                 free(entries[i]);
         }
         free(entries);
@@ -221,10 +214,8 @@ int client_credentials_find(const char *dir, char **ret_cert_path, char **ret_ke
         for (size_t i = 0; i < s.n && !cert; i++)
                 for (size_t j = 0; j < s.n && !cert && s.items[i].certificate; j++)
                         if (s.items[j].key && X509_check_private_key(s.items[i].certificate, s.items[j].key) == 1) {
-                                cert = strdup(s.items[i].path);
-                                key = strdup(s.items[j].path);
-                                if (!cert || !key)
-                                        return -ENOMEM;
+                                cert = xstrdup(s.items[i].path);
+                                key = xstrdup(s.items[j].path);
                         }
 
         *ret_cert_path = TAKE_PTR(cert);

@@ -43,7 +43,7 @@ static char *read_installed_version(void) {
 
         /* A version consists of at least three numbers. */
         if (name[strspn(name, "0123456789.")] == '\0' && strchr(name, '.') != strrchr(name, '.'))
-                return strdup(name);
+                return xstrdup(name);
         return read_cnf_version(CNF_INSTALLED);
 }
 

@@ -55,12 +55,12 @@ int installer_answer_print(const char *dir, bool need_jar) {
                 _cleanup_free_ Error *hints = error_new("", advice_of(why));
 
                 answer.error = pool_text(&answer.pool, error_cause(CAUSE(why, r), &answer.pool));
-                if (hints && hints->n_hints > 0)
+                if (hints->n_hints > 0)
                         answer.hint = pool_text(&answer.pool, hints->text);
         }
 
         json = folder_answer_write(&answer);
-        line = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        line = json ? json_dumps(json, JSON_COMPACT) : NULL;
         if (!line || printf("%s\n%s", line, r < 0 ? "" : i.cnf->text) < 0 || fflush(stdout) == EOF)
                 return EXIT_FAILURE;
         return EXIT_SUCCESS;
@@ -77,7 +77,7 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
 
         if (answer.error) {
                 error = text_limit(answer.error, ERROR_SIZE_MAX, /* printable= */ true);
-                return fail(reterr, -EINVAL, "%s", error ?: strerror(ENOMEM),
+                return fail(reterr, -EINVAL, "%s", error,
                             answer.hint ? advise_hint(&(Hint){ .text = answer.hint }) : NULL);
         }
         if (answer.uid != i->uid)
@@ -87,8 +87,6 @@ int installer_answer_read(char *text, Installer *i, Error **reterr) {
         i->outdated = answer.outdated;
         i->has_script = answer.has_script;
         i->jar = copy_or_null(answer.jar);
-        if (answer.jar && !i->jar)
-                return -ENOMEM;
 
         return cluster_cnf_parse(text, strlen(text), &i->cnf, reterr);
 }

@@ -22,10 +22,8 @@ static size_t escape_size(const char *p, const char *end) {
 }
 
 char *installer_line_clean(const char *text, size_t size) {
-        char *line = malloc((size < INSTALLER_LINE_SIZE_MAX ? size : INSTALLER_LINE_SIZE_MAX) + 1), *out = line;
+        char *line = xmalloc((size < INSTALLER_LINE_SIZE_MAX ? size : INSTALLER_LINE_SIZE_MAX) + 1), *out = line;
 
-        if (!line)
-                return NULL;
         for (const char *p = text, *end = text + size; p < end && out < line + INSTALLER_LINE_SIZE_MAX;) {
                 if (*p == '\033') {
                         p += escape_size(p, end);

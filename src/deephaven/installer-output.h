@@ -7,5 +7,5 @@
 
 #define INSTALLER_LINE_SIZE_MAX 2048U
 
-/* A line without its end, as it was written: owned and printable (no escape sequences), or NULL on OOM. */
+/* A line without its end, as it was written: owned and printable (no escape sequences). */
 char *installer_line_clean(const char *text, size_t size);

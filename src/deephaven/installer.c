@@ -86,7 +86,7 @@ static char *describe_fault(Fault fault, size_t n, uid_t stranger, uid_t uid) {
 }
 
 /* The owner chooses where a link leads. So root is never advised to change a file that was reached through one. */
-static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
+static void add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
         _cleanup_free_ char *what = NULL;
         _cleanup_free_ Error *why = NULL;
         Faults *f = w->faults;
@@ -94,38 +94,42 @@ static int add_fault(Walk *w, Fault fault, const char *entry, uid_t owner) {
         if (w->links == 0) {
                 if (fault == FAULT_OWNER && !f->paths[fault])
                         f->stranger = owner;
-                return strv_contains(f->paths[fault], entry) ? 0 : strv_append(f->paths + fault, entry);
+                if (!strv_contains(f->paths[fault], entry))
+                        strv_append(f->paths + fault, entry);
+                return;
         }
 
         what = describe_fault(fault, 1, owner, f->uid);
-        why = error_new("%s is a link, and %s on its way %s", w->path, SHORT(entry), what ?: "?",
+        why = error_new("%s is a link, and %s on its way %s", w->path, SHORT(entry), what,
                         advise_copy(w->path, f->uid));
         (void) fail_also(&f->of_links, f->of_links ? -EPERM : 0, -EPERM, why);
-        return f->of_links ? 0 : -ENOMEM;
 }
 
-static int check_entry(Walk *w, const char *entry, const struct stat *st) {
+static void check_entry(Walk *w, const char *entry, const struct stat *st) {
         uid_t uid = w->faults->uid;
 
         /* A link cannot be edited, and only in a sticky folder can its owner replace it. */
         if (S_ISLNK(st->st_mode) && !w->in_sticky_dir)
-                return 0;
+                return;
 
-        if (st->st_uid != 0 && st->st_uid != uid && add_fault(w, FAULT_OWNER, entry, st->st_uid) < 0)
-                return -ENOMEM;
+        if (st->st_uid != 0 && st->st_uid != uid)
+                add_fault(w, FAULT_OWNER, entry, st->st_uid);
 
         /* The mode of a link means nothing. In a sticky folder, other users can create files but cannot replace the
          * owner's. */
         if (S_ISLNK(st->st_mode) || (S_ISDIR(st->st_mode) && (st->st_mode & S_ISVTX)))
-                return 0;
+                return;
 
         /* With an ACL, the group's bits are its mask, and do not show which users may write. */
-        if ((st->st_mode & S_IWGRP) && getxattr(entry, "system.posix_acl_access", NULL, 0) > 0)
-                return add_fault(w, FAULT_ACL, entry, st->st_uid);
+        if ((st->st_mode & S_IWGRP) && getxattr(entry, "system.posix_acl_access", NULL, 0) > 0) {
+                add_fault(w, FAULT_ACL, entry, st->st_uid);
+                return;
+        }
         if ((st->st_mode & S_IWOTH) ||
-            ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (uid == 0 || st->st_gid != w->faults->gid)))
-                return add_fault(w, FAULT_MODE, entry, st->st_uid);
-        return 0;
+            ((st->st_mode & S_IWGRP) && st->st_gid != 0 && (uid == 0 || st->st_gid != w->faults->gid))) {
+                add_fault(w, FAULT_MODE, entry, st->st_uid);
+                return;
+        }
 }
 
 static char *mending_command(const Faults *f, Fault fault) {
@@ -134,13 +138,11 @@ static char *mending_command(const Faults *f, Fault fault) {
         if (fault == FAULT_OWNER)
                 command = format("chown -h %u", (unsigned) f->uid);
         else
-                command = strdup(fault == FAULT_ACL ? "setfacl -b" : "chmod go-w");
+                command = xstrdup(fault == FAULT_ACL ? "setfacl -b" : "chmod go-w");
 
         STRV_FOREACH (path, f->paths[fault]) {
                 _cleanup_free_ char *before = command;
 
-                if (!before)
-                        return NULL;
                 command = format("%s %s", before, SHELL_QUOTED(*path));
         }
         return command;
@@ -160,18 +162,15 @@ static int report_faults(const Faults *f, Error **reterr) {
 
                 paths = strv_join(f->paths[fault], ", ");
                 what = describe_fault(fault, strv_length(f->paths[fault]), f->stranger, f->uid);
-                sentence = paths && what ? format("%s %s", paths, what) : NULL;
+                sentence = format("%s %s", paths, what);
                 mending = mending_command(f, fault);
-                if (!sentence || !mending || strv_append(&sentences, sentence) < 0 ||
-                    strv_append(&commands, mending) < 0)
-                        return -ENOMEM;
+                strv_append(&sentences, sentence);
+                strv_append(&commands, mending);
         }
 
         if (sentences) {
                 cause = strv_join(sentences, "; ");
                 command = strv_join(commands, " && ");
-                if (!cause || !command)
-                        return -ENOMEM;
 
                 r = fail(reterr, -EPERM, "%s", cause, advise("Run", "%s", command));
         }
@@ -189,8 +188,6 @@ static int follow_link(Walk *w, const char *link, char path[static PATH_MAX], si
 
         kept = *target == '/' ? 0 : (int) (strrchr(link, '/') + 1 - link);
         followed = format("%.*s%s%s", kept, link, target, path + end);
-        if (!followed)
-                return -ENOMEM;
         if (++w->links > LINKS_MAX || strlen(followed) >= PATH_MAX)
                 return fail(reterr, -ELOOP, "%s has too many levels of symbolic links", w->path,
                             advise("For details, run", "namei -l %s", SHELL_QUOTED(w->path)));
@@ -220,9 +217,7 @@ static int walk_path(const char *path, mode_t type, Faults *faults, Error **rete
                                     advise("For details, run", "namei -l %s", SHELL_QUOTED(path)));
                 }
 
-                r = check_entry(&w, entry, &st);
-                if (r < 0)
-                        return r;
+                check_entry(&w, entry, &st);
 
                 w.in_sticky_dir = st.st_mode & S_ISVTX;
                 if (!S_ISLNK(st.st_mode))
@@ -277,8 +272,7 @@ static int list_jars(const char *dir, const char *wanted, char ***ret, Error **r
                         continue;
                 if (!names)
                         first = st;
-                if (strv_append(&names, e->d_name) < 0)
-                        return -ENOMEM;
+                strv_append(&names, e->d_name);
         }
 
         *ret = TAKE_PTR(names);
@@ -301,9 +295,6 @@ static int choose_jar(const Installer *i, char **ret, Error **reterr) {
         _cleanup_strv_ char **names = NULL;
         int r;
 
-        if (!wanted)
-                return -ENOMEM;
-
         r = list_jars(i->dir, wanted, &names, reterr);
         if (r < 0)
                 return r;
@@ -318,7 +309,7 @@ static int choose_jar(const Installer *i, char **ret, Error **reterr) {
                             advise("For details, run", "ls -lL %s", SHELL_QUOTED(i->dir)));
 
         *ret = format("%s/%s", i->dir, strv_contains(names, wanted) ? wanted : names[0]);
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* An earlier run with sudo may have left the file to root. */
@@ -326,8 +317,6 @@ static int check_cnf_is_owners(const Installer *i, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, i->dir);
         struct stat st;
 
-        if (!path)
-                return -ENOMEM;
         if (i->uid == 0 || lstat(path, &st) < 0 || S_ISLNK(st.st_mode) || st.st_uid == i->uid)
                 return 0;
 
@@ -380,8 +369,6 @@ static int read_cnf(Installer *i, const char *path, Error **reterr) {
                 return 0;
 
         described = cnf_finding_describe(wrong, path);
-        if (!described)
-                return -ENOMEM;
         if (wrong->sed)
                 return fail(reterr, -EINVAL, "%s: %s", path, described);
         return fail(reterr, -EINVAL, "%s: %s", path, described,
@@ -433,8 +420,8 @@ static int find_owner(Installer *i, Error **reterr) {
 
         i->uid = st.st_uid;
         i->gid = p->pw_gid;
-        i->user = strdup(p->pw_name);
-        return i->user ? 0 : -ENOMEM;
+        i->user = xstrdup(p->pw_name);
+        return 0;
 }
 
 static Advice *advise_on_script(const Installer *i) {
@@ -446,13 +433,10 @@ static Advice *advise_on_script(const Installer *i) {
 }
 
 int installer_find(const char *dir, Installer *ret, Error **reterr) {
-        _cleanup_(installer_done) Installer i = { .dir = strdup(dir), .script = format("%s/" INSTALLER_SCRIPT, dir) };
+        _cleanup_(installer_done) Installer i = { .dir = xstrdup(dir), .script = format("%s/" INSTALLER_SCRIPT, dir) };
         _cleanup_free_ char *cnf = format("%s/" CNF_FILE, dir);
         bool is_current;
         int r;
-
-        if (!i.dir || !i.script || !cnf)
-                return -ENOMEM;
 
         r = find_owner(&i, reterr);
         if (r < 0)
@@ -500,7 +484,8 @@ char *installer_configured_dir(void) {
         _cleanup_(config_freep) Config *config = NULL;
         char *dir, *to;
 
-        if (config_load_lenient(NULL, &config) < 0 || !config->install_directory)
+        config = config_load_lenient(NULL);
+        if (!config->install_directory)
                 return NULL;
 
         dir = to = TAKE_PTR(config->install_directory);

@@ -39,20 +39,16 @@ static bool is_passed_on(const char *name) {
 
 static void set_from_login(const char *assignment) {
         const char *equals = strchr(assignment, '=');
-        _cleanup_free_ char *name = equals ? strndup(assignment, (size_t) (equals - assignment)) : NULL;
+        _cleanup_free_ char *name = equals ? xstrndup(assignment, (size_t) (equals - assignment)) : NULL;
 
         if (name && is_passed_on(name))
                 (void) setenv(name, equals + 1, /* overwrite= */ true);
 }
 
-/* Returns the text with $NAME, ${NAME} and $$ replaced; NULL on OOM. */
+/* Returns the text with $NAME, ${NAME} and $$ replaced. */
 static char *expand_variables(const char *text) {
-        char *result = NULL;
-        size_t size;
-        FILE *f = open_memstream(&result, &size);
-
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         while (*text) {
                 size_t brace = text[1] == '{', n = strspn(text + 1 + brace, VARIABLE_CHARACTERS);
@@ -63,13 +59,11 @@ static char *expand_variables(const char *text) {
                         text += strncmp(text, "$$", 2) == 0 ? 2 : 1;
                         continue;
                 }
-                name = strndup(text + 1 + brace, n);
-                fputs(getenv(name ?: "") ?: "", f);
+                name = xstrndup(text + 1 + brace, n);
+                fputs(getenv(name) ?: "", f);
                 text += 1 + n + 2 * brace;
         }
-        if (fclose(f) != 0)
-                free(TAKE_PTR(result));
-        return result;
+        return memstream_finish(&stream);
 }
 
 /* As pam_env(8) reads the file: one assignment a line, perhaps with "export" and quotes, and nothing is expanded. */
@@ -182,8 +176,6 @@ static int check_startup_files(const struct passwd *account, Error **reterr) {
         patterns = format("{/etc/{environment,profile,profile.d,profile.d/*,bashrc,bash.bashrc,zsh,zprofile,zshrc},"
                           "%s/.{profile,bash_profile,bash_login,bashrc,kshrc,zshenv,zprofile,zshrc,zlogin}}",
                           account->pw_dir);
-        if (!patterns)
-                return -ENOMEM;
 
         (void) glob(patterns, GLOB_BRACE, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
@@ -197,7 +189,7 @@ static int check_startup_files(const struct passwd *account, Error **reterr) {
 static bool path_lists(const char *path, const char *folder) {
         _cleanup_free_ char *all = format(":%s:", path), *one = format(":%s:", folder);
 
-        return all && one && strstr(all, one);
+        return strstr(all, one);
 }
 
 /* /bin is often a link to a folder that systemd's own PATH has. */
@@ -208,7 +200,7 @@ static bool may_be_searched(const char *folder, const char *usual) {
 }
 
 static void restrict_path(const char *usual) {
-        _cleanup_free_ char *path = strdup(getenv("PATH") ?: ""), *joined = NULL;
+        _cleanup_free_ char *path = xstrdup(getenv("PATH") ?: ""), *joined = NULL;
         _cleanup_strv_ char **kept = NULL;
         char *rest = path;
 
@@ -216,7 +208,7 @@ static void restrict_path(const char *usual) {
                 const char *folder = strsep(&rest, ":");
 
                 if (may_be_searched(folder, usual))
-                        (void) (strv_append(&kept, folder) < 0);
+                        strv_append(&kept, folder);
                 else if (path_exists(folder) > 0)
                         fprintf(stderr,
                                 "dhetcd: Entry %u of root's PATH is left out, because another account can change it.\n",
@@ -230,12 +222,10 @@ static void restrict_path(const char *usual) {
 /* ---- all of it ---- */
 
 static int apply_login(bool root_only, Error **reterr) {
-        _cleanup_free_ char *usual_path = strdup(getenv("PATH") ?: "/usr/sbin:/usr/bin:/sbin:/bin");
+        _cleanup_free_ char *usual_path = xstrdup(getenv("PATH") ?: "/usr/sbin:/usr/bin:/sbin:/bin");
         const struct passwd *account = getpwuid(getuid());
         int r;
 
-        if (!usual_path)
-                return -ENOMEM;
         if (!account)
                 return fail(reterr, -ESRCH, "the account was not found");
 
@@ -273,9 +263,8 @@ void login_environment_apply(const Config *config, char *const *assignments) {
 
         STRV_FOREACH (assignment, config->script_environment) {
                 size_t n = strcspn(*assignment, "=");
-                _cleanup_free_ char *name = strndup(*assignment, n), *value = expand_variables(*assignment + n + 1);
+                _cleanup_free_ char *name = xstrndup(*assignment, n), *value = expand_variables(*assignment + n + 1);
 
-                if (name && value)
-                        (void) setenv(name, value, /* overwrite= */ true);
+                (void) setenv(name, value, /* overwrite= */ true);
         }
 }

@@ -64,7 +64,7 @@ static bool status_is_good(const char *status) {
 }
 
 /* A summary may cut the word "pending". */
-static int set_status(DeephavenFacts *facts, DeephavenProcess *process, const char *status) {
+static void set_status(DeephavenFacts *facts, DeephavenProcess *process, const char *status) {
         bool starts = strstr(status, "start p") || strstr(status, " monitor p");
         bool stops = strstr(status, "stop p") || strstr(status, "unmonitor p");
         bool waits = !process->no_daemon && strcasestr(status, "waiting"); /* monit says so of a dead process, too */
@@ -74,7 +74,6 @@ static int set_status(DeephavenFacts *facts, DeephavenProcess *process, const ch
         process->unchecked = !stops && !starts && waits;
         process->running = !stops && !waits && status_is_good(status);
         process->starting = !stops && (starts || waits || strcasestr(status, "initializing"));
-        return process->status ? 0 : -ENOMEM;
 }
 
 /* *ret is NULL for a service that is left out. */
@@ -95,7 +94,9 @@ static int add_service(DeephavenFacts *facts, const char *type, const char *name
                 .no_daemon = !streq(type, "Process") && !streq(type, "Program") && !streq(type, "Remote Host"),
                 .unreported = streq(type, "System") || strv_contains((char *const *) etcd, name),
         };
-        return (*ret)->name ? set_status(facts, *ret, *status ? status : "unknown") : -ENOMEM;
+
+        set_status(facts, *ret, *status ? status : "unknown");
+        return 0;
 }
 
 /* Reads "TYPE 'NAME'", which begins a service in the status. The summary of monit 5.17 has the status behind it. */
@@ -124,7 +125,9 @@ static int read_columns(DeephavenFacts *facts, char *line, DeephavenProcess *pro
                 process->active = streq(value, "active");
         if (streq(key, "pid") && !process->other_type && strtoul(value, NULL, 10) <= INT_MAX)
                 process->pid = (unsigned) strtoul(value, NULL, 10);
-        return streq(key, "status") ? set_status(facts, process, value) : 0;
+        if (streq(key, "status"))
+                set_status(facts, process, value);
+        return 0;
 }
 
 static int read_line(DeephavenFacts *facts, char *line, DeephavenProcess **current) {
@@ -151,15 +154,13 @@ int monit_output_parse(const char *text, DeephavenFacts *facts) {
 
         facts->error = NULL;
         facts->processes = pool_calloc(&facts->pool, PROCESSES_MAX, sizeof(DeephavenProcess));
-        if (!facts->processes)
-                return -ENOMEM;
 
         while (*text) {
                 size_t size = strcspn(text, "\n");
                 _cleanup_free_ char *line = installer_line_clean(text, size);
                 int r;
 
-                r = line ? read_line(facts, line, &current) : -ENOMEM;
+                r = read_line(facts, line, &current);
                 if (r < 0) { /* a part of the list would hide what is down */
                         facts->answered = false;
                         facts->n_processes = 0;

@@ -42,17 +42,15 @@ static void secret_done(Secret *s) {
 }
 
 /* Room for `more` bytes and a NUL. realloc() would leave a copy behind. */
-static int secret_reserve(Secret *s, size_t more) {
+static void secret_reserve(Secret *s, size_t more) {
         size_t room = s->room > 0 ? s->room : CHUNK_SIZE;
         char *grown;
 
         if (s->size + more < s->room)
-                return 0;
+                return;
         while (room <= s->size + more)
                 room *= 2;
-        grown = malloc(room);
-        if (!grown)
-                return -ENOMEM;
+        grown = xmalloc(room);
         if (s->data) {
                 memcpy(grown, s->data, s->size);
                 explicit_bzero(s->data, s->room);
@@ -60,7 +58,6 @@ static int secret_reserve(Secret *s, size_t more) {
         }
         s->data = grown;
         s->room = room;
-        return 0;
 }
 
 static void package_entry_done(PackageEntry *e) {
@@ -117,11 +114,8 @@ static uint32_t little_endian(const unsigned char *p) {
 static int read_archive_data(struct archive *a, Secret *ret, Error **reterr) {
         for (;;) {
                 ssize_t n;
-                int r;
 
-                r = secret_reserve(ret, CHUNK_SIZE);
-                if (r < 0)
-                        return r;
+                secret_reserve(ret, CHUNK_SIZE);
                 n = archive_read_data(a, ret->data + ret->size, CHUNK_SIZE);
                 if (n < 0)
                         return fail_damaged_archive(a, "it cannot be unpacked", reterr);
@@ -157,12 +151,12 @@ static bool header_is_whole(struct archive *a, int result) {
 }
 
 static int gunzip(const void *packed, size_t size, Secret *ret, Error **reterr) {
-        _cleanup_(archive_free_readerp) struct archive *a = archive_read_new();
+        _cleanup_(archive_free_readerp) struct archive *a = check_alloc(archive_read_new());
         struct archive_entry *entry;
         int r;
 
-        if (!a || archive_read_support_filter_gzip(a) != ARCHIVE_OK || archive_read_support_format_raw(a) != ARCHIVE_OK)
-                return -ENOMEM;
+        if (archive_read_support_filter_gzip(a) != ARCHIVE_OK || archive_read_support_format_raw(a) != ARCHIVE_OK)
+                return -EIO;
         if (size <= GZIP_TRAILER_SIZE || archive_read_open_memory(a, packed, size) != ARCHIVE_OK ||
             archive_read_next_header(a, &entry) != ARCHIVE_OK || archive_filter_count(a) != 2 ||
             archive_filter_code(a, 0) != ARCHIVE_FILTER_GZIP)
@@ -181,9 +175,7 @@ static int read_data(struct archive *a, PackageEntry *e, Error **reterr) {
 
         if (size > UNPACKED_MAX)
                 return fail(reterr, -EBADMSG, "entry '%s' is too large", e->path);
-        e->data = malloc(size + 1);
-        if (!e->data)
-                return -ENOMEM;
+        e->data = xmalloc(size + 1);
         e->size = size;
         e->data[size] = '\0';
 
@@ -244,14 +236,10 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
 
         if (p->n >= ENTRIES_MAX)
                 return fail(reterr, -EBADMSG, "it has more than %u entries", ENTRIES_MAX);
-        grown = reallocarray(p->entries, p->n + 1, sizeof(PackageEntry));
-        if (!grown)
-                return -ENOMEM;
+        grown = xreallocarray(p->entries, p->n + 1, sizeof(PackageEntry));
         p->entries = grown;
         e = &grown[p->n++];
-        *e = (PackageEntry){ .metadata = archive_entry_clone(metadata) };
-        if (!e->metadata)
-                return -ENOMEM;
+        *e = (PackageEntry){ .metadata = check_alloc(archive_entry_clone(metadata)) };
 
         copy_each_xattr_once(metadata, e->metadata);
         original = find_original(p, metadata);
@@ -269,19 +257,23 @@ static int read_entry(struct archive *a, struct archive_entry *metadata, Package
         *total += (size_t) archive_entry_size(e->metadata);
         if (*total > UNPACKED_MAX)
                 return fail(reterr, -EBADMSG, "it is larger than %u bytes when unpacked", UNPACKED_MAX);
-        return original ? package_entry_set_data(e, original->data, original->size) : read_data(a, e, reterr);
+        if (!original)
+                return read_data(a, e, reterr);
+
+        package_entry_set_data(e, original->data, original->size);
+        return 0;
 }
 
 int package_archive_read(const void *packed, size_t size, PackageArchive **ret, Error **reterr) {
-        _cleanup_(package_archive_freep) PackageArchive *p = calloc(1, sizeof(PackageArchive));
+        _cleanup_(package_archive_freep) PackageArchive *p = xcalloc(1, sizeof(PackageArchive));
         _cleanup_(secret_done) Secret tar = { .size = 0 };
-        _cleanup_(archive_free_readerp) struct archive *a = archive_read_new();
+        _cleanup_(archive_free_readerp) struct archive *a = check_alloc(archive_read_new());
         struct archive_entry *metadata;
         size_t total = 0;
         int r;
 
-        if (!p || !a || archive_read_support_format_tar(a) != ARCHIVE_OK)
-                return -ENOMEM;
+        if (archive_read_support_format_tar(a) != ARCHIVE_OK)
+                return -EIO;
         r = gunzip(packed, size, &tar, reterr);
         if (r < 0)
                 return r;
@@ -363,10 +355,7 @@ static ssize_t on_write(struct archive *a, void *userdata, const void *data, siz
                 archive_set_error(a, EFBIG, "larger than %u bytes", PACKAGE_SIZE_MAX);
                 return -1;
         }
-        if (secret_reserve(packed, size) < 0) {
-                archive_set_error(a, ENOMEM, "out of memory");
-                return -1;
-        }
+        secret_reserve(packed, size);
         memcpy(packed->data + packed->size, data, size);
         packed->size += size;
         return (ssize_t) size;
@@ -380,17 +369,15 @@ static int open_writer(struct archive *a, bool pax, Secret *packed) {
         if (r != ARCHIVE_OK || archive_write_add_filter_gzip(a) != ARCHIVE_OK ||
             archive_write_set_filter_option(a, "gzip", "timestamp", NULL) != ARCHIVE_OK ||
             archive_write_set_bytes_in_last_block(a, 1) != ARCHIVE_OK) /* no zeroes behind the gzip data */
-                return -ENOMEM;
-        return archive_write_open(a, packed, NULL, on_write, NULL) == ARCHIVE_OK ? 0 : -ENOMEM;
+                return -EIO;
+        return archive_write_open(a, packed, NULL, on_write, NULL) == ARCHIVE_OK ? 0 : -EIO;
 }
 
 int package_archive_write(const PackageArchive *p, char **ret, size_t *ret_size, Error **reterr) {
         _cleanup_(secret_done) Secret packed = { .size = 0 };
-        _cleanup_(archive_free_writerp) struct archive *a = archive_write_new();
+        _cleanup_(archive_free_writerp) struct archive *a = check_alloc(archive_write_new());
         int r;
 
-        if (!a)
-                return -ENOMEM;
         r = open_writer(a, needs_pax(p), &packed);
         for (size_t i = 0; r >= 0 && i < p->n; i++)
                 r = write_entry(a, &p->entries[i], reterr);
@@ -457,11 +444,9 @@ bool package_archive_equal(const PackageArchive *a, const PackageArchive *b) {
         return true;
 }
 
-int package_entry_set_data(PackageEntry *e, const void *data, size_t size) {
-        char *copy = malloc(size + 1);
+void package_entry_set_data(PackageEntry *e, const void *data, size_t size) {
+        char *copy = xmalloc(size + 1);
 
-        if (!copy)
-                return -ENOMEM;
         memcpy(copy, data, size);
         copy[size] = '\0';
 
@@ -472,5 +457,4 @@ int package_entry_set_data(PackageEntry *e, const void *data, size_t size) {
         e->size = size;
         archive_entry_set_size(e->metadata, (int64_t) size);
         archive_entry_sparse_clear(e->metadata);
-        return 0;
 }

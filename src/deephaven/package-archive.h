@@ -41,7 +41,7 @@ bool package_archive_equal(const PackageArchive *a, const PackageArchive *b);
 /* Removes the entry at a path, and all below it. */
 void package_archive_remove(PackageArchive *p, const char *path);
 
-int package_entry_set_data(PackageEntry *e, const void *data, size_t size) _must_check_;
+void package_entry_set_data(PackageEntry *e, const void *data, size_t size);
 
 static inline bool package_entry_is_file(const PackageEntry *e) {
         return e->data;

@@ -29,12 +29,10 @@ static bool is_plain_ascii(const char *s) {
 }
 
 static int canonical_path(const char *raw, char **ret, Error **reterr) {
-        _cleanup_free_ char *path = malloc(strlen(raw) + 1);
+        _cleanup_free_ char *path = xmalloc(strlen(raw) + 1);
         unsigned depth = 0;
         char *p = path;
 
-        if (!path)
-                return -ENOMEM;
         if (*raw == '/')
                 return refuse(reterr, raw, "has an absolute path");
         if (strlen(raw) > PATH_LENGTH_MAX)
@@ -200,11 +198,9 @@ static int check_parents(const PackageEntry *e, const PackageEntry **sorted, siz
 }
 
 int package_check_tree(const PackageArchive *p, Error **reterr) {
-        _cleanup_free_ const PackageEntry **sorted = calloc(p->n + 1, sizeof(*sorted));
+        _cleanup_free_ const PackageEntry **sorted = xcalloc(p->n + 1, sizeof(*sorted));
         int r;
 
-        if (!sorted)
-                return -ENOMEM;
         for (size_t i = 0; i < p->n; i++)
                 sorted[i] = &p->entries[i];
         qsort(sorted, p->n, sizeof(*sorted), compare_package_entries);

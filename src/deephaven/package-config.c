@@ -33,8 +33,6 @@ int package_entry_read_config(const PackageEntry *e, ConfigYaml **ret) {
                 return 0;
 
         r = config_yaml_parse(e->data, e->size, &c, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0 || (!c->initial_cluster && !c->initial_advertise_peer_urls) || has_placeholders(c))
                 return 0;
 

@@ -47,8 +47,8 @@ void package_log_listing(const char *path, const EventContext *context) {
         if (!path || read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &packed, &size) < 0)
                 return;
 
-        a = archive_read_new();
-        if (!a || !log_entries(a, packed, size, context))
+        a = check_alloc(archive_read_new());
+        if (!log_entries(a, packed, size, context))
                 log_event(EVENT_REPORT_DETAIL, LOG_DEBUG, context, "The list of the package's entries is incomplete");
 
         (void) archive_read_free(a);

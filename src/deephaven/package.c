@@ -47,11 +47,8 @@ static int collect_nodes(const char *initial_cluster, PackageInfo *info, Error *
                 if (r < 0)
                         return fail(reterr, r, "'%s' in initial-cluster is not https://ADDRESS:PORT",
                                     entries->items[i].peer_url);
-                r = strv_append(&info->nodes, address);
-                if (r >= 0)
-                        r = strv_append(&info->names, entries->items[i].name);
-                if (r < 0)
-                        return r;
+                strv_append(&info->nodes, address);
+                strv_append(&info->names, entries->items[i].name);
         }
 
         return 0;
@@ -73,8 +70,8 @@ static bool begins_with(const char *list, const char *start) {
 static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, Error **reterr) {
         int r;
 
-        if (c->name && strv_append(&info->configured, c->name) < 0)
-                return -ENOMEM;
+        if (c->name)
+                strv_append(&info->configured, c->name);
         if (!c->initial_cluster)
                 return 0;
 
@@ -100,11 +97,9 @@ static int take_config(ConfigYaml *c, PackageInfo *info, char **cluster, Error *
 static int collect_configs(const PackageArchive *p, PackageInfo *info, Error **reterr) {
         _cleanup_free_ char *cluster = NULL;
 
-        info->nodes = calloc(1, sizeof(char *));
-        info->names = calloc(1, sizeof(char *));
-        info->configured = calloc(1, sizeof(char *));
-        if (!info->nodes || !info->names || !info->configured)
-                return -ENOMEM;
+        info->nodes = xcalloc(1, sizeof(char *));
+        info->names = xcalloc(1, sizeof(char *));
+        info->configured = xcalloc(1, sizeof(char *));
 
         for (size_t i = 0; i < p->n; i++) {
                 _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
@@ -118,7 +113,7 @@ static int collect_configs(const PackageArchive *p, PackageInfo *info, Error **r
 
                 r = take_config(c, info, &cluster, reterr);
                 if (r < 0)
-                        return fail_prefix(reterr, r == -ENOMEM ? r : -EBADMSG, "entry '%s'", p->entries[i].path);
+                        return fail_prefix(reterr, -EBADMSG, "entry '%s'", p->entries[i].path);
         }
 
         return 0;
@@ -166,11 +161,9 @@ static int check_client_links(const PackageArchive *p, Error **reterr) {
 
 int package_inspect(const char *path, PackageInfo **ret, Error **reterr) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
-        _cleanup_(package_info_freep) PackageInfo *info = calloc(1, sizeof(PackageInfo));
+        _cleanup_(package_info_freep) PackageInfo *info = xcalloc(1, sizeof(PackageInfo));
         int r;
 
-        if (!info)
-                return -ENOMEM;
         r = package_archive_read_file(path, &p, reterr);
         if (r < 0)
                 return r;
@@ -244,17 +237,15 @@ static int merge_password(PackageEntry *e, int client_fd, Error **reterr) {
                 return 0;
         if (!package_entry_is_file(e))
                 return fail(reterr, -EBADMSG, "entry '%s' is not a regular file", e->path);
-        user = strndup(name, (size_t) (slash - name));
-        if (!user)
-                return -ENOMEM;
+        user = xstrndup(name, (size_t) (slash - name));
 
         r = read_password(client_fd, user, password, &size, reterr);
         if (r > 0) {
                 if (size == e->size && memcmp(password, e->data, size) == 0)
                         r = 0;
                 else {
-                        r = package_entry_set_data(e, password, size);
-                        r = r < 0 ? r : 1;
+                        package_entry_set_data(e, password, size);
+                        r = 1;
                 }
         }
         explicit_bzero(password, sizeof(password));
@@ -323,9 +314,6 @@ int package_copy(const char *from, const char *to, mode_t mode, Error **reterr) 
         _cleanup_free_ char *data = NULL;
         size_t size;
         int r;
-
-        if (!from || !to)
-                return -ENOMEM;
 
         r = read_file(from, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
         if (r < 0)

@@ -46,5 +46,5 @@ int package_merge(const char *path, const char *client_dir, const Membership *m,
 /* Replaces the file by these entries, in the same way. */
 int package_store(const char *path, const PackageArchive *p, Error **reterr) _must_check_;
 
-/* Copies a package durably. A path that is NULL counts as a lack of memory. */
+/* Copies a package durably. */
 int package_copy(const char *from, const char *to, mode_t mode, Error **reterr) _must_check_;

@@ -32,13 +32,10 @@ char *port_test_command(const PortTarget *targets, size_t n) {
 
                 assert(address_check(targets[i].address) >= 0);
 
-                if (!call || strv_append(&calls, call) < 0)
-                        return NULL;
+                strv_append(&calls, call);
         }
 
         joined = strv_join(calls, "");
-        if (!joined)
-                return NULL;
 
         return format("sh -c '" DEFINE_TEST "%swait'", PORT_TEST_SECONDS, joined);
 }
@@ -85,16 +82,14 @@ static PortState find_state(const char *output, size_t index) {
         return classify_error(message);
 }
 
-static int append_endpoint(char ***list, const PortTarget *target) {
+static void append_endpoint(char ***list, const PortTarget *target) {
         bool ipv6 = strchr(target->address, ':');
         _cleanup_free_ char *endpoint = format(ipv6 ? "[%s]:%u" : "%s:%u", target->address, target->port);
 
-        if (!endpoint)
-                return -ENOMEM;
-        return strv_append(list, endpoint);
+        strv_append(list, endpoint);
 }
 
-int port_test_judge(const PortTarget *targets, size_t n, const char *output, Pool **pool, ClientServer *server) {
+void port_test_judge(const PortTarget *targets, size_t n, const char *output, Pool **pool, ClientServer *server) {
         _cleanup_strv_ char **unreachable = NULL;
         bool reaches_member = false, incomplete = false;
 
@@ -108,8 +103,7 @@ int port_test_judge(const PortTarget *targets, size_t n, const char *output, Poo
 
                 /* A new node refuses connections until etcd runs on it, so that result proves nothing. */
                 if (state == PORT_BLOCKED || (state == PORT_REFUSED && targets[i].serving))
-                        if (append_endpoint(&unreachable, targets + i) < 0)
-                                return -ENOMEM;
+                        append_endpoint(&unreachable, targets + i);
         }
 
         /* A server that reaches no member at all does not use etcd directly, or has a problem that is not about the
@@ -117,12 +111,11 @@ int port_test_judge(const PortTarget *targets, size_t n, const char *output, Poo
         if (reaches_member && unreachable) {
                 strv_sort(unreachable);
                 server->unreachable = pool_take_strv(pool, TAKE_PTR(unreachable));
-                return server->unreachable ? 0 : -ENOMEM;
+                return;
         }
 
         if (incomplete)
                 server->not_checked = "the connection test, which needs bash and timeout, gave no usable result";
         else if (!reaches_member)
                 server->not_checked = "not even an existing member is reachable from there";
-        return 0;
 }

@@ -18,5 +18,4 @@ typedef struct PortTarget {
 char *port_test_command(const PortTarget *targets, size_t n);
 
 /* Sets the result in `server` from the command's output, which is untrusted and is never quoted. */
-int port_test_judge(const PortTarget *targets, size_t n, const char *output, Pool **pool,
-                    ClientServer *server) _must_check_;
+void port_test_judge(const PortTarget *targets, size_t n, const char *output, Pool **pool, ClientServer *server);

@@ -29,7 +29,7 @@ void secrets_done(Secrets *s) {
         free(s->passwords);
 }
 
-int secrets_add(Secrets *s, const char *text) {
+void secrets_add(Secrets *s, const char *text) {
         _cleanup_(free_secretp) char *password = NULL;
         size_t size;
 
@@ -38,45 +38,40 @@ int secrets_add(Secrets *s, const char *text) {
         while (size > 0 && isblank((unsigned char) text[size - 1]))
                 size--;
         if (size == 0)
-                return 0;
+                return;
 
-        password = strndup(text, size < PASSWORD_SIZE_MAX ? size : PASSWORD_SIZE_MAX);
-        return password ? strv_append_once(&s->passwords, password) : -ENOMEM;
+        password = xstrndup(text, size < PASSWORD_SIZE_MAX ? size : PASSWORD_SIZE_MAX);
+        strv_append_once(&s->passwords, password);
 }
 
-int secrets_add_package(Secrets *s, const char *path) {
+void secrets_add_package(Secrets *s, const char *path) {
         _cleanup_(package_archive_freep) PackageArchive *p = NULL;
         int r;
 
         r = package_archive_read_file(path, &p, NULL);
         if (r < 0)
-                return r == -ENOMEM ? r : 0;
+                return;
 
         for (const PackageEntry *e = p->entries; e < p->entries + p->n; e++)
-                if (package_entry_is_file(e) && streq(package_client_file(e), "password") &&
-                    secrets_add(s, e->data) < 0)
-                        return -ENOMEM;
-        return 0;
+                if (package_entry_is_file(e) && streq(package_client_file(e), "password"))
+                        secrets_add(s, e->data);
 }
 
-int secrets_add_host(Secrets *s) {
+void secrets_add_host(Secrets *s) {
         _cleanup_close_ int fd = open(DH_CLIENT_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
 
-        if (fd >= 0 && list_directory(fd, DIRECTORIES_MAX, &names) == -ENOMEM)
-                return -ENOMEM;
+        if (fd >= 0)
+                (void) (list_directory(fd, DIRECTORIES_MAX, &names) < 0);
 
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format(DH_CLIENT_DIR "/%s/password", *name);
                 _cleanup_(free_secretp) char *text = NULL;
 
-                if (!path)
-                        return -ENOMEM;
-                if (untrusted_path_read(path, PASSWORD_FILE_SIZE_MAX, &text, NULL, NULL) >= 0 &&
-                    secrets_add(s, text) < 0)
-                        return -ENOMEM;
+                if (untrusted_path_read(path, PASSWORD_FILE_SIZE_MAX, &text, NULL, NULL) >= 0)
+                        secrets_add(s, text);
         }
-        return secrets_add_package(s, DH_PACKAGE);
+        secrets_add_package(s, DH_PACKAGE);
 }
 
 /* ---- finding them ---- */
@@ -144,13 +139,10 @@ static void mark_keys(Secrets *s, const char *line, bool *secret) {
 }
 
 char *secrets_mask(Secrets *s, const char *line, size_t size) {
-        _cleanup_free_ bool *secret = calloc(size + 1, sizeof(bool));
-        _cleanup_(free_secretp) char *text = calloc(size + 1, 1);
-        _cleanup_free_ char *masked = calloc(size + 1, strlen(SECRET_MASK));
+        _cleanup_free_ bool *secret = xcalloc(size + 1, sizeof(bool));
+        _cleanup_(free_secretp) char *text = xcalloc(size + 1, 1);
+        _cleanup_free_ char *masked = xcalloc(size + 1, strlen(SECRET_MASK));
         char *out = masked;
-
-        if (!secret || !text || !masked)
-                return NULL;
 
         for (size_t i = 0; i < size; i++) {
                 size_t end = find_password_end(s, line, size, i);

@@ -21,14 +21,14 @@ typedef struct Secrets {
 void secrets_done(Secrets *s);
 
 /* Adds the first line of `text` as a password. */
-int secrets_add(Secrets *s, const char *text) _must_check_;
+void secrets_add(Secrets *s, const char *text);
 
 /* These add the passwords of a configuration package, and those of this host's client directories and package. Files
  * that cannot be read are skipped. */
-int secrets_add_package(Secrets *s, const char *path) _must_check_;
-int secrets_add_host(Secrets *s) _must_check_;
+void secrets_add_package(Secrets *s, const char *path);
+void secrets_add_host(Secrets *s);
 
-/* Returns the next line of the output with its secrets masked, or NULL on OOM. A NUL becomes a space. Caller frees. */
+/* Returns the next line of the output with its secrets masked. A NUL becomes a space. Caller frees. */
 char *secrets_mask(Secrets *s, const char *line, size_t size);
 
 /* Returns where to divide a line that has filled its buffer, so that no secret is cut in two. */

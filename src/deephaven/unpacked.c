@@ -15,12 +15,11 @@
 #define CLIENT_PREFIX PACKAGE_TOP "/client/"
 #define LIST_MAX 20U /* more would say no more */
 
-static int add_problem(char ***list, const char *path, const char *what) {
+static void add_problem(char ***list, const char *path, const char *what) {
         _cleanup_free_ char *text = format("%s %s", path, what);
 
-        if (!text)
-                return -ENOMEM;
-        return strv_length(*list) < LIST_MAX ? strv_append(list, text) : 0;
+        if (strv_length(*list) < LIST_MAX)
+                strv_append(list, text);
 }
 
 /* ---- the clients ---- */
@@ -50,8 +49,12 @@ static const char *difference(const Clients *c, const char *name, const PackageE
                 return "is not a regular file";
         if (!is_password(name))
                 return st.st_size == 0 && e->size > 0 ? "is empty" : NULL;
-        if ((size_t) st.st_size != e->size || digest_bytes(e->data, e->size, wanted) < 0 ||
-            digest_fd(fd, e->size, found) < 0 || !streq(wanted, found))
+        if ((size_t) st.st_size != e->size)
+                return "differs from the file in the package";
+        digest_bytes(e->data, e->size, wanted);
+        if (digest_fd(fd, e->size, found) < 0)
+                return "differs from the file in the package";
+        if (!streq(wanted, found))
                 return "differs from the file in the package";
         return NULL;
 }
@@ -68,23 +71,22 @@ static const char *client_file(const PackageEntry *e) {
         return strncmp(name, "root/", 5) != 0 || streq(slash + 1, "password") ? name : NULL;
 }
 
-static int check_client(Clients *c, const PackageEntry *e) {
+static void check_client(Clients *c, const PackageEntry *e) {
         const char *name = client_file(e), *what;
         _cleanup_free_ char *user = NULL, *path = NULL;
         struct stat st;
 
         if (!name)
-                return 0;
+                return;
         c->packed++;
-        user = strndup(name, strcspn(name, "/"));
+        user = xstrndup(name, strcspn(name, "/"));
         path = format("%s/%s", c->dir, name);
-        if (!user || !path)
-                return -ENOMEM;
         if (fstatat(c->fd, user, &st, AT_SYMLINK_NOFOLLOW) < 0 && errno == ENOENT)
-                return 0;
+                return;
         c->unpacked++;
         what = difference(c, name, e);
-        return what ? add_problem(c->list, path, what) : 0;
+        if (what)
+                add_problem(c->list, path, what);
 }
 
 int unpacked_check_clients(const char *package, const char *client_dir, char ***list, Error **reterr) {
@@ -97,12 +99,18 @@ int unpacked_check_clients(const char *package, const char *client_dir, char ***
         if (r < 0)
                 return r;
         c.fd = fd = open(client_dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        if (fd < 0)
-                return add_problem(list, client_dir, errno == ENOENT ? "does not exist" : "cannot be read");
-        for (size_t i = 0; i < p->n && r >= 0; i++)
-                r = check_client(&c, p->entries + i);
-        if (r >= 0 && c.packed > 0 && c.unpacked == 0)
-                r = add_problem(list, client_dir, "contains none of the package's clients");
+        if (fd < 0) {
+                add_problem(list, client_dir, errno == ENOENT ? "does not exist" : "cannot be read");
+                return 0;
+        }
+        for (size_t i = 0; i < p->n && r >= 0; i++) {
+                check_client(&c, p->entries + i);
+                r = 0;
+        }
+        if (r >= 0 && c.packed > 0 && c.unpacked == 0) {
+                add_problem(list, client_dir, "contains none of the package's clients");
+                r = 0;
+        }
         return r;
 }
 
@@ -120,10 +128,15 @@ static bool may(const char *path, const struct stat *st, uid_t uid, mode_t bit) 
 static int check_access(const char *path, uid_t uid, mode_t bit, char ***list) {
         struct stat st;
 
-        if (stat(path, &st) < 0)
-                return add_problem(list, path, errno == ENOENT ? "does not exist" : "cannot be examined");
-        return may(path, &st, uid, bit) ? 1
-                                        : add_problem(list, path, "cannot be read by etcd: its owner or mode is wrong");
+        if (stat(path, &st) < 0) {
+                add_problem(list, path, errno == ENOENT ? "does not exist" : "cannot be examined");
+                return 0;
+        }
+        if (may(path, &st, uid, bit))
+                return 1;
+
+        add_problem(list, path, "cannot be read by etcd: its owner or mode is wrong");
+        return 0;
 }
 
 /* The directories on the way first; one sentence is enough. */
@@ -133,11 +146,12 @@ int unpacked_check_readable(const char *path, const char *top, uid_t uid, char *
         if (strncmp(path, top, n) != 0 || path[n] != '/')
                 return 0;
         for (const char *slash = path + n; slash; slash = strchr(slash + 1, '/')) {
-                _cleanup_free_ char *dir = strndup(path, (size_t) (slash - path));
-                int r = dir ? check_access(dir, uid, S_IXOTH, list) : -ENOMEM;
+                _cleanup_free_ char *dir = xstrndup(path, (size_t) (slash - path));
+                int r = check_access(dir, uid, S_IXOTH, list);
 
                 if (r <= 0)
                         return r;
         }
-        return check_access(path, uid, S_IROTH, list) < 0 ? -ENOMEM : 0;
+        check_access(path, uid, S_IROTH, list);
+        return 0;
 }

@@ -20,23 +20,20 @@ static const char *qualify_tolerance(const JobView *view) {
         return "";
 }
 
-int account_add_tolerance(JobView *view) {
+void account_add_tolerance(JobView *view) {
         const ToleranceNote *t = view->tolerance;
-        int r;
 
         if (!t)
-                return 0;
+                return;
 
-        r = job_view_add_line(view, "Cluster", "%u voting member%s; tolerates %s failure%s%s", t->voters,
-                              t->voters == 1 ? "" : "s", t->failures > 0 ? PURPOSE("%u", t->failures) : "no",
-                              t->failures > 1 ? "s" : "", qualify_tolerance(view));
+        job_view_add_line(view, "Cluster", "%u voting member%s; tolerates %s failure%s%s", t->voters,
+                          t->voters == 1 ? "" : "s", t->failures > 0 ? PURPOSE("%u", t->failures) : "no",
+                          t->failures > 1 ? "s" : "", qualify_tolerance(view));
         STRV_FOREACH (problem, t->problems)
-                RET_GATHER(r, job_view_add_line(view, "Warning", "%s", *problem));
+                job_view_add_line(view, "Warning", "%s", *problem);
         if (t->not_checked)
-                RET_GATHER(r,
-                           job_view_add_line(view, "Not checked",
-                                             "the members and their clients after the installer (%s)", t->not_checked));
-        return r;
+                job_view_add_line(view, "Not checked", "the members and their clients after the installer (%s)",
+                                  t->not_checked);
 }
 
 int account_add_client_servers(JobView *view) {
@@ -59,12 +56,11 @@ int account_add_client_servers(JobView *view) {
                 return r;
 
         STRV_FOREACH (text, unreachable)
-                RET_GATHER(r,
-                           job_view_add_line(view, "Warning", "%s, and may lose etcd if another member fails", *text));
+
+                job_view_add_line(view, "Warning", "%s, and may lose etcd if another member fails", *text);
         STRV_FOREACH (text, unlisted)
-                RET_GATHER(r, job_view_add_line(view, "Warning", "%s, because the client files there are out of date",
-                                                *text));
+                job_view_add_line(view, "Warning", "%s, because the client files there are out of date", *text);
         STRV_FOREACH (text, unchecked)
-                RET_GATHER(r, job_view_add_line(view, "Not checked", "%s", *text));
+                job_view_add_line(view, "Not checked", "%s", *text);
         return r;
 }

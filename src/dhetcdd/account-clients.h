@@ -8,4 +8,4 @@
 int account_add_client_servers(JobView *view) _must_check_;
 
 /* Adds the line about fault tolerance, and what the checks after the installer have found on the hosts of the job. */
-int account_add_tolerance(JobView *view) _must_check_;
+void account_add_tolerance(JobView *view);

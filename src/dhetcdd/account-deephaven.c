@@ -58,14 +58,13 @@ static char *describe_doubt(const JobView *view, const ProcessNotes *services) {
         _cleanup_strv_ char **hosts = NULL;
 
         if (!has_extent(view, EXTENT_PART))
-                return strdup("Deephaven may not be running");
+                return xstrdup("Deephaven may not be running");
 
         FOREACH_ITEM (service, services, items)
-                if (strv_append_once(&hosts, service->host) < 0)
-                        return NULL;
+
+                strv_append_once(&hosts, service->host);
         FOREACH_ITEM (host, &unasked, items)
-                if (strv_append_once(&hosts, host->host) < 0)
-                        return NULL;
+                strv_append_once(&hosts, host->host);
 
         if (strv_length(hosts) == 1)
                 return format("Deephaven is running, but its state on %s is unknown", SHORT(hosts[0]));
@@ -83,7 +82,7 @@ static char *describe_services(const JobView *view) {
                 if (s.n_items > 0)
                         return count_services(&s, subject, conditions[i].predicate);
         }
-        return deephaven_was_already_down(view->deephaven) ? strdup("Deephaven may be down") : NULL;
+        return deephaven_was_already_down(view->deephaven) ? xstrdup("Deephaven may be down") : NULL;
 }
 
 static char *describe_outage(const JobView *view) {
@@ -113,46 +112,43 @@ char *job_describe_warning(const JobView *view) {
 
 /* ---- what leads the account ---- */
 
-static int add_needed_restarts(JobView *view) {
+static void add_needed_restarts(JobView *view) {
         const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
         _cleanup_free_ char *list = process_notes_to_string(note->needs_restart, note->n_needs_restart);
 
         if (!list)
-                return 0;
-        return job_view_add_line(view, "Needs restart", "%s", list);
+                return;
+        job_view_add_line(view, "Needs restart", "%s", list);
 }
 
-static int add_service(JobView *view, const char *label, const ProcessNote *process) {
-        return job_view_add_line(view, label, "%s on %s (%s)", process->name ?: "?", process->host,
-                                 process->status ?: "?");
+static void add_service(JobView *view, const char *label, const ProcessNote *process) {
+        job_view_add_line(view, label, "%s on %s (%s)", process->name ?: "?", process->host, process->status ?: "?");
 }
 
-static int add_services_of_host(JobView *view, size_t condition, const ProcessNotes *s) {
+static void add_services_of_host(JobView *view, size_t condition, const ProcessNotes *s) {
         _cleanup_strv_ char **names = NULL, **statuses = NULL;
         _cleanup_free_ char *list = NULL, *status = NULL;
 
-        FOREACH_ITEM (process, s, items)
-                if (strv_append(&names, process->name ?: "?") < 0 ||
-                    strv_append_once(&statuses, process->status ?: "?") < 0)
-                        return -ENOMEM;
+        FOREACH_ITEM (process, s, items) {
+                strv_append(&names, process->name ?: "?");
+                strv_append_once(&statuses, process->status ?: "?");
+        }
 
         list = strv_join(names, ", ");
         status = strv_join(statuses, "; ");
-        return add_service(view, conditions[condition].label, &(ProcessNote){ s->items->host, list, status });
+        add_service(view, conditions[condition].label, &(ProcessNote){ s->items->host, list, status });
 }
 
 /* Each host gets one line, so that the first screen of a mail shows all hosts. */
-static int add_services(JobView *view, size_t condition) {
+static void add_services(JobView *view, size_t condition) {
         _cleanup_(process_notes_done) ProcessNotes all = select_services(view, condition, /* host= */ NULL);
-        int r = 0;
 
         FOREACH_ITEM (process, &all, items) {
                 _cleanup_(process_notes_done) ProcessNotes there = select_services(view, condition, process->host);
 
                 if (there.n_items > 0 && process->name == there.items->name)
-                        RET_GATHER(r, add_services_of_host(view, condition, &there));
+                        add_services_of_host(view, condition, &there);
         }
-        return r;
 }
 
 static const char *reason_once(const JobView *view, const ProcessNote *host) {
@@ -161,61 +157,55 @@ static const char *reason_once(const JobView *view, const ProcessNote *host) {
         return strstr(view->record.text ?: "", reason) ? "see above" : reason;
 }
 
-static int add_doubt(JobView *view) {
+static void add_doubt(JobView *view) {
         const ProcessNotes hosts = hosts_in_doubt(view);
         _cleanup_strv_ char **names = NULL;
         _cleanup_free_ char *list = NULL;
 
         FOREACH_ITEM (host, &hosts, items)
-                if (strv_append(&names, host->host ?: "?") < 0)
-                        return -ENOMEM;
+                strv_append(&names, host->host ?: "?");
         if (!names)
-                return 0;
+                return;
 
         list = strv_join(names, ", ");
-        return job_view_add_line(view, "Deephaven",
-                                 "the installer may have stopped it on %s, where its state is unknown (%s)",
-                                 list ?: "?", reason_once(view, hosts.items));
+        job_view_add_line(view, "Deephaven", "the installer may have stopped it on %s, where its state is unknown (%s)",
+                          list, reason_once(view, hosts.items));
 }
 
-int account_add_warnings(JobView *view) {
+void account_add_warnings(JobView *view) {
         const EtcdTrouble *etcd = view->etcd_trouble ?: &(EtcdTrouble){};
-        int r;
 
-        r = add_needed_restarts(view);
+        add_needed_restarts(view);
         FOREACH_ITEM (member, etcd, members)
-                RET_GATHER(r, add_service(view, member->condition ? "Not usable" : conditions[0].label, member));
+                add_service(view, member->condition ? "Not usable" : conditions[0].label, member);
         for (size_t i = 0; i < LEADING; i++)
-                RET_GATHER(r, add_services(view, i));
+                add_services(view, i);
         if (view->deephaven && view->deephaven->not_started)
-                RET_GATHER(r, job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
-                                                view->deephaven->n_started > 0 ? "every service" : "them",
-                                                view->deephaven->not_started));
+                job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
+                                  view->deephaven->n_started > 0 ? "every service" : "them",
+                                  view->deephaven->not_started);
         if (view->deephaven && view->deephaven->n_started > 0 && view->unfinished_installation &&
             streq(view->record.state, "failed"))
-                RET_GATHER(r, job_view_add_line(view, "Warning",
-                                                "services were started although the installer has not finished, "
-                                                "so Deephaven's files may be incomplete"));
-        RET_GATHER(r, add_doubt(view));
+                job_view_add_line(view, "Warning",
+                                  "services were started although the installer has not finished, "
+                                  "so Deephaven's files may be incomplete");
+        add_doubt(view);
         if (deephaven_was_already_down(view->deephaven))
-                RET_GATHER(r,
-                           job_view_add_line(
-                                   view, "Deephaven",
-                                   "may be down; since before the job, monit reports no configuration_server as OK"));
+                job_view_add_line(view, "Deephaven",
+                                  "may be down; since before the job, monit reports no configuration_server as OK");
 
         const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
 
         if (view->installer_overdue)
-                RET_GATHER(r, job_view_add_command(view, "Installer", cancel,
-                                                   "the job waits for it, and will report again. If you cancel it, you "
-                                                   "have to start Deephaven yourself: %s",
-                                                   cancel));
-        return r;
+                job_view_add_command(view, "Installer", cancel,
+                                     "the job waits for it, and will report again. If you cancel it, you "
+                                     "have to start Deephaven yourself: %s",
+                                     cancel);
 }
 
 /* ---- the rest ---- */
 
-static int add_running(JobView *view) {
+static void add_running(JobView *view) {
         const DeephavenNote *note = view->deephaven;
         _cleanup_free_ char *warning = describe_services(view);
         /* Only a job with the installer asks every node of cluster.cnf. */
@@ -224,132 +214,136 @@ static int add_running(JobView *view) {
                                     : ", on the hosts that were checked";
 
         if (warning || note->n_needs_restart > 0)
-                return 0;
-        if (note->recovered > 0)
-                return job_view_add_line(view, "Deephaven", "running%s (%u process%s)", scope,
-                                         note->recovered + note->running,
-                                         note->recovered + note->running == 1 ? "" : "es");
-        if (streq(note->state, DEEPHAVEN_UNKNOWN))
-                return job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
-        if (note->running == 0)
-                return job_view_add_line(view, "Deephaven",
-                                         "monit listed none of its processes as running before the job");
-        if (note->running == 1)
-                return job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
+                return;
+        if (note->recovered > 0) {
+                job_view_add_line(view, "Deephaven", "running%s (%u process%s)", scope, note->recovered + note->running,
+                                  note->recovered + note->running == 1 ? "" : "es");
+                return;
+        }
+        if (streq(note->state, DEEPHAVEN_UNKNOWN)) {
+                job_view_add_line(view, "Deephaven", "not checked, because monit is not available");
+                return;
+        }
+        if (note->running == 0) {
+                job_view_add_line(view, "Deephaven", "monit listed none of its processes as running before the job");
+                return;
+        }
+        if (note->running == 1) {
+                job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
+                return;
+        }
 
-        return job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running%s",
-                                 note->running, scope);
+        job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running%s", note->running,
+                          scope);
 }
 
 const char *account_period(const JobView *view) {
         return view->record.revert ? "during the addition: " : "";
 }
 
-static int add_downtime_until(JobView *view, uint64_t until, const char *restriction) {
+static void add_downtime_until(JobView *view, uint64_t until, const char *restriction) {
         uint64_t from = view->deephaven->downtime.from_usec;
         _cleanup_free_ char *began = time_of_day_to_string(from);
         char span[32];
 
-        if (until < from)
-                return job_view_add_line(view, "Downtime",
-                                         "not over at the time of this report; the installer started at %s",
-                                         began ?: "?");
+        if (until < from) {
+                job_view_add_line(view, "Downtime", "not over at the time of this report; the installer started at %s",
+                                  began);
+                return;
+        }
 
         span_to_string(((until - from) / USEC_PER_SEC + 1) * USEC_PER_SEC, span);
-        return job_view_add_line(view, "Downtime", "%sDeephaven was down for at most %s, starting at %s%s",
-                                 account_period(view), span, began ?: "?", restriction);
+        job_view_add_line(view, "Downtime", "%sDeephaven was down for at most %s, starting at %s%s",
+                          account_period(view), span, began, restriction);
 }
 
-static int add_downtime(JobView *view) {
+static void add_downtime(JobView *view) {
         const DeephavenNote *note = view->deephaven;
 
         if (note->downtime.from_usec == 0)
-                return 0;
-        if (note->downtime.until_usec == note->downtime.from_usec)
-                return job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
-                                         account_period(view));
-        if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0)
-                return add_downtime_until(view, note->downtime.resumed_usec, ", apart from the services listed above");
-        if (note->downtime.resumed_usec > 0)
-                return add_downtime_until(view, note->downtime.resumed_usec,
-                                          ", apart from services that returned later");
+                return;
+        if (note->downtime.until_usec == note->downtime.from_usec) {
+                job_view_add_line(view, "Downtime", "%snone; the installer did not stop any process",
+                                  account_period(view));
+                return;
+        }
+        if (note->downtime.until_usec == 0 && note->downtime.resumed_usec > 0) {
+                add_downtime_until(view, note->downtime.resumed_usec, ", apart from the services listed above");
+                return;
+        }
+        if (note->downtime.resumed_usec > 0) {
+                add_downtime_until(view, note->downtime.resumed_usec, ", apart from services that returned later");
+                return;
+        }
 
-        return add_downtime_until(view, note->downtime.until_usec,
-                                  note->n_unasked > 0 ? ", on the nodes that answer" : "");
+        add_downtime_until(view, note->downtime.until_usec, note->n_unasked > 0 ? ", on the nodes that answer" : "");
 }
 
-static int add_upgrade(JobView *view) {
+static void add_upgrade(JobView *view) {
         const DeephavenNote *note = view->deephaven;
         _cleanup_free_ char *hosts = strv_join(note->upgrade.hosts, ", ");
 
         if (!note->upgrade.to)
-                return 0;
-        return job_view_add_line(view, "New version", "%sDeephaven went from %s to %s on %s", account_period(view),
-                                 note->upgrade.from ?: "?", note->upgrade.to, hosts ?: "?");
+                return;
+        job_view_add_line(view, "New version", "%sDeephaven went from %s to %s on %s", account_period(view),
+                          note->upgrade.from ?: "?", note->upgrade.to, hosts);
 }
 
-static int add_started(JobView *view) {
+static void add_started(JobView *view) {
         _cleanup_free_ char *list = process_notes_to_string(view->deephaven->started, view->deephaven->n_started);
 
         if (!list)
-                return 0;
-        return job_view_add_line(view, "Started again", "%s", list);
+                return;
+        job_view_add_line(view, "Started again", "%s", list);
 }
 
 /* Where no host has dh_monit, or an installer has run, the line on Deephaven has said so. */
-static int add_unchecked_hosts(JobView *view) {
+static void add_unchecked_hosts(JobView *view) {
         const DeephavenNote *note = view->deephaven;
-        int r = 0;
 
         if (hosts_in_doubt(view).n_items > 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (host, note, unchecked) {
                 if (host->command)
-                        RET_GATHER(r, job_view_add_command(view, "Not checked", host->command,
-                                                           "the processes on %s (%s). To check, run there: %s",
-                                                           host->host, reason_once(view, host), host->command));
+                        job_view_add_command(view, "Not checked", host->command,
+                                             "the processes on %s (%s). To check, run there: %s", host->host,
+                                             reason_once(view, host), host->command);
                 else if (!streq(note->state, DEEPHAVEN_UNKNOWN))
-                        RET_GATHER(r, job_view_add_line(view, "Not checked", "the processes on %s (%s)", host->host,
-                                                        host->status ?: "?"));
+                        job_view_add_line(view, "Not checked", "the processes on %s (%s)", host->host,
+                                          host->status ?: "?");
         }
-        return r;
 }
 
-static int add_outage(JobView *view, const InstallerOutage *outage) {
+static void add_outage(JobView *view, const InstallerOutage *outage) {
         const char *run = streq(outage->step, "install") ? "first" : "last";
 
-        if (outage->not_repeated)
-                return job_view_add_line(view, "Installer",
-                                         "%sthe %s run failed during an outage (%s). It was not repeated, because %s",
-                                         account_period(view), run, outage->evidence, outage->not_repeated);
-        return job_view_add_line(view, "Installer", "%sthe %s run failed during an outage (%s), and was repeated",
-                                 account_period(view), run, outage->evidence);
+        if (outage->not_repeated) {
+                job_view_add_line(view, "Installer",
+                                  "%sthe %s run failed during an outage (%s). It was not repeated, because %s",
+                                  account_period(view), run, outage->evidence, outage->not_repeated);
+                return;
+        }
+        job_view_add_line(view, "Installer", "%sthe %s run failed during an outage (%s), and was repeated",
+                          account_period(view), run, outage->evidence);
 }
 
-int account_add_installation(JobView *view) {
-        int r;
-
-        r = job_view_add_line(view, "Installation", "unfinished: %s", view->unfinished_installation->text);
+void account_add_installation(JobView *view) {
+        job_view_add_line(view, "Installation", "unfinished: %s", view->unfinished_installation->text);
         if (view->first_backup)
-                RET_GATHER(r,
-                           job_view_add_line(view, "Backup", "%s contains the etcd data from before the installer ran",
-                                             view->first_backup));
-        return r;
+                job_view_add_line(view, "Backup", "%s contains the etcd data from before the installer ran",
+                                  view->first_backup);
 }
 
-int account_add_deephaven(JobView *view) {
-        int r = 0;
-
+void account_add_deephaven(JobView *view) {
         if (view->deephaven) {
-                RET_GATHER(r, add_running(view));
-                RET_GATHER(r, add_services(view, LEADING));
-                RET_GATHER(r, add_started(view));
-                RET_GATHER(r, add_upgrade(view));
-                RET_GATHER(r, add_downtime(view));
-                RET_GATHER(r, add_unchecked_hosts(view));
+                add_running(view);
+                add_services(view, LEADING);
+                add_started(view);
+                add_upgrade(view);
+                add_downtime(view);
+                add_unchecked_hosts(view);
         }
         FOREACH_ITEM (outage, view, installer_outages)
-                RET_GATHER(r, add_outage(view, outage));
-        return r;
+                add_outage(view, outage);
 }

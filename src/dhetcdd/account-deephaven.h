@@ -9,11 +9,11 @@
 char *job_describe_warning(const JobView *view);
 
 /* Adds what has to lead the account: whatever should run and does not, or may not. */
-int account_add_warnings(JobView *view) _must_check_;
+void account_add_warnings(JobView *view);
 
 /* Adds the rest. */
-int account_add_deephaven(JobView *view) _must_check_;
-int account_add_installation(JobView *view) _must_check_;
+void account_add_deephaven(JobView *view);
+void account_add_installation(JobView *view);
 
 /* "dhetcd rollback" shares the record of its addition. Returns the prefix for a line that is about the addition. */
 const char *account_period(const JobView *view);

@@ -60,9 +60,9 @@ static char *describe_request(const JobView *view) {
         size_t n = strv_length(order->nodes);
 
         if (!kind || kind->nodes_max == 0 || n == 0)
-                return strdup(order->kind ?: "?");
+                return xstrdup(order->kind ?: "?");
         if (view->partial)
-                return strdup("partial rehearsal");
+                return xstrdup("partial rehearsal");
 
         if (order->options.old && !streq(order->options.old, order->nodes[0]))
                 return format("%s %s with %s", job_verb(kind), order->options.old, order->nodes[0]);
@@ -75,15 +75,13 @@ static char *describe_request(const JobView *view) {
         return format("%s %zu nodes", verb, n);
 }
 
-int account_add_headline(JobView *view) {
+void account_add_headline(JobView *view) {
         _cleanup_free_ char *request = describe_request(view);
         JobState state = job_state_from_string(view->record.state);
         const char *id = view->record.order.job;
 
         if (state < 0 || view->host)
-                return 0;
-        if (!request)
-                return -ENOMEM;
+                return;
 
         if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
@@ -99,9 +97,8 @@ int account_add_headline(JobView *view) {
                 view->headline = pool_format(&view->pool, "Job %s %s (%s)", id, find_verb(state, view), request);
 
         view->warning = pool_take(&view->pool, job_describe_warning(view));
-        if (view->warning && view->headline)
+        if (view->warning)
                 view->headline = pool_format(&view->pool, "%s. %s", view->warning, view->headline);
 
         view->consequence = find_consequence(state, view->etcd_trouble);
-        return view->headline ? 0 : -ENOMEM;
 }

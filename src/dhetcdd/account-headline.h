@@ -6,7 +6,7 @@
 #include "protocol/job-view.h"
 
 /* Sets the headline, the warning and the consequence of the view. */
-int account_add_headline(JobView *view) _must_check_;
+void account_add_headline(JobView *view);
 
-/* Returns a sentence such as "Job ID was refused, and nothing was changed"; NULL on OOM. `view` may be empty. */
+/* Returns a sentence such as "Job ID was refused, and nothing was changed". `view` may be empty. */
 char *job_describe_end(const char *id, JobState state, const JobView *view);

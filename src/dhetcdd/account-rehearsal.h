@@ -4,7 +4,7 @@
 #include "protocol/job-view.h"
 
 /* Adds to the summary of a rehearsal what it has tested, and what to expect of the addition. */
-int account_add_rehearsal(JobView *view) _must_check_;
+void account_add_rehearsal(JobView *view);
 
 /* Adds the plan to the summary of a rescue that was only a preview. */
-int account_add_preview(JobView *view) _must_check_;
+void account_add_preview(JobView *view);

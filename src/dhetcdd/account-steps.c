@@ -10,15 +10,12 @@
 static int keep_tasks(JobView *view, Tasks *tasks, const LeftTask **ret, size_t *ret_n) {
         LeftTask *items = pool_calloc(&view->pool, tasks->n, sizeof(LeftTask));
 
-        if (!items || tasks->out_of_memory)
-                return -ENOMEM;
-
         for (size_t i = 0; i < tasks->n; i++) {
                 _cleanup_json_ json_t *json = record_write(left_task_type(), tasks->items + i);
 
                 if (!json || !pool_take_json(&view->pool, json_incref(json)) ||
                     record_read(left_task_type(), json, &view->pool, items + i, NULL) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
 
         *ret = items;
@@ -41,7 +38,6 @@ int account_add_steps(JobView *view, const Error *problem) {
         };
         bool has_ended =
                 job.state >= 0 && !job_state_is_open(job.state) && job.state != JOB_STUCK && job.state != JOB_RESCUED;
-        int r;
 
         if (has_ended && view->has_stored_steps)
                 return 0;
@@ -55,14 +51,9 @@ int account_add_steps(JobView *view, const Error *problem) {
         FOREACH_ITEM (task, view, next_steps)
                 tasks_add_copy(&stored, task);
 
-        r = job_outcome_complete(&job, &view->pool);
-        if (r < 0)
-                return r;
+        job_outcome_complete(&job, &view->pool);
 
-        r = next_steps_find(&(Situation){ &job, /* site= */ NULL, view->etcd_trouble, view->deephaven, &stored },
-                            &steps);
-        if (r < 0)
-                return r;
+        next_steps_find(&(Situation){ &job, /* site= */ NULL, view->etcd_trouble, view->deephaven, &stored }, &steps);
 
         return keep_tasks(view, &steps.next, &view->next_steps, &view->n_next_steps);
 }

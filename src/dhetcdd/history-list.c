@@ -26,10 +26,10 @@ static json_t *describe_change(const HistoryEntry *e, const JobQueue *own) {
         const char *ended = NULL;
 
         FOREACH_ITEM (host, e, hosts) {
-                if (streq(host->left_by, e->job) && strv_append(&left, host->address) < 0)
-                        return NULL;
-                if (host->missed > 0 && strv_append(&missed, host->address) < 0)
-                        return NULL;
+                if (streq(host->left_by, e->job))
+                        strv_append(&left, host->address);
+                if (host->missed > 0)
+                        strv_append(&missed, host->address);
         }
         STRV_FOREACH (job, e->ends)
                 if (!streq(*job, e->job))
@@ -76,7 +76,7 @@ int history_list_changes(const History *h, const JobQueue *own, json_t **ret) {
                 previous = e;
 
                 if (json_array_append_new(list, describe_change(&e, own)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
 
         *ret = TAKE_PTR(list);

@@ -23,19 +23,15 @@ static bool went_wrong(const JobRecord *record) {
 
 /* ---- the problem ---- */
 
-static int drop_restricted(Error *problem, Pool **pool) {
+static void drop_restricted(Error *problem, Pool **pool) {
         Quotation *kept = pool_calloc(pool, problem->n_evidence, sizeof(Quotation));
         size_t n = 0;
-
-        if (!kept)
-                return -ENOMEM;
 
         FOREACH_ITEM (q, problem, evidence)
                 if (!q->restricted)
                         kept[n++] = *q;
         problem->evidence = kept;
         problem->n_evidence = n;
-        return 0;
 }
 
 /* Every failure offers at least one command. The text stays as it was stored. */
@@ -43,32 +39,24 @@ static Error *add_journal_hint(const JobView *view, const Error *problem) {
         Error *extended = error_new(
                 "%s", problem, advise("For the full log, run", "journalctl DHETCD_JOB=%s", view->record.order.job));
 
-        if (extended) {
-                extended->text = problem->text;
-                FOREACH_ITEM (next, &extended->next, items)
-                        next->text = "the full log"; /* Programs recognize the fallback by this text. */
-        }
+        extended->text = problem->text;
+        FOREACH_ITEM (next, &extended->next, items)
+                next->text = "the full log"; /* Programs recognize the fallback by this text. */
         return extended;
 }
 
 static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints) {
         const char *text = job_record_last_words(&view->record);
         Error stored = *(view->record.problem ?: PLAIN(text ?: "")), *problem;
-        int r;
 
-        if (!with_restricted) {
-                r = drop_restricted(&stored, &view->pool);
-                if (r < 0)
-                        return r;
-        }
+        if (!with_restricted)
+                drop_restricted(&stored, &view->pool);
 
         *ret_has_hints = stored.n_hints > 0;
         if (stored.next.n_items == 0 && went_wrong(&view->record) && !view->host)
                 problem = pool_take(&view->pool, add_journal_hint(view, &stored));
         else
                 problem = pool_take(&view->pool, error_copy(&stored));
-        if (!problem)
-                return -ENOMEM;
 
         view->record.problem = problem;
         view->next = problem->next;
@@ -95,101 +83,91 @@ static const JobStep *find_failed_step(const JobView *view) {
         return NULL;
 }
 
-static int add_failed_step(JobView *view) {
+static void add_failed_step(JobView *view) {
         const JobStep *step = went_wrong(&view->record) && !view->record.revert ? find_failed_step(view) : NULL;
         const char *host = view->record.problem->host;
 
         if (!step || view->preview)
-                return 0;
+                return;
 
         view->failed_step = step->step;
-        if (host)
-                return job_view_add_line(view, "Failed step", "%s, on %s", step->step, host);
-        return job_view_add_line(view, "Failed step", "%s", step->step);
+        if (host) {
+                job_view_add_line(view, "Failed step", "%s, on %s", step->step, host);
+                return;
+        }
+        job_view_add_line(view, "Failed step", "%s", step->step);
 }
 
-static int add_quotation(JobView *view, const Quotation *q) {
-        int r;
-
+static void add_quotation(JobView *view, const Quotation *q) {
         if (strv_length(q->lines) == 1 && strstr(view->record.problem->text, q->lines[0]))
-                return 0;
+                return;
 
-        r = job_view_add_line(view, "Output of", "%s%s%s", q->source, q->host ? " on " : "", q->host ?: "");
-        if (r < 0)
-                return r;
+        job_view_add_line(view, "Output of", "%s%s%s", q->source, q->host ? " on " : "", q->host ?: "");
 
-        STRV_FOREACH (line, q->lines) {
-                r = job_view_add_line(view, /* label= */ NULL, "| %s", *line);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        STRV_FOREACH (line, q->lines)
+                job_view_add_line(view, /* label= */ NULL, "| %s", *line);
 }
 
 /* The brief form has the step in its headline, and the last lines of the output below its result. */
-static int add_cause(JobView *view) {
+static void add_cause(JobView *view) {
         size_t first = view->n_account;
-        int r;
 
-        r = add_failed_step(view);
+        add_failed_step(view);
         FOREACH_ITEM (q, view->record.problem, evidence)
-                RET_GATHER(r, add_quotation(view, q));
+                add_quotation(view, q);
 
         for (size_t i = first; i < view->n_account; i++)
                 ((AccountLine *) view->account)[i].detail = true;
-        return r;
 }
 
-static int add_pause(JobView *view, const RestartNote *restart) {
+static void add_pause(JobView *view, const RestartNote *restart) {
         _cleanup_free_ char *from = time_of_day_to_string(restart->from_usec);
         bool is_down = view->etcd_trouble && streq(view->etcd_trouble->state, ETCD_DOWN);
 
-        if (restart->until_usec < restart->from_usec)
-                return job_view_add_line(
-                        view, "Writes paused", "from %s, in step %s; %s", from ?: "?", restart->step ?: "?",
-                        is_down ? "etcd was still down when the job ended" : "it is unknown when they resumed");
+        if (restart->until_usec < restart->from_usec) {
+                job_view_add_line(view, "Writes paused", "from %s, in step %s; %s", from, restart->step ?: "?",
+                                  is_down ? "etcd was still down when the job ended"
+                                          : "it is unknown when they resumed");
+                return;
+        }
 
-        return job_view_add_line(view, "Writes paused", "%sat most %.1f s, starting at %s, while etcd on %s restarted",
-                                 account_period(view),
-                                 (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC, from ?: "?",
-                                 restart->host ?: "?");
+        job_view_add_line(view, "Writes paused", "%sat most %.1f s, starting at %s, while etcd on %s restarted",
+                          account_period(view), (double) (restart->until_usec - restart->from_usec) / USEC_PER_SEC,
+                          from, restart->host ?: "?");
 }
 
-static int add_pauses(JobView *view) {
-        int r = 0;
-
+static void add_pauses(JobView *view) {
         FOREACH_ITEM (restart, view, restarts)
                 if (restart->outage)
-                        RET_GATHER(r, add_pause(view, restart));
-        return r;
+                        add_pause(view, restart);
 }
 
-static int add_task(JobView *view, const char *label, const LeftTask *task) {
-        if (task->command)
-                return job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
-        return job_view_add_line(view, label, "%s", task->text ?: "?");
+static void add_task(JobView *view, const char *label, const LeftTask *task) {
+        if (task->command) {
+                job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
+                return;
+        }
+        job_view_add_line(view, label, "%s", task->text ?: "?");
 }
 
-static int add_causes(JobView *view) {
+static void add_causes(JobView *view) {
         _cleanup_strv_ char **causes = NULL;
 
         view->cause = job_find_cause(&view->record, &view->pool);
         if (!view->cause || view->preview || view->record.problem->n_reasons == 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (reason, view->record.problem, reasons) {
                 const char *text = reason->text;
 
                 if (!causes) /* The headline already contains the warning and the step. */
                         text = skip_prefix(job_view_skip_warning(view, text), view->failed_step, STEP_NAME_SEPARATOR);
-                if (strv_append(&causes, text) < 0)
-                        return -ENOMEM;
+                strv_append(&causes, text);
         }
         STRV_FOREACH (cause, causes)
                 text_make_printable(*cause);
 
         view->causes = pool_take_strv(&view->pool, TAKE_PTR(causes));
-        return view->causes ? 0 : -ENOMEM;
 }
 
 int job_view_add_account(JobView *view, bool with_restricted) {
@@ -212,21 +190,22 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         if (!has_state(view, JOB_SUCCEEDED) || view->etcd_trouble)
                 view->tolerance = NULL;
 
-        r = account_add_warnings(view);
-        RET_GATHER(r, add_cause(view));
-        RET_GATHER(r, account_add_headline(view));
-        RET_GATHER(r, account_add_rehearsal(view));
-        RET_GATHER(r, account_add_preview(view));
-        RET_GATHER(r, account_add_deephaven(view));
-        RET_GATHER(r, add_pauses(view));
-        RET_GATHER(r, account_add_tolerance(view));
+        account_add_warnings(view);
+        r = 0;
+        add_cause(view);
+        account_add_headline(view);
+        account_add_rehearsal(view);
+        account_add_preview(view);
+        account_add_deephaven(view);
+        add_pauses(view);
+        account_add_tolerance(view);
         RET_GATHER(r, account_add_client_servers(view));
         FOREACH_ITEM (task, view, remains)
-                RET_GATHER(r, add_task(view, "Left behind", task));
+                add_task(view, "Left behind", task);
         if (went_wrong(&view->record))
-                RET_GATHER(r, add_causes(view));
+                add_causes(view);
         if (view->unfinished_installation)
-                RET_GATHER(r, account_add_installation(view));
+                account_add_installation(view);
         RET_GATHER(r, account_add_steps(view, has_own_hints ? view->record.problem : NULL));
         return r;
 }

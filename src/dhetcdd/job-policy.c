@@ -22,8 +22,8 @@ int job_check_idle(const JobQueue *q, Error **reterr) {
                 return 0;
 
         what = job_phrase(ahead->kind->doing, ahead->nodes);
-        return fail(reterr, -EBUSY, "Job %s (%s) is %s", ahead->id, what ?: "another one",
-                    job_state_to_string(ahead->state), advise("Wait for it to finish", "dhetcd watch %s", ahead->id));
+        return fail(reterr, -EBUSY, "Job %s (%s) is %s", ahead->id, what, job_state_to_string(ahead->state),
+                    advise("Wait for it to finish", "dhetcd watch %s", ahead->id));
 }
 
 /* The job that has locked this host must be the named one, and stuck. A job of another host is taken over first, so
@@ -76,8 +76,6 @@ int job_admit(const JobQueue *q, const JobKind *kind, const JobOptions *options,
 static int refuse_taken_over(const Job *j, Error **reterr) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, " && dhetcd remove ");
 
-        if (!nodes)
-                return -ENOMEM;
         return fail(reterr, -EINVAL, "Job %s was ended by a takeover, and cannot be rolled back", j->id,
                     advise("To take its nodes out of the cluster", "dhetcd remove %s", nodes));
 }
@@ -192,13 +190,13 @@ bool job_queue_may_exchange_history(const JobQueue *q) {
 
 /* ---- the end ---- */
 
-/* Caller frees; NULL on OOM. */
+/* Caller frees. */
 static char *list_own_nodes(const Job *j, const JobResult *result) {
         _cleanup_strv_ char **nodes = NULL;
 
         STRV_FOREACH (node, j->nodes)
-                if (!strv_contains(result->already_members, *node) && strv_append(&nodes, *node) < 0)
-                        return NULL;
+                if (!strv_contains(result->already_members, *node))
+                        strv_append(&nodes, *node);
         return strv_join_and(nodes);
 }
 
@@ -206,14 +204,14 @@ static JobState rollback_ending(const Job *j, const JobResult *result, Error **r
         _cleanup_free_ char *nodes = list_own_nodes(j, result);
 
         if (result->state == TXN_FAILED && result->went_back) {
-                *ret_text = error_new("removed from the cluster: %s; %s", nodes ?: "",
+                *ret_text = error_new("removed from the cluster: %s; %s", nodes,
                                       result->reason ?: PLAIN("see its journal"));
                 return JOB_FAILED;
         }
 
         switch (result->state) {
         case TXN_ROLLED_BACK:
-                *ret_text = error_new("removed %s from the etcd cluster", nodes ?: "the nodes");
+                *ret_text = error_new("removed %s from the etcd cluster", nodes);
                 return JOB_ROLLED_BACK;
         case TXN_SUCCEEDED:
         case TXN_FAILED:
@@ -242,19 +240,19 @@ static Error *success_text(const Job *j, const JobResult *result) {
         if (result->summary)
                 return error_copy(result->summary);
         if (j->kind->rehearses && result->skipped_lock)
-                return error_new("a partial rehearsal: %s: %s", nodes ?: "nodes", j->kind->already);
+                return error_new("a partial rehearsal: %s: %s", nodes, j->kind->already);
         if (job_adds_members(j->kind) && !j->kind->removes && !result->skipped_lock)
-                return error_new("added %s to the etcd cluster", nodes ?: "the nodes");
+                return error_new("added %s to the etcd cluster", nodes);
         if (j->kind->removes && !result->skipped_lock)
                 return removal_text(j);
-        return error_new("%s: %s", nodes ?: "nodes",
+        return error_new("%s: %s", nodes,
                          result->skipped_lock && j->kind->already ? j->kind->already : j->kind->job_did);
 }
 
 static Error *open_log_text(const Job *j, const Error *reason) {
         _cleanup_free_ Error *why = error_new("it could be neither completed nor rolled back (%s)", reason);
 
-        return stuck_text(j, why ?: reason);
+        return stuck_text(j, why);
 }
 
 JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {

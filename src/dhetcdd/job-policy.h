@@ -62,7 +62,7 @@ typedef struct JobResult {
         bool displaced;               /* a job of another host has ended it */
 } JobResult;
 
-/* Returns the state in which the job ends, with its text in *ret_text: NULL if memory runs out. */
+/* Returns the state in which the job ends, with its text in *ret_text. */
 JobState job_ending(const Job *j, const JobResult *result, Error **ret_text);
 
 /* Returns the stuck job that ends together with `j`, whose log has ended in this state, or NULL. */

@@ -31,9 +31,7 @@ int job_queue_load(JobQueue *q, Job *j) {
 
         if (job_queue_find(q, j->id))
                 return -EEXIST;
-        grown = reallocarray(q->jobs, q->n + 1, sizeof(*grown));
-        if (!grown)
-                return -ENOMEM;
+        grown = xreallocarray(q->jobs, q->n + 1, sizeof(*grown));
         q->jobs = grown;
 
         while (at > 0 && goes_before(j, grown[at - 1]))

@@ -14,7 +14,7 @@ static const struct {
         { TXN_RECORD_SNAPSHOT, NULL },
 };
 
-static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, const char *state) {
+static void apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, const char *state) {
         JobStep *step = job_view_find_step(view, record->step);
 
         if (!step) {
@@ -24,8 +24,6 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
                         .state = "running",
                         .hosts = pool_take_json(pool, json_object()),
                 };
-                if (!step->step || !step->hosts)
-                        return -ENOMEM;
         }
 
         step->state = state ?: step->state;
@@ -34,15 +32,10 @@ static int apply_to_step(JobView *view, Pool **pool, const TxnRecord *record, co
         else if (state)
                 step->ended_usec = record->time;
 
-        if (record->why) {
+        if (record->why)
                 step->why = pool_strdup(pool, record->why->text);
-                if (!step->why)
-                        return -ENOMEM;
-        }
-        if (json_is_object(record->digests) &&
-            json_object_update((json_t *) step->hosts, (json_t *) record->digests) < 0)
-                return -ENOMEM;
-        return 0;
+        if (json_is_object(record->digests))
+                json_object_update((json_t *) step->hosts, (json_t *) record->digests);
 }
 
 /* An undo covers all steps that were begun, but those whose results last. A job that ends as refused or failed
@@ -85,16 +78,14 @@ static void apply_undone_note(JobView *view, const TxnRecord *record) {
         step->undone_usec = record->time;
 }
 
-int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
+void job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) {
         JobView added = {};
         JobStep *all;
 
         if (!records)
-                return 0;
+                return;
 
         all = pool_calloc(&view->pool, view->n_steps + records->n_items, sizeof(JobStep));
-        if (!all)
-                return -ENOMEM;
         for (size_t i = 0; i < view->n_steps; i++)
                 all[i] = view->steps[i];
         added.steps = all + view->n_steps;
@@ -103,37 +94,31 @@ int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *rec
                 apply_to_all(&added, kind, record);
                 apply_undone_note(&added, record);
                 for (size_t i = 0; record->step && i < ELEMENTSOF(meanings); i++)
-                        if (meanings[i].type == record->type &&
-                            apply_to_step(&added, &view->pool, record, meanings[i].state) < 0)
-                                return -ENOMEM;
+                        if (meanings[i].type == record->type)
+                                apply_to_step(&added, &view->pool, record, meanings[i].state);
         }
         view->steps = all;
         view->n_steps += added.n_steps;
-        return 0;
 }
 
 static const json_t *find_note(const void *notes, const char *key) {
         return json_object_get(notes, key);
 }
 
-int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
+void job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) {
         json_t *notes;
 
         *ret = (JobNotes){};
         if (!records)
-                return 0;
+                return;
 
         notes = pool_take_json(pool, json_object());
-        if (!notes)
-                return -ENOMEM;
 
         FOREACH_ITEM (record, records, items)
-                if (record->type == TXN_RECORD_NOTE && record->key &&
-                    json_object_set(notes, record->key, (json_t *) record->value ?: json_null()) < 0)
-                        return -ENOMEM;
+                if (record->type == TXN_RECORD_NOTE && record->key)
+                        json_object_set(notes, record->key, (json_t *) record->value ?: json_null());
 
         record_read_members(job_notes_type(), find_note, notes, pool, ret);
-        return 0;
 }
 
 bool job_is_partial(const JobKind *kind, const TxnRecords *records) {

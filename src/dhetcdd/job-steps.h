@@ -8,10 +8,10 @@
 #include "txn/txn-log.h"
 
 /* Appends the steps to those of the view, in the order in which they began. `kind` and `records` may be NULL. */
-int job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records) _must_check_;
+void job_view_add_steps(JobView *view, const JobKind *kind, const TxnRecords *records);
 
 /* Returns whether the job is a rehearsal that has skipped steps. `records` may be NULL. */
 bool job_is_partial(const JobKind *kind, const TxnRecords *records);
 
 /* A note that cannot be read is empty. */
-int job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret) _must_check_;
+void job_read_notes(const TxnRecords *records, Pool **pool, JobNotes *ret);

@@ -29,22 +29,19 @@ static const json_t *is_member_after(const JobView *view, const Job *j, const Ro
         return NULL;
 }
 
-static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *const *members) {
+static void add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *const *members) {
         _cleanup_free_ char *path = format("%s/%s/plan.json", jobs_dir, j->id);
         json_t *json = NULL;
         RosterRecord roster;
         JobHost *hosts;
 
         if (json_file_read(path, &json, NULL) < 0)
-                return 0;
-        if (!pool_take_json(&view->pool, json))
-                return -ENOMEM;
+                return;
+        pool_take_json(&view->pool, json);
         if (record_read(roster_record_type(), json, &view->pool, &roster, NULL) < 0)
-                return 0;
+                return;
 
         hosts = pool_calloc(&view->pool, roster.n_hosts, sizeof(JobHost));
-        if (!hosts)
-                return -ENOMEM;
 
         FOREACH_ITEM (host, &roster, hosts)
                 hosts[view->n_hosts++] = (JobHost){
@@ -56,10 +53,9 @@ static int add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *co
                 };
         view->hosts = hosts;
         view->cluster_id = roster.cluster_id;
-        return 0;
 }
 
-int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
+void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         JobNotes notes;
@@ -68,8 +64,6 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
 
         *ret = (JobView){ .record = job_to_record(j) };
         ret->unit = pool_take(&ret->pool, job_unit_name(j));
-        if (!ret->unit)
-                return -ENOMEM;
 
         r = job_log_state(j, jobs_dir, &state, &reason, &error);
         if (r < 0 || reason)
@@ -78,13 +72,9 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
                 ret->unreadable = pool_strdup(&ret->pool, error_text(unreadable, -EBADMSG));
 
         (void) (job_read_log(j, jobs_dir, &records, NULL) < 0); /* then there are no steps */
-        r = job_view_add_steps(ret, j->kind, records);
-        if (r < 0)
-                return r;
+        job_view_add_steps(ret, j->kind, records);
 
-        r = job_read_notes(records, &ret->pool, &notes);
-        if (r < 0)
-                return r;
+        job_read_notes(records, &ret->pool, &notes);
 
         ret->partial = job_is_partial(j->kind, records);
         ret->tolerance = notes.tolerance;
@@ -121,9 +111,7 @@ int job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         ret->voters = notes.voter_history;
         ret->n_voters = notes.n_voter_history;
 
-        r = old_job_convert(ret, records);
-        if (r < 0)
-                return r;
+        old_job_convert(ret, records);
 
         return add_hosts(ret, j, jobs_dir, notes.members);
 }
@@ -139,49 +127,38 @@ static bool has_taken_snapshot(const JobView *view, const char *address) {
                !streq(address, view->record.order.options.old);
 }
 
-int job_view_add_snapshots(JobView *view) {
+void job_view_add_snapshots(JobView *view) {
         _cleanup_free_ char *folder = realpath(DH_SYSCONFIG_DIR, NULL);
         _cleanup_strv_ char **all = NULL, **hosts = NULL;
         JobSnapshots *s = pool_calloc(&view->pool, 1, sizeof(JobSnapshots));
         const char *package;
         struct stat st;
 
-        if (!s)
-                return -ENOMEM;
-
         s->directory = pool_format(&view->pool, DHETCD_HOST_DIR "/%s/" SNAPSHOTS_FOLDER, view->record.order.job);
-        if (!s->directory)
-                return -ENOMEM;
         if (snapshot_list(s->directory, /* made= */ false, &all, NULL) < 0 || !all)
-                return 0;
+                return;
 
         FOREACH_ITEM (host, view, hosts)
-                if (has_taken_snapshot(view, host->address) && strv_append(&hosts, host->address) < 0)
-                        return -ENOMEM;
+                if (has_taken_snapshot(view, host->address))
+                        strv_append(&hosts, host->address);
 
         s->hosts = pool_texts(&view->pool, hosts);
         s->first = pool_format(&view->pool, "%s/files", all[strv_length(all) - 1]);
-        if (!s->first)
-                return -ENOMEM;
 
         package = pool_format(&view->pool, "%s%s%s", s->first, folder ?: DH_SYSCONFIG_DIR, strrchr(DH_PACKAGE, '/'));
-        if (package && lstat(package, &st) >= 0 && S_ISREG(st.st_mode))
+        if (lstat(package, &st) >= 0 && S_ISREG(st.st_mode))
                 s->package = package;
 
         view->snapshots = s;
-        return 0;
 }
 
-int job_view_take_problem(JobView *view, Error *problem) {
+void job_view_take_problem(JobView *view, Error *problem) {
         view->record.problem = pool_take(&view->pool, problem);
-        if (!view->record.problem)
-                return -ENOMEM;
 
         view->record.text = view->record.problem->text;
-        return 0;
 }
 
-int job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) {
+void job_view_unreadable(const char *id, const char *parent, const Error *why, JobView *ret) {
         _cleanup_free_ char *dir = format("%s/%s", parent, id);
         _cleanup_free_ Error *limited = error_limit(why, JOB_TEXT_MAX);
         JobOrder *order = &ret->record.order;
@@ -189,17 +166,13 @@ int job_view_unreadable(const char *id, const char *parent, const Error *why, Jo
 
         *ret = (JobView){ .record.order.uid = -1, .record.state = "unreadable" };
         ret->unreadable = pool_take(&ret->pool, text_limit(why->text, JOB_TEXT_MAX, /* printable= */ true));
-        if (!dir || !ret->unreadable)
-                return -ENOMEM;
 
         (void) lstat(dir, &st);
         order->job = pool_strdup(&ret->pool, id);
         order->queued_usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
-        if (!order->job)
-                return -ENOMEM;
 
         error_make_printable(limited);
-        return job_view_take_problem(ret, error_new("%s. Its files are kept in %s", limited, dir));
+        job_view_take_problem(ret, error_new("%s. Its files are kept in %s", limited, dir));
 }
 
 char *job_changes(const Job *j, const char *jobs_dir) {
@@ -207,6 +180,6 @@ char *job_changes(const Job *j, const char *jobs_dir) {
         _cleanup_json_ json_t *changes = NULL;
 
         if (j->state != JOB_SUCCEEDED || json_file_read(path, &changes, NULL) < 0)
-                return strdup("{}");
-        return json_to_text(changes, JSON_COMPACT);
+                return xstrdup("{}");
+        return json_dumps(changes, JSON_COMPACT);
 }

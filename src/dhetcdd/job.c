@@ -40,11 +40,9 @@ Job *job_free(Job *j) {
 }
 
 int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, uint32_t uid, Job **ret) {
-        _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
+        _cleanup_(job_freep) Job *j = xcalloc(1, sizeof(Job));
         int r;
 
-        if (!j)
-                return -ENOMEM;
         r = job_random_id(j->id);
         if (r < 0)
                 return r;
@@ -53,27 +51,22 @@ int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, 
         j->nodes = strv_copy(nodes);
         j->uid = uid;
         j->user = user_name(uid);
-        if (!j->nodes || !j->user || job_options_copy(options, &j->options) < 0)
-                return -ENOMEM;
+        j->options = job_options_copy(options);
         j->queued_usec = now_real();
         *ret = TAKE_PTR(j);
         return 0;
 }
 
-int job_set_text(Job *j, const char *text) {
+void job_set_text(Job *j, const char *text) {
         char *copy = text_limit(text, JOB_TEXT_MAX, /* printable= */ false);
 
-        if (!copy)
-                return -ENOMEM;
         free(j->text);
         j->text = copy;
-        return 0;
 }
 
-int job_set_problem(Job *j, const Error *result) {
+void job_set_problem(Job *j, const Error *result) {
         free(j->problem);
         j->problem = error_limit(result, JOB_TEXT_MAX);
-        return j->problem ? 0 : -ENOMEM;
 }
 
 /* Stores a copy, so `audit` may point into the present one. */
@@ -83,7 +76,7 @@ static int set_audit(Job *j, const JobAudit *audit) {
         int r;
 
         if (!json)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = job_audit_read(json, &copy, NULL);
         if (r < 0)
@@ -94,32 +87,26 @@ static int set_audit(Job *j, const JobAudit *audit) {
         return 0;
 }
 
-int job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) {
+void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) {
         STRV_FOREACH (node, job_adds_members(kind) ? nodes : NULL) {
                 _cleanup_free_ char *unit = format("dhetcd-add@%s.service", *node);
 
-                if (!unit || strv_append_once(units, unit) < 0)
-                        return -ENOMEM;
+                strv_append_once(units, unit);
         }
 
         if (!by->unit || strncmp(by->unit, "dhetcd-", strlen("dhetcd-")) != 0)
-                return 0;
+                return;
 
         if (job_adds_members(kind) && strchr(by->unit, '@')) { /* A timer's instance may be a host name. */
                 _cleanup_free_ char *unit = format("dhetcd-add%s", strchr(by->unit, '@'));
 
-                if (!unit || strv_append_once(units, unit) < 0)
-                        return -ENOMEM;
+                strv_append_once(units, unit);
         }
-        return strv_append_once(units, by->unit);
+        strv_append_once(units, by->unit);
 }
 
 int job_set_requester(Job *j, const Requester *by) {
-        int r;
-
-        r = job_list_units(j->kind, j->nodes, by, &j->units);
-        if (r < 0)
-                return r;
+        job_list_units(j->kind, j->nodes, by, &j->units);
 
         return set_audit(j, &(JobAudit){ .requested_by = by });
 }
@@ -157,14 +144,12 @@ int job_close_rollback(Job *j, JobState state, const char *text) {
                 return 0;
 
         limited = text_limit(text, JOB_TEXT_MAX, /* printable= */ true);
-        if (!limited)
-                return -ENOMEM;
 
         last = j->audit.rollbacks[n - 1];
 
         /* Since 1.0.0, programs find this among the options of a job that was rolled back. */
         if (state == JOB_ROLLED_BACK && job_options_set(&j->options, "force", json_boolean(last.force)) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
         return set_last_rollback(j, j->audit, n - 1, &last);
@@ -215,7 +200,7 @@ bool job_nodes_are_valid(char *const *nodes) {
 }
 
 int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
-        _cleanup_(job_freep) Job *j = calloc(1, sizeof(Job));
+        _cleanup_(job_freep) Job *j = xcalloc(1, sizeof(Job));
         const JobOrder *order = &record->order;
         const JobAudit audit = {
                 .requested_by = order->requested_by,
@@ -224,9 +209,6 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
                 .rollbacks = record->rollbacks,
                 .n_rollbacks = record->n_rollbacks,
         };
-
-        if (!j)
-                return -ENOMEM;
 
         j->state = job_state_from_string(record->state);
         j->kind = job_kind_from_string(order->kind);
@@ -246,18 +228,20 @@ int job_from_record(const JobRecord *record, Job **ret, Error **reterr) {
         j->spare_installer = record->spare_installer;
         j->revert = record->revert;
         j->recover = record->recover;
-        if (!j->nodes || job_options_copy(&order->options, &j->options) < 0 ||
-            job_set_text(j, record->text ?: "") < 0 || copy_optional(order->user, &j->user) < 0 ||
-            copy_optional(record->taken_over_from, &j->taken_over_from) < 0 ||
-            copy_optional(record->without, &j->without) < 0 || copy_optional(record->why_revert, &j->why_revert) < 0 ||
-            copy_optional(record->text_prefix, &j->text_prefix) < 0 ||
-            copy_optional(record->stuck_text, &j->stuck_text) < 0 || set_audit(j, &audit) < 0)
-                return -ENOMEM;
+        j->options = job_options_copy(&order->options);
+        job_set_text(j, record->text ?: "");
+        j->user = copy_or_null(order->user);
+        j->taken_over_from = copy_or_null(record->taken_over_from);
+        j->without = copy_or_null(record->without);
+        j->why_revert = copy_or_null(record->why_revert);
+        j->text_prefix = copy_or_null(record->text_prefix);
+        j->stuck_text = copy_or_null(record->stuck_text);
+        if (set_audit(j, &audit) < 0)
+                return -EILSEQ;
         STRV_FOREACH (unit, order->units)
-                if (strv_append(&j->units, *unit) < 0)
-                        return -ENOMEM;
-        if (record->problem && job_set_problem(j, record->problem) < 0)
-                return -ENOMEM;
+                strv_append(&j->units, *unit);
+        if (record->problem)
+                job_set_problem(j, record->problem);
 
         *ret = TAKE_PTR(j);
         return 0;
@@ -279,8 +263,6 @@ static int mark_open(const Job *j, const char *dir, bool open) {
         _cleanup_free_ char *path = format("%s/open", dir);
         int r;
 
-        if (!path)
-                return -ENOMEM;
         if (open != (job_state_is_open(j->state) || j->state == JOB_STUCK))
                 return 0;
         if (!open)
@@ -294,8 +276,8 @@ int job_save(const Job *j, const char *jobs_dir, Error **reterr) {
         _cleanup_json_ json_t *v = job_to_json(j);
         int r;
 
-        if (!dir || !path || !v)
-                return -ENOMEM;
+        if (!v)
+                return -EILSEQ;
         r = mkdir_durable(dir, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));
@@ -318,7 +300,7 @@ int job_save(const Job *j, const char *jobs_dir, Error **reterr) {
 int job_unmark(const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *dir = format("%s/%s", jobs_dir, j->id);
 
-        return dir ? mark_open(j, dir, false) : -ENOMEM;
+        return mark_open(j, dir, false);
 }
 
 /* The record last: what a crash or a failure leaves is still the job that it was, and removed the next time. */
@@ -327,8 +309,6 @@ int job_remove(const char *jobs_dir, const char *id) {
         _cleanup_(closedirp) DIR *dir = NULL;
         struct dirent *entry;
 
-        if (!path)
-                return -ENOMEM;
         dir = opendir(path);
         if (!dir)
                 return errno == ENOENT ? 0 : -errno;
@@ -336,8 +316,6 @@ int job_remove(const char *jobs_dir, const char *id) {
                 _cleanup_free_ char *part = format("%s/%s", path, entry->d_name);
                 int r;
 
-                if (!part)
-                        return -ENOMEM;
                 if (streq(entry->d_name, ".") || streq(entry->d_name, "..") || streq(entry->d_name, "job.json"))
                         continue;
                 r = remove_tree(part);
@@ -351,8 +329,6 @@ int job_remove(const char *jobs_dir, const char *id) {
 int job_remove_refused(const char *jobs_dir, const char *id) {
         _cleanup_free_ char *path = format("%s/%s", jobs_dir, id), *record = format("%s/%s/job.json", jobs_dir, id);
 
-        if (!path || !record)
-                return -ENOMEM;
         (void) (unlink_durable(record) < 0); /* If this fails, so does remove_tree(). */
         return remove_tree(path);
 }
@@ -368,8 +344,6 @@ int job_remove_untaken(const char *jobs_dir, const char *id) {
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        if (!dir)
-                return -ENOMEM;
         fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (fd < 0)
                 return -errno;
@@ -419,8 +393,6 @@ int job_check_records(const Job *j, const char *jobs_dir, Error **reterr) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
 
-        if (!dir)
-                return -ENOMEM;
         for (size_t i = 0; i < ELEMENTSOF(names); i++) {
                 _cleanup_free_ char *path = format("%s/%s", dir, names[i]);
                 _cleanup_json_ json_t *v = NULL;
@@ -443,18 +415,13 @@ int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, Error **ret
         const Error *why, *advice;
         int r;
 
-        if (!dir)
-                return -ENOMEM;
         r = txn_log_read(dir, &records, NULL, reterr);
         if (r < 0)
                 return r;
         why = txn_reason_of(records);
         advice = txn_advice_of(records);
-        if (ret_reason && why) {
+        if (ret_reason && why)
                 reason = advice ? error_new("%s. %s", why, advice) : error_copy(why);
-                if (!reason)
-                        return -ENOMEM;
-        }
         if (ret_reason)
                 *ret_reason = TAKE_PTR(reason);
         *ret = txn_state_of(records);
@@ -468,7 +435,5 @@ char *job_unit_name(const Job *j) {
 int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, Error **reterr) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
 
-        if (!dir)
-                return -ENOMEM;
         return txn_log_read(dir, ret, NULL, reterr);
 }

@@ -65,14 +65,14 @@ int job_new(const JobKind *kind, char *const *nodes, const JobOptions *options, 
 Job *job_free(Job *j);
 DEFINE_CLEANUP(Job *, job_free)
 
-int job_set_text(Job *j, const char *text) _must_check_;
+void job_set_text(Job *j, const char *text);
 
-int job_set_problem(Job *j, const Error *result) _must_check_;
+void job_set_problem(Job *j, const Error *result);
 
 int job_set_requester(Job *j, const Requester *by) _must_check_; /* of a new job */
 
 /* Appends the units whose journals show a request: that of each node that is added, and ours that has asked. */
-int job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units) _must_check_;
+void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by, char ***units);
 
 /* The context of an event that belongs to the job's audit. */
 #define JOB_CONTEXT(j) (&(EventContext){ .job = (j)->id, .job_units = (j)->units })
@@ -85,7 +85,7 @@ bool job_nodes_are_valid(char *const *nodes); /* 1 to JOB_NODES_MAX addresses */
 
 JobRecord job_to_record(const Job *j); /* points into the job */
 int job_from_record(const JobRecord *record, Job **ret, Error **reterr) _must_check_;
-json_t *job_to_json(const Job *j); /* NULL on OOM */
+json_t *job_to_json(const Job *j);
 int job_from_json(const json_t *v, Job **ret, Error **reterr) _must_check_;
 
 /* Writes JOBS-DIR/ID/job.json, creating the directory. Until the job has ended for good, JOBS-DIR/ID/open exists too,
@@ -112,7 +112,7 @@ char *job_dir(const Job *j, const char *jobs_dir); /* caller frees */
  * sentence or NULL. A log that cannot be read is the error, with its text in *reterr. */
 int job_log_state(const Job *j, const char *jobs_dir, TxnState *ret, Error **ret_reason, Error **reterr) _must_check_;
 
-/* Returns the name of its worker's unit; NULL on OOM. */
+/* Returns the name of its worker's unit. */
 char *job_unit_name(const Job *j);
 
 int job_read_log(const Job *j, const char *jobs_dir, TxnRecords **ret, Error **reterr) _must_check_;

@@ -82,39 +82,29 @@ static void put_result(FILE *f, const Job *j) {
                 j->ended_usec > j->queued_usec ? (double) (j->ended_usec - j->queued_usec) / USEC_PER_SEC : 0.0);
 }
 
-static int count_steps(const Job *j, const char *dir, Steps *s) {
+static void count_steps(const Job *j, const char *dir, Steps *s) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_(job_view_done) JobView view = {};
-        int r;
 
         if (txn_log_read(dir, &records, NULL, NULL) < 0)
-                return 0; /* there is none yet, or the job itself says what is wrong with it */
+                return; /* there is none yet, or the job itself says what is wrong with it */
 
         FOREACH_ITEM (record, records, items) {
                 s->done += record->type == TXN_RECORD_DONE || record->type == TXN_RECORD_COMMIT;
                 s->undo_failed += record->type == TXN_RECORD_UNDO_FAILED;
         }
 
-        r = job_view_add_steps(&view, j->kind, records);
-        if (r < 0)
-                return r;
+        job_view_add_steps(&view, j->kind, records);
 
         FOREACH_ITEM (step, &view, steps)
                 s->undone += streq(step->state, "undone");
-        return 0;
 }
 
-static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
+static void put_steps(FILE *f, const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *dir = job_dir(j, jobs_dir);
         Steps s = {};
-        int r;
 
-        if (!dir)
-                return -ENOMEM;
-
-        r = count_steps(j, dir, &s);
-        if (r < 0)
-                return r;
+        count_steps(j, dir, &s);
 
         textfile_header(f, "dhetcd_last_job_steps", "Steps of the last job, by their result.");
         fprintf(f,
@@ -122,28 +112,26 @@ static int put_steps(FILE *f, const Job *j, const char *jobs_dir) {
                 "dhetcd_last_job_steps{result=\"undone\"} %zu\n"
                 "dhetcd_last_job_steps{result=\"undo-failed\"} %zu\n",
                 s.done, s.undone, s.undo_failed);
-        return 0;
 }
 
 char *metrics_format(const JobQueue *q, const char *jobs_dir, const BackupStore *store) {
         _cleanup_(stored_backups_done) StoredBackups stored = {};
         const Job *last = last_ended(q);
         char *text = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
         int r;
 
-        if (!f)
-                return NULL;
         put_states(f, q);
         r = backup_store_list(store, &stored);
         put_last_backup(f, q, &stored);
         put_good_backups(f, &stored);
         if (last) {
                 put_result(f, last);
-                RET_GATHER(r, put_steps(f, last, jobs_dir));
+                put_steps(f, last, jobs_dir);
         }
-        if (fclose(f) != 0 || r < 0) {
+        text = memstream_finish(&stream);
+        if (r < 0) {
                 free(text);
                 return NULL;
         }

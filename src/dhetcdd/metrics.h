@@ -9,5 +9,5 @@
 #define METRICS_FILE "dhetcd.prom"
 
 /* The metrics as text, in Prometheus' exposition format: how many jobs of each state there are, and of the job that
- * ended last its result, its times and its steps, as the logs below `jobs_dir` record. NULL on OOM. */
+ * ended last its result, its times and its steps, as the logs below `jobs_dir` record. */
 char *metrics_format(const JobQueue *q, const char *jobs_dir, const BackupStore *store);

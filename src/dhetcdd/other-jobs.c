@@ -15,7 +15,7 @@ static char *name_of_host(const char *address, const RosterRecord *roster) {
         FOREACH_ITEM (host, roster, hosts)
                 if (streq(host->address, address) && host->hostname)
                         return format("%s (%s)", host->hostname, address);
-        return strdup(address);
+        return xstrdup(address);
 }
 
 /* A rehearsal that has succeeded is "rolled-back" on the other hosts. */
@@ -24,12 +24,12 @@ static Error *text_of_job(const char *id, const char *address, const PortablePla
         const JobKind *kind = job_kind_from_string(plan->job.kind);
 
         if (kind && kind->rehearses)
-                return error_new("a rehearsal of %s, which always restores this host", host ?: address,
+                return error_new("a rehearsal of %s, which always restores this host", host,
                                  advise_on(address, "For details, run", "dhetcd show %s", id));
         if (job_outcome_precedes_installer(plan->job.kind, state))
-                return error_new("a job of %s, which added the nodes", host ?: address,
+                return error_new("a job of %s, which added the nodes", host,
                                  advise_on(address, "For the result of the installer, run", "dhetcd show %s", id));
-        return error_new("a job of %s", host ?: address, advise_on(address, "For details, run", "dhetcd show %s", id));
+        return error_new("a job of %s", host, advise_on(address, "For details, run", "dhetcd show %s", id));
 }
 
 static int job_of_other_host(const char *id, JobView *ret) {
@@ -44,8 +44,10 @@ static int job_of_other_host(const char *id, JobView *ret) {
         int r;
 
         r = host_records_check(id, &why);
-        if (r < 0)
-                return job_view_unreadable(id, DHETCD_HOST_DIR, CAUSE(why, r), ret);
+        if (r < 0) {
+                job_view_unreadable(id, DHETCD_HOST_DIR, CAUSE(why, r), ret);
+                return 0;
+        }
 
         (void) host_outcome_find(id, &outcome);
         locked = host_lock_read(&lock, NULL) > 0 && streq(lock.job, id);
@@ -67,10 +69,9 @@ static int job_of_other_host(const char *id, JobView *ret) {
         ret->record.state = pool_strdup(&ret->pool, locked ? "locked" : ended);
 
         ret->host = pool_strdup(&ret->pool, host);
-        if (!order->job || !ret->record.state || !ret->host)
-                return -ENOMEM;
 
-        return job_view_take_problem(ret, text_of_job(id, host, &plan, ret->record.state));
+        job_view_take_problem(ret, text_of_job(id, host, &plan, ret->record.state));
+        return 0;
 }
 
 /* A job of this host whose record was not loaded into the queue. */
@@ -83,11 +84,14 @@ static int unloaded_job(const char *id, JobView *ret) {
                 return v0_job_view(DHETCD_JOBS_DIR, id, ret);
 
         r = job_load(DHETCD_JOBS_DIR, id, &j, &why);
-        if (r < 0)
-                return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+        if (r < 0) {
+                job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+                return 0;
+        }
 
         r = fail(&why, -ENODATA, "its record is not loaded yet", advise("Run", "systemctl restart dhetcdd"));
-        return job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+        job_view_unreadable(id, DHETCD_JOBS_DIR, CAUSE(why, r), ret);
+        return 0;
 }
 
 int other_job(const char *id, JobView *ret) {
@@ -97,20 +101,16 @@ int other_job(const char *id, JobView *ret) {
                 return -ENOENT;
 
         dir = format("%s/%s", DHETCD_JOBS_DIR, id);
-        if (!dir)
-                return -ENOMEM;
         if (path_exists(dir) != 0)
                 return unloaded_job(id, ret);
         return job_of_other_host(id, ret);
 }
 
 /* Takes the view over on success. */
-static int insert_by_time(OtherJobs *jobs, JobView *job) {
-        JobView *grown = reallocarray(jobs->items, jobs->n_items + 1, sizeof(JobView));
+static void insert_by_time(OtherJobs *jobs, JobView *job) {
+        JobView *grown = xreallocarray(jobs->items, jobs->n_items + 1, sizeof(JobView));
         size_t at = jobs->n_items;
 
-        if (!grown)
-                return -ENOMEM;
         jobs->items = grown;
         jobs->n_items++;
 
@@ -118,7 +118,6 @@ static int insert_by_time(OtherJobs *jobs, JobView *job) {
                 grown[at] = grown[at - 1];
         grown[at] = *job;
         *job = (JobView){};
-        return 0;
 }
 
 static bool has_job(const OtherJobs *jobs, const char *id) {
@@ -145,9 +144,7 @@ static int add_jobs_of(const char *path, const JobQueue *own, OtherJobs *jobs) {
                 if (r < 0)
                         return r;
 
-                r = insert_by_time(jobs, &job);
-                if (r < 0)
-                        return r;
+                insert_by_time(jobs, &job);
         }
         return 0;
 }

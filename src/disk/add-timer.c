@@ -23,7 +23,7 @@ char *add_timer_name(const char *node) {
 }
 
 char *add_timer_of(const ScheduleEntry *entry) {
-        return entry->timer ? strdup(entry->timer) : add_timer_name(entry->schedule.nodes[0]);
+        return entry->timer ? xstrdup(entry->timer) : add_timer_name(entry->schedule.nodes[0]);
 }
 
 char *add_timer_service(const char *node) {
@@ -48,14 +48,14 @@ bool add_timer_takes(const char *on) {
 int add_timer_write(const char *dir, const char *node, const Schedule *schedule, Error **reterr) {
         _cleanup_json_ json_t *json = schedule_write(schedule), *stored = record_with_format(json);
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node),
-                            *path = format("%s/50-schedule.conf", folder), *record = json_to_text(stored, JSON_COMPACT),
+                            *path = format("%s/50-schedule.conf", folder), *record = json_dumps(stored, JSON_COMPACT),
                             *text = NULL;
         int r;
 
         text = format("# Written by dhetcdd. To change it: dhetcd unschedule %s, then dhetcd schedule.\n"
                       "# %s\n[Timer]\nOnCalendar=\nOnCalendar=%s\n",
                       node, record ?: "", schedule->on);
-        r = folder && path && record && text ? mkdir_durable(folder, 0755) : -ENOMEM;
+        r = record ? mkdir_durable(folder, 0755) : -EILSEQ;
         if (r >= 0)
                 r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         return r < 0 ? fail(reterr, r, "%s cannot be written: %s", path, strerror(-r)) : 0;
@@ -72,9 +72,6 @@ int add_timer_remove(const char *dir, const char *node, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" PREFIX "%s" SUFFIX, dir, node), *path = add_timer_path(dir, node),
                             *note = note_path(dir, node);
         int r;
-
-        if (!folder || !path || !note)
-                return -ENOMEM;
 
         r = unlink_durable(path);
         if (r < 0)
@@ -118,16 +115,12 @@ static int read_note(const char *dir, const char *node, const char *on, Pool **p
         json_t *json = NULL;
         int r;
 
-        if (!turn || !path)
-                return -ENOMEM;
-
         r = json_file_read(path, &json, reterr);
         if (r == -ENOENT)
                 return 0;
         if (r < 0)
                 return r;
-        if (!pool_take_json(pool, json))
-                return -ENOMEM;
+        pool_take_json(pool, json);
 
         r = record_read(schedule_turn_type(), json, pool, turn, reterr);
         if (r < 0)
@@ -153,12 +146,10 @@ static int parse_schedule_file(const char *path, const char *node, Pool **pool, 
         if (r < 0)
                 return r;
 
-        if (v && !pool_take_json(pool, json_incref(v)))
-                return -ENOMEM;
+        if (v)
+                pool_take_json(pool, json_incref(v));
 
         r = record_read(schedule_type(), v, pool, ret, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0 || !streq(ret->nodes[0], node))
                 return fail(reterr, -EBADMSG, "%s is damaged", path,
                             advise("Remove the schedule before you schedule it again", "dhetcd unschedule %s", node));
@@ -172,9 +163,6 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
         const char *on;
         struct stat st;
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = parse_schedule_file(path, node, pool, &ret->schedule, &why);
         if (r == -ENOENT)
@@ -201,11 +189,11 @@ static int read_entry(const char *dir, char *node, Pool **pool, ScheduleEntry *r
                 .until = "",
         };
         ret->damage = pool_take(pool, error_copy(CAUSE(why, r)));
-        ret->unreadable = ret->damage ? ret->damage->text : NULL;
-        return ret->schedule.nodes && ret->unreadable ? 0 : -ENOMEM;
+        ret->unreadable = ret->damage->text;
+        return 0;
 }
 
-static int list_timer_nodes(const char *dir, char ***nodes) {
+static void list_timer_nodes(const char *dir, char ***nodes) {
         _cleanup_(closedirp) DIR *d = opendir(dir);
         const size_t prefix = strlen(PREFIX), suffix = strlen(SUFFIX);
         struct dirent *e;
@@ -218,11 +206,10 @@ static int list_timer_nodes(const char *dir, char ***nodes) {
                     !streq(e->d_name + n - suffix, SUFFIX))
                         continue;
 
-                node = strndup(e->d_name + prefix, n - prefix - suffix);
-                if (!node || (address_check(node) >= 0 && strv_append(nodes, node) < 0))
-                        return -ENOMEM;
+                node = xstrndup(e->d_name + prefix, n - prefix - suffix);
+                if (address_check(node) >= 0)
+                        strv_append(nodes, node);
         }
-        return 0;
 }
 
 int add_timers_read(const char *dir, ScheduleList *ret) {
@@ -230,13 +217,9 @@ int add_timers_read(const char *dir, ScheduleList *ret) {
         int r;
 
         *ret = (ScheduleList){};
-        r = list_timer_nodes(dir, &nodes);
-        if (r < 0)
-                return r;
+        list_timer_nodes(dir, &nodes);
 
         ret->items = pool_calloc(&ret->pool, strv_length(nodes), sizeof(ScheduleEntry));
-        if (!ret->items)
-                return -ENOMEM;
 
         STRV_FOREACH (node, nodes) {
                 r = read_entry(dir, *node, &ret->pool, ret->items + ret->n_items);

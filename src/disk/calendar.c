@@ -126,8 +126,6 @@ int calendar_dates(const char *event, uint64_t after, uint64_t *ret, size_t n) {
         ret[0] = parse_utc(event);
         if (ret[0] > 0)
                 return ret[0] > after;
-        if (!iterations || !base)
-                return -ENOMEM;
 
         r = ask_systemd((const char *const[]){ "systemd-analyze", iterations, base, "calendar", "--", event, NULL },
                         ret, n);

@@ -29,7 +29,7 @@ static void paths_done(Paths *p) {
 }
 
 char *data_directory_movable(const char *path) {
-        return directory_is_mount_point(path) ? format("%s/member", path) : strdup(path);
+        return directory_is_mount_point(path) ? format("%s/member", path) : xstrdup(path);
 }
 
 char *data_directory_aside(const char *path, const char *tag) {
@@ -46,8 +46,6 @@ int data_directory_remove_scratch(const char *path, const char *job, Error **ret
         char at[PATH_MAX];
         int r;
 
-        if (!scratch)
-                return -ENOMEM;
         if (fd < 0 || path_exists(file_at(fd, scratch, at)) <= 0)
                 return 0;
 
@@ -73,15 +71,13 @@ static int resolve_data_paths(const char *path, const char *tag, Paths *ret, Err
                             path, real);
 
         ret->data = data_directory_movable(real);
-        if (!ret->data)
-                return -ENOMEM;
         ret->inner = !streq(ret->data, real);
         if (ret->inner && lstat(ret->data, &st) >= 0 && S_ISLNK(st.st_mode))
                 return fail(reterr, -EPERM, "%s is a symbolic link", ret->data,
                             advise_text("Replace the link with the directory itself"));
 
         ret->aside = data_directory_aside(ret->data, tag ?: "");
-        return ret->aside ? 0 : -ENOMEM;
+        return 0;
 }
 
 const char *data_directory_state_to_string(DataDirectoryState state) {
@@ -128,8 +124,7 @@ int data_directory_state(const char *path, DataDirectoryState *ret, Error **rete
 
 bool data_directory_runs(const char *path) {
         _cleanup_free_ char *database = format("%s/member/snap/db", path);
-        _cleanup_close_ int fd =
-                database ? open(database, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC) : -1;
+        _cleanup_close_ int fd = open(database, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 
         return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0 && errno == EWOULDBLOCK;
 }
@@ -169,8 +164,8 @@ static int nothing_moved(const Paths *paths, Error **reterr) {
 
 /* Both are in one directory. */
 static int move(const char *from, const char *to, Error **reterr) {
-        _cleanup_free_ char *parent = strndup(from, (size_t) (strrchr(from, '/') - from) ?: 1);
-        _cleanup_close_ int fd = parent ? untrusted_path_open(parent) : -ENOMEM;
+        _cleanup_free_ char *parent = xstrndup(from, (size_t) (strrchr(from, '/') - from) ?: 1);
+        _cleanup_close_ int fd = untrusted_path_open(parent);
         char from_at[PATH_MAX], to_at[PATH_MAX];
         int r = fd < 0 ? fd : rename_durable(file_at(fd, from, from_at), file_at(fd, to, to_at));
 
@@ -218,8 +213,6 @@ static int undone_paths(const Paths *paths, char **ret_last, char **ret_free, Er
                         i == 1 ? format("%s-undone", paths->aside) : format("%s-undone-%u", paths->aside, i);
                 int r;
 
-                if (!candidate)
-                        return -ENOMEM;
                 r = path_exists(candidate);
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be examined: %s", candidate, strerror(-r));
@@ -282,9 +275,7 @@ static int make_empty(const Paths *paths, DataDirectoryState now, Error **reterr
         r = undone_paths(paths, &last, &unused, reterr);
         if (r < 0)
                 return r;
-        parent = strndup(paths->data, (size_t) (strrchr(paths->data, '/') - paths->data) ?: 1);
-        if (!parent)
-                return -ENOMEM;
+        parent = xstrndup(paths->data, (size_t) (strrchr(paths->data, '/') - paths->data) ?: 1);
         r = make_empty_like(paths->data, last ?: parent, reterr);
         return r < 0 ? r : 1;
 }

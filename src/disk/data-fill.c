@@ -39,13 +39,11 @@ static void staging_done(Staging *s) {
 
 /* Whoever owns the directory above may have put something else there before it is opened: then it is not root's. */
 static int staging_open(const char *path, Staging *ret, Error **reterr) {
-        _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        _cleanup_free_ char *parent = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         char at[PATH_MAX];
         struct stat st;
         int r;
 
-        if (!parent)
-                return -ENOMEM;
         ret->name = strrchr(path, '/') + 1;
         ret->parent = untrusted_path_open(parent);
         if (ret->parent < 0)
@@ -238,8 +236,8 @@ static int run_fill_program(char *const *argv, Error **reterr) {
         int status;
         pid_t pid;
 
-        if (!all || strv_append(&all, "--data-dir") < 0 || strv_append(&all, MADE) < 0)
-                return -ENOMEM;
+        strv_append(&all, "--data-dir");
+        strv_append(&all, MADE);
         pid = fork();
         if (pid < 0)
                 return -errno;
@@ -292,8 +290,8 @@ int data_fill_run(const char *path, char *const *argv, uid_t uid, gid_t gid, Err
 }
 
 void data_fill_forget(const char *path) {
-        _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
-        Staging s = { parent ? untrusted_path_open(parent) : -ENOMEM, -EBADF, NULL };
+        _cleanup_free_ char *parent = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        Staging s = { untrusted_path_open(parent), -EBADF, NULL };
 
         staging_done(&s);
 }

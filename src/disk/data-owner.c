@@ -28,7 +28,7 @@ static int visit_entries(Walk *w, int fd, const char *path, unsigned depth) {
 
                 if (depth == 0 && streq(*name, "lost+found")) /* the file system's own */
                         continue;
-                r = below ? visit(w, fd, *name, below, depth + 1) : -ENOMEM;
+                r = visit(w, fd, *name, below, depth + 1);
                 if (r < 0)
                         break;
         }

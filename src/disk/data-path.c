@@ -45,8 +45,8 @@ int data_path_find(const char *path, const char *elsewhere, char **ret, Error **
                                         "section [etcd] of /etc/dhetcd/dhetcd.conf"));
         if (is_of_system(p.path))
                 return fail(reterr, -EINVAL, "the data directory '%s' resolves to '%s'", SHORT(path), SHORT(p.path));
-        *ret = strdup(p.path);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(p.path);
+        return 0;
 }
 
 int data_path_find_configured(const char *path, char **ret, Error **reterr) {

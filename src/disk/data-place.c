@@ -113,7 +113,7 @@ const PlaceNote *data_place_inspect(const char *path, bool parent, Pool **pool) 
         DataDirectoryState state;
         DataPlace p;
 
-        if (!owner || !note || !copy)
+        if (!copy)
                 return NULL;
         if (data_place_find(path, &p, NULL) < 0 || data_directory_state(p.path, &state, NULL) < 0)
                 return NULL;
@@ -203,7 +203,7 @@ static char *owner_difference(const PlaceNote *was, const PlaceNote *is) {
 
         if (same_owner(was->owner, is->owner))
                 return NULL;
-        return format("%s belonged to %s and now belongs to %s", was->path, before ?: "", now ?: "");
+        return format("%s belonged to %s and now belongs to %s", was->path, before, now);
 }
 
 char *data_place_difference(const PlaceNote *was) {

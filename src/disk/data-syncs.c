@@ -102,9 +102,7 @@ int data_syncs_start(const char *path, DataSyncs *s, Error **reterr) {
         assert(path[0] == '/');
         assert(!s->path);
 
-        s->path = strdup(path);
-        if (!s->path)
-                return -ENOMEM;
+        s->path = xstrdup(path);
 
         dir = open_nearest(s->path);
         if (dir < 0)

@@ -24,7 +24,7 @@ void boot_mounts_done(BootMounts *mounts) {
         *mounts = (BootMounts){};
 }
 
-int boot_mounts_add(BootMounts *mounts, const BootMount *mount) {
+void boot_mounts_add(BootMounts *mounts, const BootMount *mount) {
         const BootMount copy = {
                 .where = pool_strdup(&mounts->pool, mount->where),
                 .bind_from = pool_strdup(&mounts->pool, mount->bind_from),
@@ -32,16 +32,10 @@ int boot_mounts_add(BootMounts *mounts, const BootMount *mount) {
         };
         BootMount *items;
 
-        if (!copy.where || (mount->bind_from && !copy.bind_from) || (mount->unit && !copy.unit))
-                return -ENOMEM;
-
-        items = reallocarray(mounts->items, mounts->n_items + 1, sizeof(BootMount));
-        if (!items)
-                return -ENOMEM;
+        items = xreallocarray(mounts->items, mounts->n_items + 1, sizeof(BootMount));
 
         items[mounts->n_items++] = copy;
         mounts->items = items;
-        return 0;
 }
 
 /* Of "auto" and "noauto", the last one counts. The options may be the last field of a line that ends with CR LF. */
@@ -71,7 +65,7 @@ static char *resolve(const char *path, bool network) {
 
         for (n = strlen(path); n > 1 && path[n - 1] == '/';)
                 n--;
-        return strndup(path, n);
+        return xstrndup(path, n);
 }
 
 static int add_entry(BootMounts *mounts, const struct mntent *entry) {
@@ -102,7 +96,8 @@ static int add_entry(BootMounts *mounts, const struct mntent *entry) {
         if (strcmp(where, "/") == 0 || (source && strcmp(where, source) == 0))
                 return 0;
 
-        return boot_mounts_add(mounts, &(BootMount){ .where = where, .bind_from = source });
+        boot_mounts_add(mounts, &(BootMount){ .where = where, .bind_from = source });
+        return 0;
 }
 
 int boot_mounts_read_fstab(BootMounts *mounts, const char *path) {

@@ -25,7 +25,7 @@ typedef struct BootMounts {
 void boot_mounts_done(BootMounts *mounts);
 
 /* Copies the strings, which have to be absolute paths without symbolic links. */
-int boot_mounts_add(BootMounts *mounts, const BootMount *mount) _must_check_;
+void boot_mounts_add(BootMounts *mounts, const BootMount *mount);
 
 /* Adds the lines of an fstab that are mounted at boot or on first access. A missing file has no lines. */
 int boot_mounts_read_fstab(BootMounts *mounts, const char *path) _must_check_;

@@ -22,7 +22,7 @@ DECLARE_RECORD(HostLock, lock_file);
 void host_lock_done(HostLock *lock);
 int host_lock_read(HostLock *ret, Error **reterr) _must_check_; /* 1 if locked, 0 if not */
 
-/* The host's copy of a job's plan, from which another host can end the job. Caller frees; NULL on OOM. */
+/* The host's copy of a job's plan, from which another host can end the job. Caller frees. */
 char *host_plan_path(const char *job);
 bool host_plan_find(const char *job, PortablePlan *ret); /* false if there is none, or it cannot be read */
 

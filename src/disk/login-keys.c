@@ -46,9 +46,7 @@ static int parse_line(const char *start, const char *end, Pool **pool, LoginKey 
         if (!memmem(start, (size_t) (end - start), MARK, strlen(MARK)))
                 return 0;
 
-        line = pool_take(pool, strndup(start, (size_t) (end - start)));
-        if (!line)
-                return -ENOMEM;
+        line = pool_take(pool, xstrndup(start, (size_t) (end - start)));
 
         for (word = strtok_r(line, BLANKS, &rest); word; word = strtok_r(NULL, BLANKS, &rest)) {
                 address = after(word, MARK);
@@ -66,10 +64,10 @@ static int parse_line(const char *start, const char *end, Pool **pool, LoginKey 
         *ret = (LoginKey){
                 .address = address,
                 .key = pool_format(pool, "%s %s", type, blob),
-                .from = pool_take(pool, strndup(from, strcspn(from, "\""))),
+                .from = pool_take(pool, xstrndup(from, strcspn(from, "\""))),
                 .new_after = number ? strtoll(number, NULL, 10) : -1,
         };
-        return ret->key && ret->from ? 1 : -ENOMEM;
+        return 1;
 }
 
 static const char *next_line(const char *end) {
@@ -80,8 +78,6 @@ int login_keys_parse(const char *text, LoginKeys *ret) {
         assert(text);
 
         ret->items = pool_calloc(&ret->pool, KEYS_MAX, sizeof(LoginKey));
-        if (!ret->items)
-                return -ENOMEM;
 
         for (const char *line = text, *end; *line; line = next_line(end)) {
                 LoginKey key;
@@ -158,7 +154,7 @@ char *login_keys_find_named(const char *text, const char *hostname) {
                 for (start = at; start > line && !strchr(BLANKS, start[-1]);)
                         start--;
                 if (stop + strspn(stop, BLANKS) == end)
-                        return strndup(start, (size_t) (stop - start));
+                        return xstrndup(start, (size_t) (stop - start));
         }
         return NULL;
 }
@@ -199,12 +195,10 @@ static char *append_key(const char *text, const LoginKey *key) {
 }
 
 int login_keys_replace(const char *text, const char *address, const LoginKey *key, char **ret) {
-        _cleanup_free_ char *kept = calloc(1, strlen(text) + 1);
+        _cleanup_free_ char *kept = xcalloc(1, strlen(text) + 1);
         _cleanup_(pool_freep) Pool *pool = NULL;
         char *out = kept;
 
-        if (!kept)
-                return -ENOMEM;
         if (key && !key_is_valid(key))
                 return -EINVAL;
 
@@ -221,7 +215,7 @@ int login_keys_replace(const char *text, const char *address, const LoginKey *ke
         }
 
         *ret = key ? append_key(kept, key) : TAKE_PTR(kept);
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 bool login_key_waits(const LoginKey *key, const History *history) {
@@ -314,16 +308,12 @@ int login_file_open(const char *account, bool create, LoginFile *ret, Error **re
         ret->uid = user->pw_uid;
         ret->gid = user->pw_gid;
         ret->path = format("%s/.ssh/" FILE_NAME, user->pw_dir);
-        if (!ret->path)
-                return -ENOMEM;
 
         r = untrusted_path_resolve(user->pw_dir, &home, reterr);
         if (r < 0)
                 return r;
 
         folder = format("%s/.ssh", home);
-        if (!folder)
-                return -ENOMEM;
 
         r = open_folder(ret, folder, create && path_exists(home) > 0 && path_exists(folder) == 0);
         if (r < 0 && (create || r != -ENOENT))
@@ -331,8 +321,8 @@ int login_file_open(const char *account, bool create, LoginFile *ret, Error **re
 
         r = ret->dir_fd >= 0 ? read_keys(ret) : -ENOENT;
         if (r == -ENOENT) {
-                ret->text = strdup("");
-                return ret->text ? 0 : -ENOMEM;
+                ret->text = xstrdup("");
+                return 0;
         }
         if (r < 0)
                 return fail_to_read(reterr, r, ret->path, FILE_SIZE_MAX);
@@ -348,9 +338,7 @@ int login_file_open_path(const char *path, LoginFile *ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        folder = strdup(ret->path);
-        if (!folder)
-                return -ENOMEM;
+        folder = xstrdup(ret->path);
 
         r = open_folder(ret, dirname(folder), /* missing= */ false);
         if (r < 0)
@@ -366,9 +354,6 @@ int login_file_open_path(const char *path, LoginFile *ret, Error **reterr) {
 int login_file_replace(LoginFile *f, const char *address, const LoginKey *key, Error **reterr) {
         _cleanup_free_ char *text = NULL, *path = format("/proc/self/fd/%d/./%s", f->dir_fd, file_name(f));
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = login_keys_replace(f->text, address, key, &text);
         if (r == -EINVAL)

@@ -52,22 +52,18 @@ static unsigned line_of(const Parser *p, const char *at) {
         return line;
 }
 
-static int report_line(Parser *p, const char *at, const char *fmt, ...) _printf_(3, 4);
+static void report_line(Parser *p, const char *at, const char *fmt, ...) _printf_(3, 4);
 
-static int report_line(Parser *p, const char *at, const char *fmt, ...) {
+static void report_line(Parser *p, const char *at, const char *fmt, ...) {
         _cleanup_free_ char *cause = NULL, *text = NULL;
         va_list ap;
 
         va_start(ap, fmt);
         cause = format_args(fmt, ap);
         va_end(ap);
-        if (!cause)
-                return -ENOMEM;
 
         text = format(NOTIFY_CONF ":%u: %s", line_of(p, at), cause);
-        if (!text)
-                return -ENOMEM;
-        return strv_append(&p->ignored, text);
+        strv_append(&p->ignored, text);
 }
 
 /* Copies a value without its quotes and escapes, and returns its end; NULL if a quote is not closed. Quotes count only
@@ -125,26 +121,30 @@ static int take_setting(Parser *p, const char *line, const char *value) {
 
         if (i < 0)
                 return 0;
-        if (strncmp(line, BOM, strlen(BOM)) == 0)
-                return report_line(
-                        p, line,
-                        "%s= is ignored, because a byte order mark (BOM) precedes it; save the file without one",
-                        settings[i].name);
-        if (!assigns(line, settings[i].name))
-                return report_line(p, line, "the line is ignored; it must begin with %s=", settings[i].name);
+        if (strncmp(line, BOM, strlen(BOM)) == 0) {
+                report_line(p, line,
+                            "%s= is ignored, because a byte order mark (BOM) precedes it; save the file without one",
+                            settings[i].name);
+                return 0;
+        }
+        if (!assigns(line, settings[i].name)) {
+                report_line(p, line, "the line is ignored; it must begin with %s=", settings[i].name);
+                return 0;
+        }
 
         assert(value);
         if (p->values[i] && *p->values[i] && !streq(p->values[i], value)) {
-                r = report_line(p, line, "%s= is set twice, and the value of line %u is dropped; %s", settings[i].name,
-                                p->lines[i], settings[i].advice);
+                report_line(p, line, "%s= is set twice, and the value of line %u is dropped; %s", settings[i].name,
+                            p->lines[i], settings[i].advice);
+                r = 0;
                 if (r < 0)
                         return r;
         }
 
         free(p->values[i]);
-        p->values[i] = strdup(value);
+        p->values[i] = xstrdup(value);
         p->lines[i] = line_of(p, line);
-        return p->values[i] ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* Reads the line at *at, which begins with no blank, and moves *at to its end. */
@@ -159,20 +159,20 @@ static int take_line(Parser *p, const char **at) {
         if (*equals != '=')
                 return take_setting(p, line, /* value= */ NULL);
 
-        value = malloc(strlen(equals));
-        if (!value)
-                return -ENOMEM;
+        value = xmalloc(strlen(equals));
 
         *at = copy_value(equals + 1, value);
         if (!*at) {
                 *at = line + strlen(line);
-                return report_line(p, line, "a quote is not closed, so the value runs to the end of the file");
+                report_line(p, line, "a quote is not closed, so the value runs to the end of the file");
+                return 0;
         }
 
         utf8 = json_string(value);
         if (!utf8) {
                 p->rejected = true;
-                return report_line(p, line, "the value is not UTF-8, so the whole file is ignored; save it as UTF-8");
+                report_line(p, line, "the value is not UTF-8, so the whole file is ignored; save it as UTF-8");
+                return 0;
         }
         return take_setting(p, line, value);
 }
@@ -187,11 +187,8 @@ int notify_conf_parse(const char *text, size_t size, NotifyConf *ret) {
 
         assert(ret);
 
-        if (p.rejected) {
-                r = report_line(&p, text, "the file has NUL bytes, and is ignored; if it is UTF-16, save it as UTF-8");
-                if (r < 0)
-                        return r;
-        }
+        if (p.rejected)
+                report_line(&p, text, "the file has NUL bytes, and is ignored; if it is UTF-16, save it as UTF-8");
 
         for (const char *at = text; !p.rejected && *(at += strspn(at, BLANKS BREAKS));) {
                 r = take_line(&p, &at);

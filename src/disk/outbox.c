@@ -34,8 +34,6 @@ static int put_into(const char *dir, const char *name, const char *channel, cons
         _cleanup_free_ char *path = format("%s/%s.%s", dir, name, channel);
         int r;
 
-        if (!path)
-                return -ENOMEM;
         r = mkdir_durable(dir, 0700);
         if (r < 0)
                 return r;
@@ -72,14 +70,12 @@ int outbox_put(const Notification *n, Error **reterr) {
 
         /* A chat shows no field but the text. A mail gets the host in its subject. */
         chat = format("%.*s: %s", (int) strcspn(host, "."), host, n->text);
-        if (!chat)
-                return -ENOMEM;
 
         signed_copy.text = chat;
         json = notification_write(&signed_copy);
-        text = json_to_text(json, JSON_COMPACT);
-        if (!name || !text)
-                return -ENOMEM;
+        text = json_dumps(json, JSON_COMPACT);
+        if (!text)
+                return -EILSEQ;
 
         r = put_for_channel(name, "mail", n->text, reterr);
         if (r < 0)
@@ -99,16 +95,12 @@ int outbox_withdraw(const char *event, Error **reterr) {
         _cleanup_(globfree) glob_t found = {};
         int result = 0;
 
-        if (!pattern)
-                return -ENOMEM;
         if (glob(pattern, GLOB_BRACE, NULL, &found) != 0)
                 return 0;
 
         STRV_FOREACH (path, found.gl_pathv) {
                 _cleanup_free_ char *error = format("%s.error", *path), *cause = NULL;
 
-                if (!error)
-                        return -ENOMEM;
                 (void) (read_file(error, TEXT_SIZE_MAX, /* follow= */ false, &cause, NULL) < 0);
                 result = fail_also(reterr, result, -ECOMM, PLAIN(cause ?: "its delivery has not ended"));
                 (void) (unlink_durable(error) < 0);

@@ -13,7 +13,7 @@ char **host_addresses(void) {
         (void) (address_list(&all) < 0);
         STRV_FOREACH (address, all)
                 if (address_check(*address) >= 0)
-                        (void) (strv_append(&list, *address) < 0);
+                        strv_append(&list, *address);
         return list;
 }
 

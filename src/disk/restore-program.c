@@ -45,9 +45,6 @@ static int etcd_minor_version(const char *const *directories, int wanted) {
                 _cleanup_free_ char *path = format("%s/etcd", *directories);
                 int minor;
 
-                if (!path)
-                        return -ENOMEM;
-
                 minor = minor_version(path, "--version");
                 if (minor == wanted)
                         return minor;
@@ -99,9 +96,6 @@ int restore_program_find(const char *const *directories, char **ret, Error **ret
                         _cleanup_free_ Error *why = NULL;
                         int r;
 
-                        if (!path)
-                                return -ENOMEM;
-
                         r = check_program(directories, path, streq(names[i], "etcdctl"), &why);
                         if (r >= 0) {
                                 *ret = TAKE_PTR(path);
@@ -112,8 +106,6 @@ int restore_program_find(const char *const *directories, char **ret, Error **ret
                 }
 
         where = strv_join((char *const *) directories, " or ");
-        if (!where)
-                return -ENOMEM;
         return fail(reterr, -ENOENT, "the backup cannot be restored on this host: %s",
                     objections ?: PLAIN("etcdutl and etcdctl were not found"),
                     advise_text("Install the etcdutl (for etcd 3.4: etcdctl) that belongs to its etcd in %s", where));
@@ -126,7 +118,7 @@ bool restore_program_bumps(const char *program) {
         return program_read(argv, VERSION_SECONDS, &output) >= 0 && strstr(output, "--bump-revision");
 }
 
-int restore_program_command(const RestoreCommand *c, char ***ret) {
+char **restore_program_command(const RestoreCommand *c) {
         const char *const always[] = {
                 c->program,
                 "snapshot",
@@ -146,11 +138,10 @@ int restore_program_command(const RestoreCommand *c, char ***ret) {
         _cleanup_free_ char *bump = format("--bump-revision=%lld", (long long) c->bump);
         _cleanup_strv_ char **command = strv_copy((char *const *) always);
 
-        if (!bump || !command)
-                return -ENOMEM;
-        if (c->bump > 0 && (strv_append(&command, bump) < 0 || strv_append(&command, "--mark-compacted") < 0))
-                return -ENOMEM;
+        if (c->bump > 0) {
+                strv_append(&command, bump);
+                strv_append(&command, "--mark-compacted");
+        }
 
-        *ret = TAKE_PTR(command);
-        return 0;
+        return TAKE_PTR(command);
 }

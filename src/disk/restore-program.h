@@ -23,4 +23,4 @@ typedef struct RestoreCommand {
 } RestoreCommand;
 
 /* Returns the command line without its --data-dir. etcdctl needs ETCDCTL_API=3 in its environment. */
-int restore_program_command(const RestoreCommand *c, char ***ret) _must_check_;
+char **restore_program_command(const RestoreCommand *c);

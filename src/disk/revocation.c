@@ -22,10 +22,10 @@ static int add_matching(const char *pattern, char ***list) {
         int r = 0;
 
         if (glob(pattern, 0, NULL, &found) == GLOB_NOSPACE)
-                r = -ENOMEM;
+                out_of_memory();
 
         STRV_FOREACH (path, found.gl_pathv)
-                RET_GATHER(r, strv_append(list, *path));
+                strv_append(list, *path);
         globfree(&found);
         return r;
 }
@@ -38,9 +38,7 @@ int revocation_list_files(const Sshd *sshd, const char *account, char ***ret) {
         if (!user)
                 return -ESRCH;
 
-        r = sshd_key_files(sshd, user, &patterns);
-        if (r < 0)
-                return r;
+        sshd_key_files(sshd, user, &patterns);
 
         STRV_FOREACH (pattern, patterns) {
                 r = add_matching(*pattern, ret);
@@ -108,27 +106,22 @@ static char *take_word(char **rest) {
         return word;
 }
 
-static int make_command(const Sshd *sshd, const struct passwd *user, const char *key, char ***ret) {
+static void make_command(const Sshd *sshd, const struct passwd *user, const char *key, char ***ret) {
         _cleanup_free_ char *runner = sshd_expand(sshd->key_command_user ?: "nobody", user, NULL);
-        _cleanup_free_ char *words = strdup(sshd->key_command);
+        _cleanup_free_ char *words = xstrdup(sshd->key_command);
         char *rest = words;
 
-        if (!runner || !words)
-                return -ENOMEM;
-
         *ret = strv_copy((char *const[]){ (char *) "runuser", (char *) "-u", runner, (char *) "--", NULL });
-        if (!*ret)
-                return -ENOMEM;
 
         for (const char *word; (word = take_word(&rest));) {
                 _cleanup_free_ char *expanded = sshd_expand(word, user, key);
 
-                if (!expanded || strv_append(ret, expanded) < 0)
-                        return -ENOMEM;
+                strv_append(ret, expanded);
         }
 
         /* sshd gives the account to a command without arguments. */
-        return strv_length(*ret) == 5 ? strv_append(ret, user->pw_name) : 0;
+        if (strv_length(*ret) == 5)
+                strv_append(ret, user->pw_name);
 }
 
 int revocation_check_command(const Sshd *sshd, const char *account, const char *address, const char *key,
@@ -143,9 +136,7 @@ int revocation_check_command(const Sshd *sshd, const char *account, const char *
         if (!user)
                 return -ESRCH;
 
-        r = make_command(sshd, user, key, &argv);
-        if (r < 0)
-                return r;
+        make_command(sshd, user, key, &argv);
 
         /* Such commands also exit with a failure for an account that they do not know. */
         r = program_read((const char *const *) argv, COMMAND_SECONDS, &output);
@@ -214,8 +205,7 @@ static int add_sockets(const char *path, const char *from, const Sshd *sshd, cha
                         continue;
 
                 (void) snprintf(name, sizeof(name), "socket:[%s]", inode);
-                if (strv_append(list, name) < 0)
-                        return -ENOMEM;
+                strv_append(list, name);
         }
         return ferror(f) ? -EIO : 0;
 }

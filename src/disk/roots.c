@@ -36,7 +36,9 @@ static int add_tree(char ***roots, const char *path, Error **reterr) {
         while (lstat(real, &st) < 0 && errno == ENOENT && (slash = strrchr(real, '/')) &&
                strchr(real + 1, '/') != slash)
                 *slash = '\0';
-        return strv_covers(*roots, real) ? 0 : strv_append(roots, real);
+        if (!strv_covers(*roots, real))
+                strv_append(roots, real);
+        return 0;
 }
 
 /* Root's own links may lead elsewhere. Nobody's lead into what the whole system trusts. */
@@ -55,7 +57,8 @@ static int add_elsewhere(char ***roots, const char *path, bool directory, Error 
                 return r;
         if (directory)
                 *strrchr(trusted, '/') = '\0';
-        return strv_append(roots, trusted);
+        strv_append(roots, trusted);
+        return 0;
 }
 
 /* config.yaml belongs to the user etcd: what it names elsewhere is changed only where it is not root's. */
@@ -66,7 +69,7 @@ static bool is_roots(const char *path) {
 }
 
 /* Clients may share their files through links. Only root's own links make a file elsewhere part of a job. */
-static int add_shared_client_files(char ***roots) {
+static void add_shared_client_files(char ***roots) {
         static const char *const files[] = { "endpoints", "cacert", "cacert.pem" };
         _cleanup_(closedirp) DIR *d = opendir(DH_CLIENT_DIR);
         const struct dirent *e;
@@ -76,13 +79,9 @@ static int add_shared_client_files(char ***roots) {
                         _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, e->d_name, files[i]);
                         struct stat st;
 
-                        if (!path)
-                                return -ENOMEM;
-                        if (stat(path, &st) >= 0 && S_ISREG(st.st_mode) &&
-                            add_elsewhere(roots, path, /* directory= */ false, NULL) == -ENOMEM)
-                                return -ENOMEM;
+                        if (stat(path, &st) >= 0 && S_ISREG(st.st_mode))
+                                add_elsewhere(roots, path, /* directory= */ false, NULL);
                 }
-        return 0;
 }
 
 int host_roots(char ***ret, Error **reterr) {
@@ -96,8 +95,10 @@ int host_roots(char ***ret, Error **reterr) {
         if (r >= 0)
                 r = add_elsewhere(&roots, DH_CLIENT_DIR, /* directory= */ false, reterr);
         STRV_FOREACH (file, host_unit_files)
-                if (r >= 0)
-                        r = strv_append(&roots, *file);
+                if (r >= 0) {
+                        strv_append(&roots, *file);
+                        r = 0;
+                }
         if (r >= 0)
                 r = add_elsewhere(&roots, DH_ETCD_CONFIG, /* directory= */ true, reterr);
         if (r >= 0 && config_yaml_read(DH_ETCD_CONFIG, &c, NULL) >= 0) {
@@ -108,9 +109,7 @@ int host_roots(char ***ret, Error **reterr) {
         }
         if (r < 0)
                 return r;
-        r = add_shared_client_files(&roots);
-        if (r < 0)
-                return r;
+        add_shared_client_files(&roots);
         *ret = TAKE_PTR(roots);
         return 0;
 }
@@ -142,7 +141,7 @@ static void check_clients(Obstacles *list) {
 
         while (d && (e = readdir(d))) {
                 _cleanup_free_ char *dir = format("%s/%s", DH_CLIENT_DIR, e->d_name);
-                _cleanup_(closedirp) DIR *files = dir && e->d_name[0] != '.' ? opendir(dir) : NULL;
+                _cleanup_(closedirp) DIR *files = e->d_name[0] != '.' ? opendir(dir) : NULL;
                 struct dirent *f;
 
                 while (files && (f = readdir(files))) {
@@ -160,7 +159,7 @@ void obstacles_done(Obstacles *list) {
 }
 
 void obstacle_take(Obstacles *list, Error *obstacle) {
-        (void) (strv_append(&list->texts, error_text(obstacle, -ENOMEM)) < 0);
+        strv_append(&list->texts, obstacle->text);
         if (!list->first)
                 list->first = TAKE_PTR(obstacle);
         free(obstacle);
@@ -172,7 +171,7 @@ void host_add_obstacles(Obstacles *list) {
         _cleanup_free_ Error *why = NULL;
 
         if (host_roots(&roots, &why) < 0)
-                obstacle_add(list, "%s", CAUSE(why, -ENOMEM));
+                obstacle_add(list, "%s", CAUSE(why, -EIO));
         add_obstacle(list, DH_ETCD_CONFIG);
         if (access(DH_ETCD_CONFIG, F_OK) < 0) /* a new node, which gets the unit, too */
                 add_obstacle(list, host_unit_files[0]);

@@ -57,21 +57,19 @@ static int add_size(int fd, const char *path, const struct stat *st, void *userd
         return 0;
 }
 
-static int search_directory(const Search *s, const char *directory) {
+static void search_directory(const Search *s, const char *directory) {
         _cleanup_close_ int fd = untrusted_path_open(directory);
         _cleanup_strv_ char **names = NULL;
         HostFacts *facts = s->facts;
 
         if (fd < 0 || list_directory(fd, ENTRIES_MAX, &names) < 0)
-                return 0;
+                return;
 
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", directory, *name);
                 char job[JOB_ID_DIGITS + 1];
                 struct stat st;
 
-                if (!path)
-                        return -ENOMEM;
                 if (facts->n_set_aside == FOLDERS_MAX)
                         break;
                 if (!find_job(directory, *name, job) || streq(job, s->open_job) ||
@@ -85,34 +83,28 @@ static int search_directory(const Search *s, const char *directory) {
                         .usec = (uint64_t) st.st_ctime * USEC_PER_SEC,
                         .elsewhere = s->data_device != 0 && st.st_dev != s->data_device,
                 };
-                if (!folder.path || !folder.job)
-                        return -ENOMEM;
 
                 (void) (data_owner_each(path, add_size, &folder.bytes, NULL) < 0);
                 facts->set_aside[facts->n_set_aside++] = folder;
         }
-
-        return 0;
 }
 
 /* Somebody may have gone back to old data by naming its folder in config.yaml, or by a link. */
-static int list_used(char ***ret) {
+static void list_used(char ***ret) {
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
         _cleanup_free_ char *member = NULL;
 
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0)
-                return 0;
+                return;
 
         member = format("%s/member", config->data_dir ?: "");
         const char *const paths[] = { config->data_dir, member, config->wal_dir };
         for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *real = paths[i] ? realpath(paths[i], NULL) : NULL;
 
-                if (real && strv_append(ret, real) < 0)
-                        return -ENOMEM;
+                if (real)
+                        strv_append(ret, real);
         }
-
-        return 0;
 }
 
 static int by_age(const void *a, const void *b) {
@@ -129,16 +121,12 @@ int set_aside_find(HostFacts *facts, bool with_displaced) {
         int r;
 
         facts->set_aside = pool_calloc(&facts->pool, FOLDERS_MAX, sizeof(AsideFacts));
-        if (!facts->set_aside)
-                return -ENOMEM;
 
         r = host_lock_read(&lock, NULL);
         if (r < 0)
                 return r;
 
-        r = list_used(&in_use);
-        if (r < 0)
-                return r;
+        list_used(&in_use);
 
         (void) (data_place_find(DH_ETCD_DATA_PARENT, &vendors, NULL) < 0);
         (void) (data_place_find_own(&own, NULL) < 0);
@@ -150,9 +138,7 @@ int set_aside_find(HostFacts *facts, bool with_displaced) {
                 if (!*directories[i] || (i > 0 && streq(directories[i], vendors.path)))
                         continue;
 
-                r = search_directory(&(Search){ facts, in_use, lock.job, data.st_dev }, directories[i]);
-                if (r < 0)
-                        return r;
+                search_directory(&(Search){ facts, in_use, lock.job, data.st_dev }, directories[i]);
         }
 
         qsort(facts->set_aside, facts->n_set_aside, sizeof(AsideFacts), by_age);
@@ -160,13 +146,10 @@ int set_aside_find(HostFacts *facts, bool with_displaced) {
 }
 
 int set_aside_remove(const AsideFacts *folder, Error **reterr) {
-        _cleanup_free_ char *parent = strndup(folder->path, (size_t) (strrchr(folder->path, '/') - folder->path));
+        _cleanup_free_ char *parent = xstrndup(folder->path, (size_t) (strrchr(folder->path, '/') - folder->path));
         _cleanup_close_ int fd = -EBADF;
         char at[PATH_MAX];
         int r;
-
-        if (!parent)
-                return -ENOMEM;
 
         fd = untrusted_path_open(parent);
         if (fd < 0)

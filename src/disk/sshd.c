@@ -58,9 +58,11 @@ static const char *unless_none(const char *value) {
         return strcasecmp(value, "none") == 0 ? NULL : value;
 }
 
-static int parse_setting(Sshd *s, const char *name, char *value) {
-        if (strcasecmp(name, "hostkey") == 0)
-                return strv_append(&s->host_key_files, value);
+static void parse_setting(Sshd *s, const char *name, char *value) {
+        if (strcasecmp(name, "hostkey") == 0) {
+                strv_append(&s->host_key_files, value);
+                return;
+        }
 
         if (strcasecmp(name, "authorizedkeysfile") == 0)
                 s->key_files = value;
@@ -72,22 +74,17 @@ static int parse_setting(Sshd *s, const char *name, char *value) {
                 s->refuses_keys = streq(value, "no");
         else if (strcasecmp(name, "authenticationmethods") == 0)
                 s->needs_more = !streq(value, "any") && !has_method(value, "publickey");
-        return 0;
 }
 
-int sshd_parse(const char *text, Sshd *ret) {
+void sshd_parse(const char *text, Sshd *ret) {
         char *rest = pool_strdup(&ret->pool, text);
         bool has_socket = false;
 
         assert(text);
 
-        if (!rest)
-                return -ENOMEM;
-
         while (rest) {
                 char *value = strsep(&rest, "\r\n");
                 const char *name = strsep(&value, " =");
-                int r;
 
                 if (!value)
                         continue;
@@ -100,21 +97,13 @@ int sshd_parse(const char *text, Sshd *ret) {
                 } else if (strcasecmp(name, "listenaddress") == 0 && !has_socket)
                         add_listener(ret, value, /* of_socket= */ false);
 
-                r = parse_setting(ret, name, value);
-                if (r < 0)
-                        return r;
+                parse_setting(ret, name, value);
         }
-        return 0;
 }
 
 char *sshd_expand(const char *word, const struct passwd *user, const char *key) {
-        _cleanup_free_ char *text = NULL;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&text, &size);
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         for (const char *p = word; *p; p++) {
                 if (*p != '%' || p[1] == '\0') {
@@ -136,40 +125,28 @@ char *sshd_expand(const char *word, const struct passwd *user, const char *key) 
                 else
                         fputc(*p, f);
         }
-        if (fclose(f) != 0)
-                return NULL;
-
-        return TAKE_PTR(text);
+        return memstream_finish(&stream);
 }
 
-static int add_key_file(const char *text, size_t length, const struct passwd *user, char ***list) {
-        _cleanup_free_ char *name = strndup(text, length), *expanded = NULL, *path = NULL;
+static void add_key_file(const char *text, size_t length, const struct passwd *user, char ***list) {
+        _cleanup_free_ char *name = xstrndup(text, length), *expanded = NULL, *path = NULL;
 
-        if (!name)
-                return -ENOMEM;
         if (!unless_none(name))
-                return 0;
+                return;
 
         expanded = sshd_expand(name, user, NULL);
-        if (!expanded)
-                return -ENOMEM;
 
-        path = *expanded == '/' ? strdup(expanded) : format("%s/%s", user->pw_dir, expanded);
-        return path ? strv_append(list, path) : -ENOMEM;
+        path = *expanded == '/' ? xstrdup(expanded) : format("%s/%s", user->pw_dir, expanded);
+        strv_append(list, path);
 }
 
 /* "sshd -T" prints the paths without their quotes, so each run of words may be one path. */
-int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) {
+void sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) {
         for (const char *start = s->key_files ?: ""; *(start += strspn(start, " ")); start += strcspn(start, " "))
                 for (const char *end = start; *end;) {
-                        int r;
-
                         end = strchrnul(end + 1, ' ');
-                        r = add_key_file(start, (size_t) (end - start), user, ret);
-                        if (r < 0)
-                                return r;
+                        add_key_file(start, (size_t) (end - start), user, ret);
                 }
-        return 0;
 }
 
 /* ---- the way to the host ---- */
@@ -235,7 +212,7 @@ static int add_running_options(const char *unit, char ***argv) {
                 return 0;
 
         path = format("/proc/%lu/cmdline", strtoul(pid, NULL, 10));
-        f = path ? fopen(path, "re") : NULL;
+        f = fopen(path, "re");
         if (!f)
                 return 0;
 
@@ -246,8 +223,7 @@ static int add_running_options(const char *unit, char ***argv) {
 
         for (const char *word = strtok_r(strstr(line, " -") ?: line + n, " ", &rest); word && *word != '[';
              word = strtok_r(NULL, " ", &rest))
-                if (strv_append(argv, word) < 0)
-                        return -ENOMEM;
+                strv_append(argv, word);
         return 1;
 }
 
@@ -260,8 +236,7 @@ static int read_settings(char ***argv, char **ret) {
                 *ret = TAKE_PTR(output);
                 return 1;
         }
-        if (strv_append(argv, "-G") < 0)
-                return -ENOMEM;
+        strv_append(argv, "-G");
 
         return program_read((const char *const *) *argv, ASK_SECONDS, ret) == 0;
 }
@@ -272,9 +247,6 @@ static int run_sshd(const char *connection, const char *unit, Sshd *ret) {
         _cleanup_free_ char *output = NULL;
         int r;
 
-        if (!argv)
-                return -ENOMEM;
-
         r = unit ? add_running_options(unit, &argv) : 1;
         if (r <= 0)
                 return r;
@@ -284,9 +256,7 @@ static int run_sshd(const char *connection, const char *unit, Sshd *ret) {
                 return r;
 
         sshd_done(ret);
-        r = sshd_parse(output, ret);
-        if (r < 0)
-                return r;
+        sshd_parse(output, ret);
 
         return ret->key_files != NULL;
 }
@@ -296,9 +266,6 @@ static int ask_at_port(const char *account, const char *from, const char *own_ad
         static const char *const units[] = { "ssh.service", "sshd.service", NULL };
         _cleanup_free_ char *connection =
                 format("user=%s,host=%s,addr=%s,laddr=%s,lport=%u", account, from, from, own_address, port);
-
-        if (!connection)
-                return -ENOMEM;
 
         for (size_t i = 0; i < ELEMENTSOF(units); i++) {
                 int r = run_sshd(connection, units[i], ret);

@@ -32,16 +32,16 @@ typedef struct Sshd {
 void sshd_done(Sshd *s);
 
 /* Lines that are not understood are ignored. */
-int sshd_parse(const char *text, Sshd *ret) _must_check_;
+void sshd_parse(const char *text, Sshd *ret);
 
 /* Asks this host's sshd about a login from that address, with the options of the running server. */
 int sshd_ask(const char *account, const char *from, const char *own_address, Sshd *ret, Error **reterr) _must_check_;
 
-/* Replaces %h, %u, %U and %%, and with a key ("TYPE BASE64", or NULL) also %t and %k. Caller frees; NULL on OOM. */
+/* Replaces %h, %u, %U and %%, and with a key ("TYPE BASE64", or NULL) also %t and %k. Caller frees. */
 char *sshd_expand(const char *word, const struct passwd *user, const char *key);
 
 /* Lists every absolute path that AuthorizedKeysFile may mean. The paths may have wildcards. */
-int sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret) _must_check_;
+void sshd_key_files(const Sshd *s, const struct passwd *user, char ***ret);
 
 /* What is known of the way to a host before its sshd is asked. */
 typedef struct SshdWish {

@@ -63,7 +63,7 @@ static int ask_next_host(Work *w, char *const *hosts) {
                         (void) w->plan->query_addresses(w, *host, &by_login);
 
                 if (json_object_set_new(w->host_addresses, *host, json_from_strv(facts.addresses ?: by_login)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
                 return 1;
         }
         return 0;
@@ -78,9 +78,7 @@ int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDiff
         json_decref(w->host_addresses);
         w->host_addresses = answers;
 
-        r = site_read_history(&site, /* run= */ NULL, &w->cnf_pool);
-        if (r < 0)
-                return r;
+        site_read_history(&site, /* run= */ NULL, &w->cnf_pool);
 
         do {
                 r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers }, &w->cnf_pool, ret);
@@ -121,8 +119,7 @@ int list_nodes_outside_job(const Work *w, char ***ret) {
                 return r;
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
-                if (!cnf_node_is_in_job(w, node) &&
-                    strv_append(ret, cnf_node_label(node) ?: "a node without a valid name") < 0)
-                        return -ENOMEM;
+                if (!cnf_node_is_in_job(w, node))
+                        strv_append(ret, cnf_node_label(node) ?: "a node without a valid name");
         return nodes->n > 0 ? 0 : -ENODATA;
 }

@@ -31,8 +31,6 @@ static int add_trusted(const Work *w, const Certificates *more, Error **reterr) 
         _cleanup_certificates_ Certificates all = {};
         int r;
 
-        if (!path)
-                return -ENOMEM;
         r = read_file(path, PEM_SIZE_MAX, /* follow= */ false, &old, NULL);
         if (r < 0 && r != -ENOENT)
                 return fail_to_read(reterr, r, path, PEM_SIZE_MAX);
@@ -44,8 +42,6 @@ static int add_trusted(const Work *w, const Certificates *more, Error **reterr) 
                 return r;
 
         text = certificates_format(&all);
-        if (!text)
-                return -ENOMEM;
         if (streq(old, text))
                 return 0;
         r = write_file_durable(path, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
@@ -173,14 +169,14 @@ static int on_unknown_certificate(const char *endpoint, void *userdata, Error **
                 if (r < 0)
                         error = record_write(problem_type(), CAUSE(why, r));
                 if (r < 0 && !error)
-                        return -ENOMEM;
+                        return -EILSEQ;
 
                 until = now_boot() + ASK_AGAIN_USEC;
                 if (!w->access.asked)
                         w->access.asked = json_object();
                 if (json_object_set_new(w->access.asked, host,
                                         json_pack("{sI so*}", "until", (json_int_t) until, "error", error)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
                 last = json_object_get(w->access.asked, host);
         }
         if (!json_object_get(last, "error"))
@@ -202,8 +198,6 @@ static int read_client_file(const char *name, char **ret, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (!path)
-                return -ENOMEM;
         r = untrusted_path_read(path, SECRET_SIZE_MAX, &text, NULL, &why);
         if (r < 0)
                 return fail(
@@ -224,8 +218,6 @@ int work_open_etcd(Work *w, Error **reterr) {
         _cleanup_(free_secretp) char *password = NULL;
         int r;
 
-        if (!ca)
-                return -ENOMEM;
         r = read_client_file("user", &user, reterr);
         if (r >= 0)
                 r = read_client_file("password", &password, reterr);
@@ -245,21 +237,25 @@ int work_open_etcd(Work *w, Error **reterr) {
                                             .userdata = w,
                                             .cancel_fd = w->cancel_fd },
                             &w->etcd, reterr);
-        return r < 0 ? r : work_set_voters(w);
+        if (r < 0)
+                return r;
+
+        work_set_voters(w);
+        return 0;
 }
 
-int work_unpin_members(Work *w) {
+void work_unpin_members(Work *w) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_member(h) && h->client_url)
                         h->client_url[strcspn(h->client_url, "#")] = '\0';
-        return work_set_voters(w);
+        work_set_voters(w);
 }
 
-int work_set_voters(Work *w) {
+void work_set_voters(Work *w) {
         _cleanup_strv_ char **voters = NULL;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
-                if (strv_append(&voters, h->client_url) < 0)
-                        return -ENOMEM;
-        return voters ? etcd_client_set_voters(w->etcd, voters) : 0;
+                strv_append(&voters, h->client_url);
+        if (voters)
+                etcd_client_set_voters(w->etcd, voters);
 }

@@ -26,7 +26,7 @@ int work_seed_trust(Work *w, const HostFacts *facts, Error **reterr) _must_check
 
 /* (Re)makes the etcd client with the root client's user and password. */
 int work_open_etcd(Work *w, Error **reterr) _must_check_;
-/* Lets the client log in at the members of the roster. It keeps its connections and its token. 0 or -ENOMEM. */
-int work_set_voters(Work *w) _must_check_;
+/* Lets the client log in at the members of the roster. It keeps its connections and its token. */
+void work_set_voters(Work *w);
 /* Accepts whichever member answers at a member's URL: restored members have new IDs. */
-int work_unpin_members(Work *w) _must_check_;
+void work_unpin_members(Work *w);

@@ -134,12 +134,9 @@ bool forecast_stops_member(Work *w, const Host *h) {
         return false;
 }
 
-static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **pool, ForecastStep *ret) {
+static void describe_step(Work *w, const Step *s, const StepForecast *f, Pool **pool, ForecastStep *ret) {
         char **hosts = pool_calloc(pool, w->roster.n_hosts + 1, sizeof(char *));
         char **restarts = pool_calloc(pool, w->roster.n_hosts + 1, sizeof(char *));
-
-        if (!hosts || !restarts)
-                return -ENOMEM;
 
         *ret = (ForecastStep){
                 .step = s->name,
@@ -160,7 +157,6 @@ static int describe_step(Work *w, const Step *s, const StepForecast *f, Pool **p
                 if (is_restarted(s, f, h))
                         *restarts++ = h->address;
         }
-        return 0;
 }
 
 #define LOST_LEASE "A Deephaven dispatcher that loses its lease terminates its workers"
@@ -219,7 +215,7 @@ static void announce_hash(Work *w) {
                    hash_seconds(w, HASH_FAST_BYTES_PER_SEC), hash_seconds(w, HASH_SLOW_BYTES_PER_SEC));
 }
 
-int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
+void forecast_job(Work *w, const StepList *steps, Forecast *ret) {
         /* After the point of no return only "dhetcd rollback" undoes a step, and that is for additions alone. */
         bool revertible = job_adds_members(w->request->kind) && !w->request->kind->removes, decided = false;
         bool dead_counts = work_old_member(w) && !host_is_member(work_old_member(w));
@@ -228,21 +224,16 @@ int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
 
         *ret = (Forecast){};
         ret->steps = items = pool_calloc(&ret->pool, steps->n, sizeof(ForecastStep));
-        if (!items)
-                return -ENOMEM;
         ret->n_steps = steps->n;
 
         for (size_t i = 0; i < steps->n; i++) {
                 const Step *s = steps->steps[i];
                 StepForecast f = { .skipped = true, .why = w->needless };
-                int r;
 
                 if (!work_skips(w, s) || (i == 0 && has_roster))
                         f = foresee(w, s);
 
-                r = describe_step(w, s, &f, &ret->pool, items + i);
-                if (r < 0)
-                        return r;
+                describe_step(w, s, &f, &ret->pool, items + i);
 
                 items[i].index = (unsigned) i + 1;
                 items[i].outage_seconds = outage_of(w, s, &f, dead_counts);
@@ -259,5 +250,4 @@ int forecast_job(Work *w, const StepList *steps, Forecast *ret) {
                 (unsigned) (w->needless && w->roster.examined ? w->roster.examined->n : work_members_after(w));
         announce_restarts(w, ret);
         announce_hash(w);
-        return 0;
 }

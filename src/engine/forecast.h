@@ -25,8 +25,8 @@ void forecast_warn_of_removal(Work *w);
 /* Returns how long one member's restart takes, until it has rejoined. */
 unsigned forecast_restart_seconds(const Work *w);
 
-/* The forecast borrows from the job and the steps. Returns 0 or -ENOMEM. */
-int forecast_job(Work *w, const StepList *steps, Forecast *ret) _must_check_;
+/* The forecast borrows from the job and the steps. */
+void forecast_job(Work *w, const StepList *steps, Forecast *ret);
 
 /* Returns the estimated duration of a step in seconds. */
 unsigned forecast_seconds(Work *w, const Step *step);

@@ -69,9 +69,7 @@ int view_gather_members(Work *w, View *v, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = view_take_list(v, list);
-        if (r < 0)
-                return r;
+        view_take_list(v, list);
 
         return view_query_members(w, v);
 }
@@ -108,10 +106,8 @@ int view_compare_data(Work *w, View *v) {
 
 /* ---- the hosts ---- */
 
-int work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret) {
+void work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret) {
         *ret = (InspectedHosts){ .items = pool_calloc(pool, w->roster.n_hosts, sizeof(InspectedHost)) };
-        if (!ret->items)
-                return -ENOMEM;
 
         FOREACH_HOST (h, w, set)
                 ret->items[ret->n_items++] = (InspectedHost){
@@ -122,17 +118,13 @@ int work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts
                         .facts = &h->facts,
                         .logins = &h->logins,
                 };
-        return 0;
 }
 
 int view_gather_hosts(Work *w, HostDetail detail, View *v) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
-        int r;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
-        if (r < 0)
-                return r;
+        work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 
         return inspect_hosts(&hosts, detail, v);
 }
@@ -142,9 +134,7 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
         InspectedHosts hosts;
         int r;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
-        if (r < 0)
-                return r;
+        work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 
         if (flags & SURVEY_FUTURE_FILES)
                 FOREACH_ITEM (h, &hosts, items) {
@@ -155,8 +145,6 @@ int view_gather_survey(Work *w, SurveyFlags flags, View *v) {
                                 return r;
 
                         h->configure = pool_take_json(&pool, request);
-                        if (!h->configure)
-                                return -ENOMEM;
                 }
 
         return inspect_survey(&hosts, w->job, flags, v);
@@ -197,9 +185,7 @@ static int find_examined_hosts(Work *w, const HostFacts *own, const View *v, Err
         _cleanup_strv_ char **addresses = NULL;
         int r;
 
-        r = view_find_member_hosts(v, own, &addresses);
-        if (r < 0)
-                return r;
+        view_find_member_hosts(v, own, &addresses);
 
         r = add_examined_hosts(w, addresses);
         if (r < 0)
@@ -221,26 +207,22 @@ static int examine_hosts(Work *w, View *v) {
                 if (r < 0)
                         return r;
 
-                r = inspect_related_hosts(v, &related);
-                if (r < 0)
-                        return r;
+                inspect_related_hosts(v, &related);
 
                 r = add_examined_hosts(w, related);
                 if (r < 0)
                         return r;
         } while (w->roster.n_hosts > asked);
 
-        return inspect_awaited_hosts(INSPECTOR(w), v);
+        inspect_awaited_hosts(INSPECTOR(w), v);
+        return 0;
 }
 
 int view_gather_deephaven(Work *w, View *v) {
         const SshOptions ssh = work_ssh_options(w);
         InspectedHosts hosts;
-        int r;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &v->pool, &hosts);
-        if (r < 0)
-                return r;
+        work_inspected_hosts(w, HOSTS_PRESENT, &v->pool, &hosts);
 
         return inspect_deephaven(&hosts, &ssh, v);
 }
@@ -264,7 +246,7 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
         v->now = now_real();
         v->job.id = w->job;
         r = examine_cluster(w, &own, v, &why);
-        if (r == -ECANCELED || r == -ENOMEM || !host_facts_known(&own))
+        if (r == -ECANCELED || !host_facts_known(&own))
                 return fail_with(reterr, r, why);
         if (r < 0) {
                 view_cluster_done(&v->cluster);
@@ -276,9 +258,7 @@ int view_gather_installation(Work *w, View *v, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = nodes_removed_by_jobs(&v->removed);
-        if (r < 0)
-                return r;
+        nodes_removed_by_jobs(&v->removed);
 
         return examine_hosts(w, v);
 }

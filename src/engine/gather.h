@@ -35,4 +35,4 @@ int add_examined_hosts(Work *w, char *const *addresses) _must_check_;
  * that this host's config.yaml names, and those whose job has locked one of them. They are added to the roster. */
 int view_gather_installation(Work *w, View *v, Error **reterr) _must_check_;
 
-int work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret) _must_check_;
+void work_inspected_hosts(const Work *w, HostSet set, Pool **pool, InspectedHosts *ret);

@@ -10,9 +10,8 @@
 #include "engine/steps/steps.h"
 #include "notes.h"
 
-int skip_step(Error **ret_why, const char *why) {
+void skip_step(Error **ret_why, const char *why) {
         (void) fail(ret_why, -EALREADY, "%s", why);
-        return 0;
 }
 
 int describe_address(Work *w, const char *address, HostFacts *ret) {
@@ -96,7 +95,7 @@ static int relay(Work *w, Host *h, const char *step, const char *script) {
         _cleanup_strv_ char **lines = NULL;
         int r;
 
-        if (!unit || json_has_string(h->relayed, unit))
+        if (json_has_string(h->relayed, unit))
                 return 0;
         r = host_script_output(h->client, w->job, step, script, CALL_TIMEOUT, &lines, &why);
         if (r < 0)
@@ -104,7 +103,7 @@ static int relay(Work *w, Host *h, const char *step, const char *script) {
                            CAUSE(why, r), advise_on(h->address, "For the full output, run", "journalctl -u %s", unit));
         else
                 work_relay(w, h, unit, lines);
-        return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -ENOMEM : 0;
+        return json_array_append_new(h->relayed, json_string(unit)) < 0 ? -EILSEQ : 0;
 }
 
 /* A step may do the work of the next one early, as "trust-new-ca" does for "unpack". */
@@ -169,13 +168,10 @@ static void run_host_thread(void *userdata) {
         t->r = t->query(t->w, t->host, t->userdata, &t->why);
 }
 
-/* Returns the threads that have ended, followed by one without a host; NULL on OOM. */
+/* Returns the threads that have ended, followed by one without a host. */
 static Thread *run_threads(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQuery query, void *userdata) {
-        Thread *threads = calloc(w->roster.n_hosts + 1, sizeof(Thread));
+        Thread *threads = xcalloc(w->roster.n_hosts + 1, sizeof(Thread));
         size_t n = 0;
-
-        if (!threads)
-                return NULL;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (!wanted || wanted(w, h))
@@ -187,9 +183,6 @@ static Thread *run_threads(Work *w, bool (*wanted)(const Work *w, const Host *h)
 int query_hosts(Work *w, HostQuery query, void *userdata) {
         _cleanup_free_ Thread *threads = run_threads(w, NULL, query, userdata);
         int result = 0;
-
-        if (!threads)
-                return -ENOMEM;
 
         for (Thread *t = threads; t->host; t++) {
                 RET_GATHER(result, t->r);
@@ -208,9 +201,6 @@ int on_hosts_with(Work *w, bool (*wanted)(const Work *w, const Host *h), HostQue
                   Error **reterr) {
         _cleanup_free_ Thread *threads = run_threads(w, wanted, work, userdata);
         int result = 0;
-
-        if (!threads)
-                return -ENOMEM;
 
         for (Thread *t = threads; t->host; t++) {
                 Host *h = t->host;

@@ -6,7 +6,7 @@
 #include "work.h"
 
 /* For check(): there is nothing to do, and why. Returns 0. */
-int skip_step(Error **ret_why, const char *why);
+void skip_step(Error **ret_why, const char *why);
 
 /* Calls Describe on a host that need not be in the roster, and may not have dhetcd. Returns 1 if it has answered, 0 if
  * not, and a negative errno only for a cancellation or a local failure. */

@@ -47,11 +47,8 @@ static int collect_refusals(const Findings *findings, Moment moment, Error **ret
 
 static int refuse(const View *v, Moment moment, const json_t *baseline, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
-        int r;
 
-        r = checks_run(v, moment, baseline, &findings);
-        if (r < 0)
-                return r;
+        checks_run(v, moment, baseline, &findings);
 
         return collect_refusals(&findings, moment, reterr);
 }
@@ -68,8 +65,7 @@ bool judge_refuses_only_for(const Work *w, const View *v, Moment moment, const c
         _cleanup_(findings_done) Findings findings = {};
         bool found = false;
 
-        if (checks_run(v, moment, w->roster.baseline, &findings) < 0)
-                return false;
+        checks_run(v, moment, w->roster.baseline, &findings);
 
         for (const Finding *f = findings.first; f; f = f->next) {
                 if (!finding_refuses(f, moment))
@@ -86,9 +82,7 @@ int judge(Work *w, const View *v, Moment moment, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
-        r = checks_run(v, moment, baseline, &findings);
-        if (r < 0)
-                return r;
+        checks_run(v, moment, baseline, &findings);
 
         r = collect_refusals(&findings, moment, reterr);
         if (r < 0)

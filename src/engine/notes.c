@@ -44,15 +44,10 @@ struct Notes {
 };
 
 Notes *notes_new(void) {
-        Notes *notes = malloc(sizeof(Notes));
-
-        if (!notes)
-                return NULL;
+        Notes *notes = xmalloc(sizeof(Notes));
 
         *notes = (Notes){ .mutex = PTHREAD_MUTEX_INITIALIZER };
         notes->of_probe = pool_take_json(&notes->pool, json_object());
-        if (!notes->of_probe)
-                return notes_free(notes);
         return notes;
 }
 
@@ -76,7 +71,7 @@ static int remember(Work *w, const char *key, json_t *value, const Error *error,
         if (w->transaction)
                 return txn_remember(w->transaction, key, value, error, reterr);
 
-        return json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value)) < 0 ? -ENOMEM : 0;
+        return json_object_set(w->notes->of_probe, key, pool_take_json(&w->notes->pool, value)) < 0 ? -EILSEQ : 0;
 }
 
 void *notes_read(const Work *w, const RecordType *type, void *ret) {
@@ -102,7 +97,7 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
 
         all = before ? json_deep_copy(before) : json_array();
         if (json_array_extend(all, items) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return remember(w, key, TAKE_PTR(all), error, reterr);
 }
@@ -112,7 +107,7 @@ int notes_share(Work *w, const RecordType *type, const void *record) {
 
         if (!w->roster.notes)
                 w->roster.notes = json_object();
-        return json_object_update_missing(w->roster.notes, notes) < 0 ? -ENOMEM : 0;
+        return json_object_update_missing(w->roster.notes, notes) < 0 ? -EILSEQ : 0;
 }
 
 json_t *notes_for_takeover(const Work *w) {
@@ -135,9 +130,6 @@ Error *notes_error(const Work *w, const char *text) {
 
 int notes_take_summary(Work *w, Error *summary, Error **reterr) {
         _cleanup_free_ Error *taken = summary;
-
-        if (!taken)
-                return -ENOMEM;
 
         return NOTE_ERROR(w, job_notes, summary, taken, reterr);
 }

@@ -30,7 +30,7 @@ int other_job_can_end(const char *host, const char *job, const char *coordinator
         if (!job_id_is_valid(job) || !coordinator || address_is_local(coordinator) <= 0)
                 return 0;
         open = format("%s/%s/open", DHETCD_JOBS_DIR, job);
-        if (open && path_exists(open) == 0)
+        if (path_exists(open) == 0)
                 return fail(reterr, -EBUSY, "%s is still locked by job %s of this host, which has ended", host, job,
                             advise("Unlock it", "dhetcd doctor --fix"));
         return fail(reterr, -EBUSY, "%s is locked by job %s of this host, which is stuck", host, job,
@@ -74,5 +74,5 @@ int other_job_has_locked(const Work *w, const char *host, const HostFacts *facts
         *ret_by = error_new("%s is locked by job %s of %s", host, job, coordinator ?: "?",
                             advise_on(coordinator, "For details, run", "dhetcd show %s", job),
                             advise("If that host is permanently lost", "dhetcd recover --takeover %s", job));
-        return *ret_by ? 1 : -ENOMEM;
+        return 1;
 }

@@ -85,7 +85,7 @@ int outline_add_urls(Work *w, const Host *node, json_t *values) {
                 _cleanup_free_ char *urls = config_listen_urls_for(key, json_string_value(value), node->address);
 
                 if (urls && json_object_set_new(values, key, json_string(urls)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         return 0;
 }
@@ -100,14 +100,13 @@ static char *list_entries(char **keys) {
         strv_sort(keys);
         STRV_FOREACH (key, keys)
                 if (!strv_covers(shown, *key) &&
-                    !(path_is_below(*key, DH_ROOT_CLIENT_DIR) && strv_contains(keys, DH_ROOT_CLIENT_DIR)) &&
-                    strv_append(&shown, *key) < 0)
-                        return NULL;
+                    !(path_is_below(*key, DH_ROOT_CLIENT_DIR) && strv_contains(keys, DH_ROOT_CLIENT_DIR)))
+                        strv_append(&shown, *key);
         if (!shown)
                 return NULL;
 
         list = strv_join(shown, ", ");
-        return list ? text_limit(list, LIST_SIZE_MAX, /* printable= */ true) : NULL;
+        return text_limit(list, LIST_SIZE_MAX, /* printable= */ true);
 }
 
 /* Members collect copies such as endpoints.bak. Files that their settings name are passed on with the settings. */
@@ -124,9 +123,8 @@ char *outline_list_missing(Work *w) {
         FOREACH_HOST (node, w, HOSTS_NEW)
                 json_object_foreach (common, key, value)
                         if (node->facts.has_config && node->facts.outline && is_worth_having(key) &&
-                            !json_equal(value, json_object_get(node->facts.outline, key)) &&
-                            strv_append(&keys, key) < 0)
-                                return NULL;
+                            !json_equal(value, json_object_get(node->facts.outline, key)))
+                                strv_append(&keys, key);
         return list_entries(keys);
 }
 
@@ -145,7 +143,7 @@ char *outline_list_extra(Work *w) {
         FOREACH_HOST (node, w, HOSTS_NEW)
                 json_object_foreach ((json_t *) node->facts.outline, key, value)
                         if (!path_is_below(key, "/etc/systemd") && !strstr(key, DH_ETCD_LATEST "/shared.") &&
-                            !a_member_may_have(w, key) && strv_append(&keys, key) < 0)
-                                return NULL;
+                            !a_member_may_have(w, key))
+                                strv_append(&keys, key);
         return list_entries(keys);
 }

@@ -17,53 +17,38 @@ void step_list_done(StepList *l) {
         *l = (StepList){};
 }
 
-static int append_step(StepList *l, const Step *s) {
-        const Step **grown = reallocarray(l->steps, l->n + 1, sizeof(*grown));
-
-        if (!grown)
-                return -ENOMEM;
-        l->steps = grown;
+static void append_step(StepList *l, const Step *s) {
+        l->steps = xreallocarray(l->steps, l->n + 1, sizeof(*l->steps));
         l->steps[l->n++] = s;
-        return 0;
 }
 
 /* Only behind the last node is there no way back. */
-static int append_for_node(StepList *l, const Step *s, unsigned node, bool last) {
-        Step *copy = malloc(sizeof(Step));
+static void append_for_node(StepList *l, const Step *s, unsigned node, bool last) {
+        Step *copy = xmalloc(sizeof(Step));
 
-        if (!copy)
-                return -ENOMEM;
         *copy = *s;
         copy->node = node;
         copy->point_of_no_return = s->point_of_no_return && last;
-        copy->name = node > 1 ? format("%s-%u", s->name, node) : strdup(s->name);
-        if (copy->name && append_step(l, copy) >= 0)
-                return 0;
-        free((char *) copy->name);
-        free(copy);
-        return -ENOMEM;
+        copy->name = node > 1 ? format("%s-%u", s->name, node) : xstrdup(s->name);
+        append_step(l, copy);
 }
 
-int plan_expand(const Plan *plan, size_t nodes, StepList *ret) {
+void plan_expand(const Plan *plan, size_t nodes, StepList *ret) {
         _cleanup_(step_list_done) StepList l = {};
         unsigned i = 0, end;
-        int r = 0;
 
-        while (i < plan->n && r >= 0) {
+        while (i < plan->n) {
                 for (end = i; end < plan->n && plan->steps[end]->each_node;)
                         end++;
                 if (end == i) {
-                        r = append_step(&l, plan->steps[i++]);
+                        append_step(&l, plan->steps[i++]);
                         continue;
                 }
                 for (unsigned node = 1; node <= nodes; node++)
-                        for (unsigned k = i; k < end && r >= 0; k++)
-                                r = append_for_node(&l, plan->steps[k], node, node == nodes);
+                        for (unsigned k = i; k < end; k++)
+                                append_for_node(&l, plan->steps[k], node, node == nodes);
                 i = end;
         }
-        if (r < 0)
-                return r;
         *ret = l;
         l = (StepList){};
-        return 0;
 }

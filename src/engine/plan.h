@@ -84,7 +84,7 @@ typedef struct StepList {
         size_t n;
 } StepList;
 
-int plan_expand(const Plan *plan, size_t nodes, StepList *ret) _must_check_;
+void plan_expand(const Plan *plan, size_t nodes, StepList *ret);
 void step_list_done(StepList *l);
 
 /* Whether a job's step is that one of the plan. Only the steps for a node are copies; others may share a function. */

@@ -88,8 +88,7 @@ static int resolve_instances(Work *doctor, char *const *instances, char ***ret, 
 
                 if (address_check(address) < 0 || address_is_local(address) > 0)
                         return fail(reterr, -EINVAL, "%s is not the address of another host", address);
-                if (strv_append_once(ret, address) < 0)
-                        return -ENOMEM;
+                strv_append_once(ret, address);
         }
         return 0;
 }
@@ -100,9 +99,7 @@ static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t dat
         _cleanup_(work_freep) Work *w = NULL;
         int r;
 
-        r = job_options_copy(&schedule->options, &options);
-        if (r < 0)
-                return r;
+        options = job_options_copy(&schedule->options);
 
         r = add_window(&options, schedule->until, date);
         if (r < 0)
@@ -121,19 +118,15 @@ static int preview_schedule(Work *doctor, const Schedule *schedule, uint64_t dat
 }
 
 /* `date` is 0 if it is unknown, and `refusal` is NULL after a timeout. */
-static int add_to_view(View *v, const Schedule *schedule, uint64_t date, const Error *refusal) {
+static void add_to_view(View *v, const Schedule *schedule, uint64_t date, const Error *refusal) {
         _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", ");
         ViewSchedule *s = v->schedules + v->n_schedules++;
 
-        if (!nodes)
-                return -ENOMEM;
-
         *s = (ViewSchedule){
-                .node = strdup(schedule->nodes[0]),
+                .node = xstrdup(schedule->nodes[0]),
                 .description = format("the addition of %s on %s", nodes, date > 0 ? SCHEDULE_DATE(date) : schedule->on),
                 .refusal = error_copy(refusal),
         };
-        return s->node && s->description && (s->refusal || !refusal) ? 0 : -ENOMEM;
 }
 
 /* What a running job has half done is no cause of a later refusal. What a stuck job has left is one. */
@@ -167,15 +160,18 @@ static int examine_entry(Work *w, const ScheduleEntry *entry, uint64_t deadline,
         verdict = preview_schedule(w, schedule, date, limit.fd, &why);
         if (verdict >= 0)
                 return 0;
-        if (verdict != -ECANCELED)
-                return add_to_view(v, schedule, date, CAUSE(why, verdict));
+        if (verdict != -ECANCELED) {
+                add_to_view(v, schedule, date, CAUSE(why, verdict));
+                return 0;
+        }
 
         r = work_sleep(w, 0);
         if (r < 0)
                 return r;
 
         v->schedules_skipped = true;
-        return add_to_view(v, schedule, date, /* refusal= */ NULL);
+        add_to_view(v, schedule, date, /* refusal= */ NULL);
+        return 0;
 }
 
 static bool timer_starts_job(const ScheduleList *all, const ScheduleEntry *entry) {
@@ -198,8 +194,7 @@ static int examine_timer(Work *w, const ScheduleList *all, const ScheduleEntry *
                         continue;
                 if (other < entry)
                         return 0;
-                if (strv_append(&nodes, other->schedule.nodes[0]) < 0)
-                        return -ENOMEM;
+                strv_append(&nodes, other->schedule.nodes[0]);
         }
 
         if (dir)
@@ -207,7 +202,7 @@ static int examine_timer(Work *w, const ScheduleList *all, const ScheduleEntry *
         else
                 options = json_pack("{sb}", "timer", 1);
         if (!options || !nodes)
-                return -ENOMEM;
+                return -EILSEQ;
 
         job.schedule.nodes = nodes;
         job.schedule.options = job_options_parse(options);
@@ -228,9 +223,7 @@ int preview_schedules(Work *w, uint64_t deadline, View *v) {
         if (sd_bus_open_system(&bus) < 0 || admin_timers_append(bus, &all) < 0)
                 v->schedules_skipped = true;
 
-        v->schedules = calloc(all.n_items + 1, sizeof(ViewSchedule));
-        if (!v->schedules)
-                return -ENOMEM;
+        v->schedules = xcalloc(all.n_items + 1, sizeof(ViewSchedule));
 
         FOREACH_ITEM (entry, &all, items) {
                 if (entry->unreadable || schedule_is_spent(entry))

@@ -49,19 +49,18 @@ static void warn_of_version(Work *w, const char *version) {
 }
 
 /* The members have one minor version, but may differ in the patch release. */
-static int warn_of_versions(Work *w, const ClusterStatus *cluster) {
+static void warn_of_versions(Work *w, const ClusterStatus *cluster) {
         _cleanup_strv_ char **versions = NULL;
 
         FOREACH_ITEM (member, cluster, members) {
                 const char *version = member->figures ? member->figures->version : NULL;
 
-                if (version && strv_append_once(&versions, version) < 0)
-                        return -ENOMEM;
+                if (version)
+                        strv_append_once(&versions, version);
         }
 
         STRV_FOREACH (version, versions)
                 warn_of_version(w, *version);
-        return 0;
 }
 
 /* In trouble the answer must not wait for a host. */
@@ -69,8 +68,9 @@ static bool may_have_clients_behind(View *v) {
         FOREACH_VIEW_MEMBER (m, v)
                 if (!member_works(m))
                         return false;
-        if (access(DH_MONIT, F_OK) < 0 || view_read_history(v) < 0)
+        if (access(DH_MONIT, F_OK) < 0)
                 return false;
+        view_read_history(v);
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (m->joined.by_job)
@@ -110,9 +110,7 @@ static int cluster_status(Work *w, bool members_only, ClusterStatus *ret, Error 
         if (r < 0)
                 return r;
 
-        r = view_cluster_status(&v, ret);
-        if (r < 0)
-                return r;
+        *ret = view_cluster_status(&v);
 
         ret->config_error = pool_text(&ret->pool, own.config_error);
         return 0;
@@ -127,7 +125,7 @@ static int answer_cluster(Work *w, bool members_only, json_t **ret, Error **rete
                 return r;
 
         *ret = cluster_answer_write(&(ClusterAnswer){ .cluster = &cluster });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 /* Fails if the job would be refused. The status of the cluster is gathered even then. */
@@ -142,13 +140,12 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
         if (r < 0)
                 return r;
         if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
-                r = warn_of_versions(w, cluster);
-                if (r < 0)
-                        return r;
+                warn_of_versions(w, cluster);
                 warn_of_locks(w);
                 client_servers_check_before(w);
         }
-        return forecast_job(w, &w->steps, forecast);
+        forecast_job(w, &w->steps, forecast);
+        return 0;
 }
 
 static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
@@ -162,12 +159,10 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         r = forecast_or_refuse(w, &cluster, &forecast, &why);
 
         for (size_t i = 0; i < json_array_size(w->reporter.warnings); i++)
-                if (strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i))) < 0)
-                        return -ENOMEM;
+                strv_append(&hazards, json_string_value(json_array_get(w->reporter.warnings, i)));
 
         for (size_t i = 0; i < json_array_size(w->reporter.remarks); i++)
-                if (strv_append(&remarks, json_string_value(json_array_get(w->reporter.remarks, i))) < 0)
-                        return -ENOMEM;
+                strv_append(&remarks, json_string_value(json_array_get(w->reporter.remarks, i)));
 
         *ret = plan_answer_write(&(PlanAnswer){
                 .cluster = cluster.members ? &cluster : NULL,
@@ -185,7 +180,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .cuts_off = NOTES(w, engine_notes).cuts_off,
                 .lost_roles = NOTES(w, engine_notes).lost_roles,
         });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 static int write_doctor_answer(const View *v, const Findings *findings, json_t **ret) {
@@ -198,11 +193,8 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
         for (const Finding *f = findings->first; f; f = f->next)
                 n++;
         answer.findings = pool_calloc(&answer.pool, n, sizeof(FindingRecord));
-        if (!answer.findings)
-                return -ENOMEM;
         for (const Finding *f = findings->first; f; f = f->next)
-                if (finding_to_record(f, &answer.pool, answer.findings + answer.n_findings++) < 0)
-                        return -ENOMEM;
+                *(answer.findings + answer.n_findings++) = finding_to_record(f, &answer.pool);
 
         if (h) {
                 backup = (NewestBackup){
@@ -214,33 +206,24 @@ static int write_doctor_answer(const View *v, const Findings *findings, json_t *
                 answer.backup = &backup;
         }
         if (v->cluster.members) {
-                int r = view_cluster_status(v, &cluster);
-                if (r < 0)
-                        return r;
+                cluster = view_cluster_status(v);
 
                 answer.cluster = &cluster;
         }
 
         answer.figures = view_doctor_figures(v, &answer.pool);
-        if (!answer.figures)
-                return -ENOMEM;
 
         *ret = doctor_answer_write(&answer);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 static int gather_logins_and_processes(Work *w, View *v) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         InspectedHosts hosts;
-        int r;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
-        if (r < 0)
-                return r;
+        work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 
-        r = inspect_logins(&hosts, v);
-        if (r < 0)
-                return r;
+        inspect_logins(&hosts, v);
 
         return view_gather_deephaven(w, v);
 }
@@ -275,9 +258,7 @@ static int answer_doctor(Work *w, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
 
         return write_doctor_answer(&v, &findings, ret);
 }
@@ -291,12 +272,10 @@ static int answer_backups(Work *w, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = holders_to_catalog(&holders, &catalog);
-        if (r < 0)
-                return r;
+        holders_to_catalog(&holders, &catalog);
 
         *ret = catalog_write(&catalog);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Error **reterr) {
@@ -308,7 +287,7 @@ static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Er
                 return r;
 
         *ret = resolve_answer_write(&(ResolveAnswer){ .address = address });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 static int answer_request(const char *text, PlanLookup lookup, const char *dir, int cancel_fd, json_t **ret,

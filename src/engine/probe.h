@@ -7,6 +7,6 @@
 #include "plan.h"
 #include "work.h"
 
-/* Returns the answer to a ProbeRequest (protocol/probe.h); NULL on OOM. `dir` is an empty directory that nobody else
+/* Returns the answer to a ProbeRequest (protocol/probe.h). `dir` is an empty directory that nobody else
  * uses. */
 json_t *probe_run(const char *request, PlanLookup lookup, const char *dir, int cancel_fd);

@@ -72,8 +72,6 @@ static bool is_repeated_remark(Work *w, EventKind kind, const Host *h, const cha
                 return false;
 
         key = format("%s %s", h ? h->address : "", text);
-        if (!key)
-                return false;
 
         pthread_mutex_lock(&lock);
         repeated = json_object_get(w->reporter.logged, key);
@@ -87,14 +85,13 @@ static void collect_warning(Reporter *reporter, int priority, const Error *messa
         (void) json_array_append_new(reporter->warnings, json_string(message->text));
         if (priority >= LOG_INFO)
                 (void) json_array_append_new(reporter->remarks, json_string(message->text));
-        (void) (next_commands_list(&message->next, &reporter->commands) < 0);
+        next_commands_list(&message->next, &reporter->commands);
         pthread_mutex_unlock(&lock);
 }
 
 void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error *taken) {
-        _cleanup_free_ Error *owned = taken;
+        _cleanup_free_ Error *message = taken;
         _cleanup_strv_ char **commands = NULL;
-        const Error *message = CAUSE(owned, -ENOMEM);
         EventContext context = work_context(w, h);
 
         if (is_repeated_remark(w, kind, h, message->text))
@@ -106,7 +103,7 @@ void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error
                 return;
         }
 
-        (void) (next_commands_list(&message->next, &commands) < 0);
+        next_commands_list(&message->next, &commands);
         context.commands = commands;
         log_event(kind, priority, &context, "%s", message->text);
 }
@@ -152,8 +149,8 @@ static void log_progress(Work *w, const Host *h, const Progress *progress, const
         context.total = progress->total;
         context.rate = progress->rate;
         context.what = progress->what;
-        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ !progress->phase, text ?: fmt);
-        work_status(w, text ?: fmt);
+        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ !progress->phase, text);
+        work_status(w, text);
 }
 
 void work_progress(Work *w, const char *fmt, ...) {
@@ -177,8 +174,8 @@ char *waiting_text(uint64_t since, uint64_t until, const char *why) {
         _cleanup_free_ char *from = time_of_day_to_string(booted + since), *to = time_of_day_to_string(booted + until);
 
         if (until <= now_boot()) /* an attempt may outlast the deadline */
-                return format("waiting since %s: %s", from ?: "?", why);
-        return format("waiting since %s, until %s: %s", from ?: "?", to ?: "?", why);
+                return format("waiting since %s: %s", from, why);
+        return format("waiting since %s, until %s: %s", from, to, why);
 }
 
 void work_waits(Work *w, uint64_t until, const Error *why) {
@@ -190,15 +187,15 @@ void work_waits(Work *w, uint64_t until, const Error *why) {
 
         if (!streq(w->reporter.waits_for, why->text)) {
                 free(w->reporter.waits_for);
-                w->reporter.waits_for = strdup(why->text);
+                w->reporter.waits_for = xstrdup(why->text);
                 w->reporter.waits_since = now_boot();
         }
         line = waiting_text(w->reporter.waits_since, until, why->text);
         status = waiting_text(w->reporter.waits_since, until, error_first_cause(why, 0));
 
         context.phase = "progress";
-        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ true, line ?: why->text);
-        work_status(w, status ?: "waiting");
+        work_log_step(w, EVENT_STEP_PROGRESS, LOG_INFO, &context, /* repeats= */ true, line);
+        work_status(w, status);
 }
 
 void work_relay(Work *w, const Host *h, const char *unit, char *const *lines) {

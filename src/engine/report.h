@@ -46,7 +46,7 @@ void work_waits(Work *w, uint64_t until, const Error *why);
 /* Sets the status line without logging. */
 void work_status(const Work *w, const char *text);
 /* "waiting since 02:05:10, until 02:10:10: …", both CLOCK_BOOTTIME. A deadline that has passed is left out. Caller
- * frees; NULL on OOM. */
+ * frees. */
 char *waiting_text(uint64_t since, uint64_t until, const char *why);
 /* Relays what a script printed as a unit of another host into this host's journal. */
 void work_relay(Work *w, const Host *h, const char *unit, char *const *lines);

@@ -11,27 +11,23 @@ static int copy_order(Request *request, const JobOrder *order, const char *sourc
                 if (address_check(*node) < 0)
                         return fail(reterr, -EBADMSG, "%s: an entry of \"nodes\" is not an address", source);
 
-        if (strv_length(order->nodes) > 0) {
+        if (strv_length(order->nodes) > 0)
                 request->nodes = request->named = pool_take_strv(&request->pool, strv_copy(order->nodes));
-                if (!request->nodes)
-                        return -ENOMEM;
-        }
 
         request->units = pool_texts(&request->pool, order->units);
-        return job_options_copy(&order->options, &request->options);
+        request->options = job_options_copy(&order->options);
+        return 0;
 }
 
 int request_parse(const JobKind *kind, const JobOrder *order, const char *source, const Config *config, Request **ret,
                   Error **reterr) {
-        _cleanup_(request_freep) Request *request = calloc(1, sizeof(Request));
+        _cleanup_(request_freep) Request *request = xcalloc(1, sizeof(Request));
         const JobOptions *options;
         int r;
 
         assert(kind);
         assert(config);
 
-        if (!request)
-                return -ENOMEM;
         request->kind = kind;
 
         r = copy_order(request, order, source, reterr);
@@ -89,14 +85,12 @@ int request_drop_nodes(Request *request, char *const *dropped) {
                 return 0;
 
         STRV_FOREACH (node, request->nodes)
-                if (!strv_contains(dropped, *node) && strv_append(&rest, *node) < 0)
-                        return -ENOMEM;
+                if (!strv_contains(dropped, *node))
+                        strv_append(&rest, *node);
         if (!rest)
                 return -EINVAL;
 
         kept = pool_take_strv(&request->pool, TAKE_PTR(rest));
-        if (!kept)
-                return -ENOMEM;
 
         request->nodes = kept;
         return 0;

@@ -29,7 +29,7 @@ int request_parse(const JobKind *kind, const JobOrder *order, const char *source
 Request *request_free(Request *request);
 DEFINE_CLEANUP(Request *, request_free)
 
-/* Returns the command that requests this job again. `extra` is as in JobCommand. Caller frees; NULL on OOM. */
+/* Returns the command that requests this job again. `extra` is as in JobCommand. Caller frees. */
 char *request_command(const Request *request, const char *extra);
 
 /* As advise_on(), with request_command(). */

@@ -39,9 +39,7 @@ static int look_up_host(const char *name, char ***ret, Error **reterr) {
                     !address_canonical(text, address) || address_check(address) < 0)
                         continue;
 
-                r = strv_append_once(ret, address);
-                if (r < 0)
-                        return r;
+                strv_append_once(ret, address);
         }
         if (!*ret)
                 return fail(reterr, -EADDRNOTAVAIL, "'%s' resolves only to a loopback or link-local address", name,
@@ -72,13 +70,10 @@ static int look_up_node(const Config *config, const char *name, char ***ret, Err
         r = look_up_host(name, &addresses, &why);
 
         STRV_FOREACH (item, config->ssh_host_names) {
-                _cleanup_free_ char *address = strndup(*item, strcspn(*item, " "));
+                _cleanup_free_ char *address = xstrndup(*item, strcspn(*item, " "));
 
-                if (!address)
-                        return -ENOMEM;
-                if (is_same_host(host_names_find(config->ssh_host_names, address), name, addresses) &&
-                    strv_append_once(ret, address) < 0)
-                        return -ENOMEM;
+                if (is_same_host(host_names_find(config->ssh_host_names, address), name, addresses))
+                        strv_append_once(ret, address);
         }
         if (*ret)
                 return 0;
@@ -118,9 +113,7 @@ static int find_members(Work *w, const char *name, char *const *of_host, char **
                 if (!member_address(m) || (!names_member(name, m) && !strv_contains(of_host, m->address)))
                         continue;
 
-                r = strv_append_once(ret, m->address);
-                if (r < 0)
-                        return r;
+                strv_append_once(ret, m->address);
         }
         return 0;
 }
@@ -128,8 +121,6 @@ static int find_members(Work *w, const char *name, char *const *of_host, char **
 static int take_only(const char *name, char *const *addresses, char ret[static ADDRESS_MAX], Error **reterr) {
         _cleanup_free_ char *list = strv_join(addresses, ", ");
 
-        if (!list)
-                return -ENOMEM;
         if (strv_length(addresses) > 1)
                 return fail(reterr, -ENOTUNIQ, "'%s' is ambiguous: it resolves to %s", name, list,
                             advise_text("Name the node by its address"));
@@ -147,7 +138,7 @@ int resolve_node(Work *w, const char *name, bool member, char ret[static ADDRESS
                 return fail(reterr, -EINVAL, "'%s' is not a valid IP address or host name", SHORT(name));
 
         r = look_up_node(w->config, name, &of_host, reterr);
-        if (r < 0 && (!member || r == -ENOMEM))
+        if (r < 0 && !member)
                 return r;
         if (!member)
                 return take_only(name, of_host, ret, reterr);

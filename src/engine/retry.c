@@ -92,7 +92,7 @@ static void give_up_login(void *world) {
         work_stop_waiting(world);
 }
 
-int work_retry_logins(Work *w) {
+void work_retry_logins(Work *w) {
         assert(!w->reconnector);
 
         w->reconnector = reconnector_new(&(ReconnectPolicy){
@@ -103,7 +103,6 @@ int work_retry_logins(Work *w) {
                 .userdata = w,
                 .limits_rejections = is_addition(w),
         });
-        return w->reconnector ? 0 : -ENOMEM;
 }
 
 /* ---- the loop ---- */

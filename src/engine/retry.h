@@ -24,7 +24,7 @@ uint64_t work_patience(const Work *w);
 void work_stop_waiting(Work *w);
 
 /* Applies the policy to all logins that the job makes from now on. */
-int work_retry_logins(Work *w) _must_check_;
+void work_retry_logins(Work *w);
 
 /* Repeats an attempt until it returns 0 or more, which is then returned. Returns the attempt's last error when that is
  * not transient or the time is up, and -ECANCELED or -ESHUTDOWN at once. After an error that indicates an outage

@@ -28,11 +28,8 @@ RosterHost host_to_record(const Host *h) {
 }
 
 /* The record borrows from the roster. */
-static int make_record(const Work *w, RosterRecord *ret) {
+static void make_record(const Work *w, RosterRecord *ret) {
         RosterHost *hosts = pool_calloc(&ret->pool, w->roster.n_hosts, sizeof(RosterHost));
-
-        if (!hosts)
-                return -ENOMEM;
 
         ret->cluster_id = w->roster.cluster_id;
         ret->examined_cluster_id = w->roster.examined_cluster_id;
@@ -44,19 +41,15 @@ static int make_record(const Work *w, RosterRecord *ret) {
         ret->hosts = hosts;
         FOREACH_HOST (h, w, HOSTS_ALL)
                 hosts[ret->n_hosts++] = host_to_record(h);
-        return 0;
 }
 
 int work_save_plan(Work *w, Error **reterr) {
         _cleanup_free_ char *path = format("%s/plan.json", w->dir);
         _cleanup_(roster_record_done) RosterRecord record = {};
-        int r;
 
         assert(w->roster.cluster_id);
 
-        r = make_record(w, &record);
-        if (r < 0)
-                return r;
+        make_record(w, &record);
 
         return roster_record_save(path, &record, reterr);
 }
@@ -67,12 +60,7 @@ int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
         _cleanup_(job_order_done) JobOrder order = {};
         int r;
 
-        if (!path || !trust)
-                return -ENOMEM;
-
-        r = make_record(w, &record);
-        if (r < 0)
-                return r;
+        make_record(w, &record);
 
         r = job_order_load(path, &order, reterr);
         if (r == -ENOENT)
@@ -91,7 +79,7 @@ int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
                 .authorities = authorities,
                 .revert = w->revert == REVERT_GOES,
         });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 static HostRole role_of(const RosterHost *stored, unsigned joins) {
@@ -120,7 +108,7 @@ static int add_stored_host(Work *w, const RosterHost *stored) {
         host_set_lost(h, stored->lost);
         h->hold = HOLD_LOCKED; /* the record does not say how far the job came */
         h->hostname = copy_or_null(stored->hostname);
-        return stored->hostname && !h->hostname ? -ENOMEM : 0;
+        return 0;
 }
 
 int work_take_roster(Work *w, const RosterRecord *record, const char *source, Error **reterr) {
@@ -128,9 +116,7 @@ int work_take_roster(Work *w, const RosterRecord *record, const char *source, Er
 
         if (!record->cluster_id)
                 return fail(reterr, -EBADMSG, "%s is damaged", source);
-        r = roster_set_cluster_id(&w->roster, record->cluster_id);
-        if (r < 0)
-                return r;
+        roster_set_cluster_id(&w->roster, record->cluster_id);
 
         w->roster.decided = record->decided;
         w->roster.examined_cluster_id = record->examined_cluster_id;
@@ -147,7 +133,8 @@ int work_take_roster(Work *w, const RosterRecord *record, const char *source, Er
                 if (r < 0)
                         return fail(reterr, r, "%s: host %zu is damaged", source, i + 1);
         }
-        return work_set_entry(w, record->entry);
+        work_set_entry(w, record->entry);
+        return 0;
 }
 
 int work_load_plan(Work *w, Error **reterr) {

@@ -37,11 +37,10 @@ void roster_done(Roster *roster) {
         *roster = (Roster){};
 }
 
-int roster_set_cluster_id(Roster *roster, const char *id) {
+void roster_set_cluster_id(Roster *roster, const char *id) {
         assert(!roster->cluster_id);
 
-        roster->cluster_id = strdup(id);
-        return roster->cluster_id ? 0 : -ENOMEM;
+        roster->cluster_id = xstrdup(id);
 }
 
 uint64_t roster_election_timeout(const Roster *roster) {
@@ -102,16 +101,14 @@ SshOptions work_ssh_options(const Work *w) {
 int work_add_host(Work *w, const char *address, const char *name, unsigned number, const char *peer_url,
                   const char *client_url, uint64_t member_id, Host **ret) {
         SshOptions ssh = work_ssh_options(w);
-        Host *grown = reallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host)), *h;
+        Host *grown = xreallocarray(w->roster.hosts, w->roster.n_hosts + 1, sizeof(Host)), *h;
         int r;
 
-        if (!grown)
-                return -ENOMEM;
         w->roster.hosts = grown;
         h = w->roster.hosts + w->roster.n_hosts++;
 
         *h = (Host){
-                .address = strdup(address),
+                .address = xstrdup(address),
                 .name = copy_or_null(name),
                 .number = number,
                 .peer_url = copy_or_null(peer_url),
@@ -127,8 +124,6 @@ int work_add_host(Work *w, const char *address, const char *name, unsigned numbe
         else if (member_id != 0 && h->role != ROLE_LEAVING)
                 h->role = ROLE_MEMBER;
         h->this_host = address_is_local(address) > 0;
-        if (!h->address || (name && !h->name) || (peer_url && !h->peer_url) || (client_url && !h->client_url))
-                return -ENOMEM;
         r = host_client_new(address, h->this_host, &ssh, w->cancel_fd, &h->client);
         if (r < 0)
                 return r;
@@ -217,20 +212,16 @@ int work_set_coordinator(Work *w, Error **reterr) {
         if (!own)
                 return fail(reterr, -ENODEV, "this host is not one of the job's hosts");
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (host_client_set_coordinator(h->client, own->address) < 0)
-                        return -ENOMEM;
+                host_client_set_coordinator(h->client, own->address);
         return 0;
 }
 
-int work_set_entry(Work *w, const char *id) {
+void work_set_entry(Work *w, const char *id) {
         free(w->roster.entry);
         w->roster.entry = copy_or_null(id);
-        if (id && !w->roster.entry)
-                return -ENOMEM;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 host_client_set_entry(h->client, id);
-        return 0;
 }
 
 bool work_concerns(const Step *step, unsigned bits, const Host *h) {
@@ -247,8 +238,7 @@ char *work_initial_cluster(const Work *w, const Host *newest) {
                 if (h->number == 0 || (newest ? h->joins > newest->joins : host_leaves(h)))
                         continue;
                 entry = format("%s=%s", h->name, h->peer_url);
-                if (!entry || strv_append(&entries, entry) < 0)
-                        return NULL;
+                strv_append(&entries, entry);
         }
         return strv_join(entries, ",");
 }

@@ -70,7 +70,7 @@ typedef struct Roster {
 } Roster;
 
 void roster_done(Roster *roster);
-int roster_set_cluster_id(Roster *roster, const char *id) _must_check_;
+void roster_set_cluster_id(Roster *roster, const char *id);
 
 /* Returns the longest election timeout of the hosts' etcd, and at least etcd's default of one second. */
 uint64_t roster_election_timeout(const Roster *roster);
@@ -109,7 +109,6 @@ typedef enum HostSet {
 Host *roster_next(const Roster *roster, HostSet set, const Host *previous);
 #define FOREACH_HOST(h, w, set)                                                                                        \
         for (Host *h = roster_next(&(w)->roster, set, NULL); h; h = roster_next(&(w)->roster, set, h))
-
 SshOptions work_ssh_options(const Work *w); /* borrows from the configuration */
 
 /* Adds a host with its client; strings are copied. Pointers to other hosts are not valid afterwards. */
@@ -123,7 +122,7 @@ int work_add_this_host(Work *w, const HostFacts *facts, Host **ret, Error **rete
 int work_set_coordinator(Work *w, Error **reterr) _must_check_;
 
 /* From now on they name this entry of the history, or none. */
-int work_set_entry(Work *w, const char *id) _must_check_;
+void work_set_entry(Work *w, const char *id);
 
 Host *work_node(const Work *w); /* the one that the present step is for; NULL where it is for the job */
 Host *work_this_host(const Work *w);
@@ -151,5 +150,5 @@ static inline bool work_changes(const Step *step, const Host *h) {
 }
 
 /* initial-cluster when `newest` has just been added: the members, and the job's nodes up to that one; NULL: all of
- * them. Caller frees; NULL on OOM. */
+ * them. Caller frees. */
 char *work_initial_cluster(const Work *w, const Host *newest);

@@ -58,13 +58,12 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error 
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 if (!work_changes(step, h))
                         continue;
-                if (json_object_set_new(digests, h->address, json_string(h->digest)) < 0 ||
-                    strv_append(&hosts, h->address) < 0)
-                        return -ENOMEM;
+                json_object_set_new(digests, h->address, json_string(h->digest));
+                strv_append(&hosts, h->address);
         }
 
         list = strv_join_and(hosts);
-        if (hosts && list)
+        if (hosts)
                 work_progress_of(w, NULL, &(Progress){ .phase = "progress" },
                                  "a snapshot of the configuration is stored on %s", list);
         return 0;
@@ -121,18 +120,18 @@ static char *describe_phase(Work *w, const TxnReport *report, const char *why) {
                 return TAKE_PTR(title);
         case TXN_PHASE_DONE:
                 span_to_string(now_boot() - w->reporter.step_begun, span);
-                return format("%s: done (%s)", title ?: report->step->name, span);
+                return format("%s: done (%s)", title, span);
         case TXN_PHASE_SKIPPED:
                 if (work_skips(w, report->step) && w->reporter.needless_logged)
-                        return strdup("skipped");
+                        return xstrdup("skipped");
                 return format("skipped%s%s", colon, why ?: "");
         case TXN_PHASE_UNDO:
-                return strdup("rolling back the whole job");
+                return xstrdup("rolling back the whole job");
         case TXN_PHASE_UNDONE:
                 if (!report->step->abandon)
-                        return strdup("the rollback is complete");
+                        return xstrdup("the rollback is complete");
                 if (NOTES(w, job_notes).installer_began_usec > 0)
-                        return strdup("changes made by the Deephaven installer were not rolled back");
+                        return xstrdup("changes made by the Deephaven installer were not rolled back");
                 return format("any changes made by the step \"%s\" were not rolled back", report->step->name);
         case TXN_PHASE_UNDO_FAILED:
                 return format("the rollback failed, and is retried%s%s", colon, why ?: "");
@@ -151,7 +150,7 @@ static void show_step(Work *w, const TxnReport *report) {
 
         w->reporter.undoing = w->reporter.undoing || report->phase == TXN_PHASE_UNDO;
         if (report->phase != TXN_PHASE_INTENT || !report->again)
-                work_status(w, text ?: w->reporter.phase);
+                work_status(w, text);
 }
 
 /* Returns the only host on which the step has failed, else the step's node, else NULL. */
@@ -199,7 +198,7 @@ static void log_phase(Work *w, const TxnReport *report) {
         priority = phases[report->phase].priority;
         if (report->again && priority < LOG_INFO)
                 priority = LOG_INFO;
-        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text ?: w->reporter.phase);
+        work_log_step(w, phases[report->phase].event, priority, &context, report->again, text);
         show_step(w, report);
         if (report->phase == TXN_PHASE_SKIPPED && work_skips(w, report->step))
                 w->reporter.needless_logged = true;
@@ -243,8 +242,10 @@ static int may_begin(void *world, const Step *step, Error **reterr) {
         const Work *w = world;
         int r;
 
-        if (work_skips(w, step))
-                return skip_step(reterr, w->needless);
+        if (work_skips(w, step)) {
+                skip_step(reterr, w->needless);
+                return 0;
+        }
 
         /* The installer's steps consume the signal of a cancellation that they do not act on. */
         if (w->request->kind->runs_installer && work_is_canceled(w))

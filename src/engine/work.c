@@ -34,8 +34,6 @@ static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const
                 return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", source);
 
         w->notes = notes_new();
-        if (!w->notes)
-                return -ENOMEM;
 
         r = load_config(w, reterr);
         if (r < 0)
@@ -47,26 +45,23 @@ static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const
 
         request->force = job_record_forces(record);
         w->request = request;
-        return plan_expand(w->plan, strv_length(request->nodes), &w->steps);
+        plan_expand(w->plan, strv_length(request->nodes), &w->steps);
+        return 0;
 }
 
 int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, Error **reterr) {
-        _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
+        _cleanup_(work_freep) Work *w = xcalloc(1, sizeof(Work));
         _cleanup_(job_record_done) JobRecord record = {};
         _cleanup_free_ char *path = NULL;
         int r;
 
-        if (!w)
-                return -ENOMEM;
         if (!job_id_is_valid(job))
                 return fail(reterr, -EINVAL, "'%s' is not a valid job ID", job);
 
         w->cancel_fd = w->stop_fd = cancel_fd;
-        w->job = strdup(job);
+        w->job = xstrdup(job);
         w->dir = format("%s/%s", DHETCD_JOBS_DIR, job);
         path = format("%s/%s/job.json", DHETCD_JOBS_DIR, job);
-        if (!w->job || !w->dir || !path)
-                return -ENOMEM;
 
         r = job_record_load(path, &record, reterr);
         if (r == -ENOENT)
@@ -84,18 +79,13 @@ int work_load(const char *job, PlanLookup lookup, int cancel_fd, Work **ret, Err
 
 int work_new_probe(const JobOrder *order, PlanLookup lookup, const char *dir, int cancel_fd, Work **ret,
                    Error **reterr) {
-        _cleanup_(work_freep) Work *w = calloc(1, sizeof(Work));
+        _cleanup_(work_freep) Work *w = xcalloc(1, sizeof(Work));
         int r;
-
-        if (!w)
-                return -ENOMEM;
 
         w->cancel_fd = w->stop_fd = cancel_fd;
         w->reporter.warnings = json_array();
         w->reporter.remarks = json_array();
-        w->dir = strdup(dir);
-        if (!w->reporter.warnings || !w->reporter.remarks || !w->dir)
-                return -ENOMEM;
+        w->dir = xstrdup(dir);
 
         r = load_order(w, &(JobRecord){ .order = *order }, lookup, "the request", reterr);
         if (r < 0)
@@ -150,13 +140,10 @@ int work_drop_members(Work *w, Error **reterr) {
         if (strv_length(w->request->nodes) == before)
                 return 0;
 
-        r = plan_expand(w->plan, strv_length(w->request->nodes), &steps);
-        if (r < 0)
-                return r;
+        plan_expand(w->plan, strv_length(w->request->nodes), &steps);
 
-        r = w->transaction ? txn_replace_steps(w->transaction, steps.steps, steps.n) : 0;
-        if (r < 0)
-                return r;
+        if (w->transaction)
+                txn_replace_steps(w->transaction, steps.steps, steps.n);
 
         step_list_done(&w->steps);
         w->steps = steps;
@@ -174,7 +161,7 @@ static CancelRequest read_cancel_request(const Work *w) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord record = {};
 
-        if (!w->job || !path || job_record_load(path, &record, NULL) < 0 || !record.cancel)
+        if (!w->job || job_record_load(path, &record, NULL) < 0 || !record.cancel)
                 return CANCEL_NONE;
         return record.spare_installer ? CANCEL_SPARING_INSTALLER : CANCEL_EVERYTHING;
 }

@@ -36,8 +36,8 @@ static int on_token(const uint8_t *data, size_t size, void *userdata) {
         if (!*answer->token || !etcd_text_ok(answer->token, TOKEN_MAX))
                 r = -EPROTO;
         else {
-                c->token = strdup(answer->token);
-                r = c->token ? 0 : -ENOMEM;
+                c->token = xstrdup(answer->token);
+                r = 0;
         }
         explicit_bzero(answer->token, strlen(answer->token));
         return r;

@@ -20,23 +20,20 @@ int etcd_client_new(const EtcdOptions *options, EtcdClient **ret, Error **reterr
         if (options->user && options->unverified)
                 return fail(reterr, -EINVAL, "etcd: a password is sent only to a verified server");
         if (curl_global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK)
-                return fail(reterr, -ENOMEM, "etcd: libcurl cannot be initialized");
+                return fail(reterr, -EIO, "etcd: libcurl cannot be initialized");
 
-        c = calloc(1, sizeof(*c));
-        if (!c) {
-                curl_global_cleanup();
-                return -ENOMEM;
-        }
+        c = xcalloc(1, sizeof(*c));
         c->cancel_fd = options->cancel_fd;
         c->unverified = options->unverified;
         c->like_java = options->like_java;
         c->on_unknown_certificate = options->on_unknown_certificate;
         c->userdata = options->userdata;
-        if (copy_optional(options->user, &c->user) < 0 || copy_optional(options->password, &c->password) < 0 ||
-            copy_optional(options->ca_file, &c->ca_file) < 0 || copy_optional(options->cert_file, &c->cert_file) < 0 ||
-            copy_optional(options->key_file, &c->key_file) < 0 ||
-            copy_optional(options->server_name, &c->server_name) < 0)
-                return -ENOMEM;
+        c->user = copy_or_null(options->user);
+        c->password = copy_or_null(options->password);
+        c->ca_file = copy_or_null(options->ca_file);
+        c->cert_file = copy_or_null(options->cert_file);
+        c->key_file = copy_or_null(options->key_file);
+        c->server_name = copy_or_null(options->server_name);
 
         *ret = TAKE_PTR(c);
         return 0;
@@ -82,14 +79,11 @@ void etcd_client_disconnect(EtcdClient *c) {
         c->n_channels = 0;
 }
 
-int etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
+void etcd_client_set_voters(EtcdClient *c, char *const *endpoints) {
         char **copy = strv_copy(endpoints);
 
-        if (!copy)
-                return -ENOMEM;
         strv_free(c->voters);
         c->voters = copy;
-        return 0;
 }
 
 int etcd_channel_of_url(EtcdClient *c, const char *url, GrpcChannel **ret, Error **reterr) {
@@ -124,7 +118,7 @@ static void *bounded_alloc(void *userdata, size_t size) {
         if (size > *left)
                 return NULL;
         *left -= size;
-        return malloc(size);
+        return xmalloc(size);
 }
 
 static void bounded_free(void *userdata, void *p) {

@@ -52,7 +52,7 @@ void etcd_client_set_cancel(EtcdClient *c, int cancel_fd); /* -1: from now on no
 void etcd_client_disconnect(EtcdClient *c);
 
 /* Endpoints tried for Authenticate when the called endpoint cannot (a learner): NULL-terminated, copied. */
-int etcd_client_set_voters(EtcdClient *c, char *const *endpoints) _must_check_;
+void etcd_client_set_voters(EtcdClient *c, char *const *endpoints);
 
 typedef struct EtcdMember {
         uint64_t id;
@@ -99,7 +99,7 @@ typedef struct EtcdAlarms {
 } EtcdAlarms;
 
 bool etcd_alarms_contain(const EtcdAlarms *alarms, EtcdAlarmType type);
-/* Returns a list such as "NOSPACE at 8e9e05c52164694d; CORRUPT at 0". Returns NULL if there is no alarm, and on OOM. */
+/* Returns a list such as "NOSPACE at 8e9e05c52164694d; CORRUPT at 0". Returns NULL if there is no alarm. */
 const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool);
 
 typedef struct EtcdHash {
@@ -109,7 +109,7 @@ typedef struct EtcdHash {
 
 /* The endpoint of a member: all that it advertises, and its client port at its peer address. *ret NULL: it has never
  * started. */
-int etcd_member_endpoint(const EtcdMember *m, char **ret) _must_check_;
+void etcd_member_endpoint(const EtcdMember *m, char **ret);
 
 /* `endpoint` is "https://HOST:PORT", or several of these, joined by commas, and with "#ID" the member that must answer
  * there: a member may advertise URLs that others cannot reach, or where another member answers (localhost, a load

@@ -22,68 +22,56 @@ static bool is_address(const char *host) {
 }
 
 /* Addresses come first: a name server that does not answer must hold up nobody who needs none. */
-static int append_advertised(char ***urls, const EtcdMember *m, bool addresses) {
-        int r = 0;
-
+static void append_advertised(char ***urls, const EtcdMember *m, bool addresses) {
         STRV_FOREACH (url, m->client_urls) {
                 char host[HOST_MAX];
                 uint16_t port;
 
-                if (r >= 0 && host_from_url(*url, host, &port) >= 0 && is_address(host) == addresses)
-                        r = strv_append_once(urls, *url);
+                if (host_from_url(*url, host, &port) >= 0 && is_address(host) == addresses)
+                        strv_append_once(urls, *url);
         }
-        return r;
 }
 
-static int append_peer_host(char ***urls, const EtcdMember *m) {
+static void append_peer_host(char ***urls, const EtcdMember *m) {
         _cleanup_free_ char *url = NULL;
         char host[HOST_MAX];
         uint16_t port;
 
         if (host_from_url(m->peer_urls[0], host, &port) < 0)
-                return 0;
+                return;
         url = address_url(host, CLIENT_PORT);
-        return url ? strv_append_once(urls, url) : -ENOMEM;
+        strv_append_once(urls, url);
 }
 
-int etcd_member_endpoint(const EtcdMember *m, char **ret) {
+void etcd_member_endpoint(const EtcdMember *m, char **ret) {
         _cleanup_strv_ char **urls = NULL;
         _cleanup_free_ char *joined = NULL;
-        int r;
 
         *ret = NULL;
         if (!m->client_urls)
-                return 0;
-        r = append_advertised(&urls, m, /* addresses= */ true);
-        if (r >= 0)
-                r = append_advertised(&urls, m, /* addresses= */ false);
-        if (r >= 0)
-                r = append_peer_host(&urls, m);
-        if (r < 0)
-                return r;
+                return;
+        append_advertised(&urls, m, /* addresses= */ true);
+        append_advertised(&urls, m, /* addresses= */ false);
+        append_peer_host(&urls, m);
         if (strv_length(urls) <= 1) {
-                *ret = strdup(urls ? urls[0] : m->client_urls[0]);
-                return *ret ? 0 : -ENOMEM;
+                *ret = xstrdup(urls ? urls[0] : m->client_urls[0]);
+                return;
         }
         joined = strv_join(urls, ",");
-        *ret = joined ? format("%s#%" PRIx64, joined, m->id) : NULL;
-        return *ret ? 0 : -ENOMEM;
+        *ret = format("%s#%" PRIx64, joined, m->id);
 }
 
 /* ---- which of them answers ---- */
 
 static int route_parse(const char *endpoint, EtcdRoute *ret) {
-        _cleanup_free_ char *urls = strndup(endpoint, strcspn(endpoint, "#"));
+        _cleanup_free_ char *urls = xstrndup(endpoint, strcspn(endpoint, "#"));
         const char *id = strchr(endpoint, '#');
         char *saved = NULL;
 
-        ret->endpoint = strdup(endpoint);
-        if (!urls || !ret->endpoint)
-                return -ENOMEM;
+        ret->endpoint = xstrdup(endpoint);
         ret->id = id ? strtoull(id + 1, NULL, 16) : 0;
         for (char *url = strtok_r(urls, ",", &saved); url; url = strtok_r(NULL, ",", &saved))
-                if (strv_append(&ret->urls, url) < 0)
-                        return -ENOMEM;
+                strv_append(&ret->urls, url);
         return ret->urls ? 0 : -EINVAL;
 }
 
@@ -189,7 +177,7 @@ static int search(EtcdClient *c, EtcdRoute *route, uint64_t deadline, Error **re
                         route->found = r > 0; /* otherwise the next call searches again, perhaps with a token */
                         return 0;
                 }
-                if (r == -ECANCELED || r == -ENOMEM)
+                if (r == -ECANCELED)
                         return fail_with(reterr, r, why);
                 if (result == 0 || is_silence(result))
                         result = r;
@@ -235,9 +223,7 @@ static int pack_frame(const ProtobufCMessage *message, uint8_t **ret, size_t *re
 
         if (size > GRPC_MESSAGE_SIZE_MAX)
                 return -E2BIG;
-        frame = malloc(GRPC_PREFIX_SIZE + size);
-        if (!frame)
-                return -ENOMEM;
+        frame = xmalloc(GRPC_PREFIX_SIZE + size);
         grpc_frame_prefix(frame, (uint32_t) size);
         protobuf_c_message_pack(message, frame + GRPC_PREFIX_SIZE);
         *ret = frame;

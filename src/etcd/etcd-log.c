@@ -22,9 +22,7 @@ static char *string_after(const char *line, const char *key) {
         if (!from)
                 return NULL;
 
-        value = to = strdup(from);
-        if (!value)
-                return NULL;
+        value = to = xstrdup(from);
 
         for (from += strlen(key); *from && *from != '"'; from++) {
                 if (from[0] == '\\' && (from[1] == '"' || from[1] == '\\'))
@@ -41,7 +39,7 @@ static char *words_of(const char *line) {
         const char *bar = strstr(line, " | ");
 
         if (starts_with(line, OUT_OF_MEMORY))
-                return strdup("it was killed for lack of memory");
+                return xstrdup("it was killed for lack of memory");
         if (!message)
                 return text_limit(bar ? bar + 3 : line, TEXT_SIZE_MAX, /* printable= */ true);
 
@@ -124,7 +122,7 @@ static bool find_source(const char *line, char ret[static ADDRESS_MAX]) {
                 return false;
 
         url = format("https://%s", source);
-        return url && address_from_url(url, ret, &port) >= 0;
+        return address_from_url(url, ret, &port) >= 0;
 }
 
 char *etcd_log_rejection_in(const char *line, char ret_source[static ADDRESS_MAX]) {

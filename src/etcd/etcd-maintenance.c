@@ -22,20 +22,16 @@ void etcd_status_done(EtcdStatus *s) {
 }
 
 /* The texts of a remote list, cleaned and joined; NULL where there are none. */
-static int join_texts(char *const *texts, size_t n, char **ret) {
+static char *join_texts(char *const *texts, size_t n) {
         _cleanup_strv_ char **clean = NULL;
 
         for (size_t i = 0; i < n && i < TEXTS_MAX; i++) {
                 char text[GRPC_MESSAGE_MAX];
-                int r;
 
                 grpc_text_clean(texts[i], strlen(texts[i]), /* percent= */ false, text, sizeof(text));
-                r = strv_append(&clean, text);
-                if (r < 0)
-                        return r;
+                strv_append(&clean, text);
         }
-        *ret = clean ? strv_join(clean, "; ") : NULL;
-        return clean && !*ret ? -ENOMEM : 0;
+        return clean ? strv_join(clean, "; ") : NULL;
 }
 
 int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatus *ret, Error **reterr) {
@@ -74,9 +70,7 @@ int etcd_status(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdStatu
         if (etcd_channel(c, endpoint, q.deadline, &channel, NULL) >= 0)
                 s.certificate_expires = grpc_channel_certificate_expires(channel);
         strcpy(s.version, answer->version);
-        r = join_texts(answer->errors, answer->n_errors, &s.errors);
-        if (r < 0)
-                return r;
+        s.errors = join_texts(answer->errors, answer->n_errors);
         *ret = s;
         return 0;
 }
@@ -149,7 +143,7 @@ int etcd_end_election_timeout(EtcdClient *c, const char *peer_url, uint64_t clus
         message.type = RAFT_TIMEOUT_NOW;
         message.to = message.from = member_id;
         t.body_size = pb__raft_message__pack(&message, body);
-        r = cluster ? etcd_channel_of_url(c, peer_url, &channel, reterr) : -ENOMEM;
+        r = etcd_channel_of_url(c, peer_url, &channel, reterr);
         if (r >= 0)
                 r = grpc_channel_transfer(channel, &t, reterr);
         if (r < 0 || t.http_status == 204)
@@ -214,12 +208,9 @@ static const char *alarm_name(EtcdAlarmType type, Pool **pool) {
 const char *etcd_alarms_to_string(const EtcdAlarms *alarms, Pool **pool) {
         const char *text = NULL;
 
-        FOREACH_ITEM (alarm, alarms, items) {
+        FOREACH_ITEM (alarm, alarms, items)
                 text = pool_format(pool, "%s%s%s at %" PRIx64, text ?: "", text ? "; " : "",
                                    alarm_name(alarm->type, pool) ?: "alarm", alarm->member_id);
-                if (!text)
-                        return NULL;
-        }
         return text;
 }
 
@@ -342,19 +333,16 @@ int etcd_put_and_read(EtcdClient *c, const char *endpoint, const char *key, cons
 /* ---- a key that exists ---- */
 
 static char *to_hex(ProtobufCBinaryData b) {
-        char *hex = malloc(b.len * 2 + 1);
+        char *hex = xmalloc(b.len * 2 + 1);
 
-        if (hex)
-                hex_encode(b.data, b.len, hex);
+        hex_encode(b.data, b.len, hex);
         return hex;
 }
 
 static int from_hex(const char *hex, ProtobufCBinaryData *ret) {
         size_t n = strlen(hex) / 2;
 
-        ret->data = malloc(n + 1);
-        if (!ret->data)
-                return -ENOMEM;
+        ret->data = xmalloc(n + 1);
         for (ret->len = 0; ret->len < n; ret->len++)
                 if (sscanf(hex + ret->len * 2, "%2hhx", ret->data + ret->len) != 1)
                         return -EINVAL;
@@ -412,7 +400,7 @@ int etcd_find_key(EtcdClient *c, const char *endpoint, uint64_t timeout, char **
                 return etcd_malformed(endpoint, ETCD_KV "Range", "no header", reterr);
         *ret_revision = answer->header->revision;
         *ret_key = answer->n_kvs > 0 ? to_hex(answer->kvs[0]->key) : NULL;
-        return answer->n_kvs > 0 && !*ret_key ? -ENOMEM : 0;
+        return 0;
 }
 
 int etcd_has_key(EtcdClient *c, const char *endpoint, const char *key, int64_t revision, uint64_t timeout,

@@ -52,10 +52,9 @@ static int copy_urls(char *const *from, size_t n, char ***ret) {
         if (n > URLS_MAX)
                 return -EPROTO;
         for (size_t i = 0; i < n; i++) {
-                int r = url_ok(from[i]) ? strv_append(ret, from[i]) : -EPROTO;
-
-                if (r < 0)
-                        return r;
+                if (!url_ok(from[i]))
+                        return -EPROTO;
+                strv_append(ret, from[i]);
         }
         return 0;
 }
@@ -67,9 +66,7 @@ static int copy_member(const Pb__Member *from, EtcdMember *ret) {
         *ret = (EtcdMember){ .id = from->id, .learner = from->is_learner };
         if (from->id == 0 || from->n_peer_urls == 0 || !etcd_text_ok(from->name, NAME_MAX_SIZE))
                 return -EPROTO;
-        ret->name = strdup(from->name);
-        if (!ret->name)
-                return -ENOMEM;
+        ret->name = xstrdup(from->name);
         r = copy_urls(from->peer_urls, from->n_peer_urls, &ret->peer_urls);
         return r < 0 ? r : copy_urls(from->client_urls, from->n_client_urls, &ret->client_urls);
 }
@@ -81,13 +78,9 @@ static int copy_members(const Pb__MemberListResponse *from, EtcdMembers **ret) {
         if (!from->header || from->n_members == 0 || from->n_members > ETCD_MEMBERS_MAX)
                 return -EPROTO;
 
-        m = calloc(1, sizeof(*m));
-        if (!m)
-                return -ENOMEM;
+        m = xcalloc(1, sizeof(*m));
         m->cluster_id = from->header->cluster_id;
-        m->items = calloc(from->n_members, sizeof(EtcdMember));
-        if (!m->items)
-                return -ENOMEM;
+        m->items = xcalloc(from->n_members, sizeof(EtcdMember));
 
         for (size_t i = 0; i < from->n_members; i++) {
                 if (etcd_members_find_id(m, from->members[i]->id))

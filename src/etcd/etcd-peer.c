@@ -27,9 +27,6 @@ int etcd_ping_peer(EtcdClient *c, const char *peer_url, uint64_t timeout, Error 
         GrpcChannel *channel;
         int r;
 
-        if (!padding)
-                return -ENOMEM;
-
         r = etcd_channel_of_url(c, peer_url, &channel, reterr);
         if (r < 0)
                 return r;

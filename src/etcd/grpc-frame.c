@@ -2,6 +2,8 @@
 
 #include "grpc-frame.h"
 
+#include "basic/alloc.h"
+
 #include <string.h>
 
 #define FIRST_ALLOCATION (64U * 1024U)
@@ -43,24 +45,21 @@ static int begin_message(GrpcFrames *f) {
 }
 
 /* Grows with what has arrived, never with what the prefix promises. Not realloc(), which would leave unwiped copies. */
-static int make_room(GrpcFrames *f, size_t more) {
+static void make_room(GrpcFrames *f, size_t more) {
         size_t need = f->used + more, allocated = f->allocated ?: FIRST_ALLOCATION;
         uint8_t *grown;
 
         while (allocated < need)
                 allocated *= 2;
         if (allocated == f->allocated)
-                return 0;
+                return;
 
-        grown = malloc(allocated);
-        if (!grown)
-                return -ENOMEM;
+        grown = xmalloc(allocated);
         if (f->used > 0)
                 memcpy(grown, f->data, f->used);
         wipe_data(f);
         f->data = grown;
         f->allocated = allocated;
-        return 0;
 }
 
 static int end_message(GrpcFrames *f) {
@@ -92,9 +91,7 @@ int grpc_frames_feed(GrpcFrames *f, const void *data, size_t size) {
                                 return r;
                 }
 
-                r = make_room(f, f->size - f->used < (size_t) (end - p) ? f->size - f->used : (size_t) (end - p));
-                if (r < 0)
-                        return r;
+                make_room(f, f->size - f->used < (size_t) (end - p) ? f->size - f->used : (size_t) (end - p));
                 p += fill_buffer(f->data, &f->used, f->size, p, (size_t) (end - p));
                 if (f->used < f->size)
                         break;

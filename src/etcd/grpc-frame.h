@@ -31,7 +31,7 @@ typedef struct GrpcFrames {
 
 void grpc_frames_done(GrpcFrames *f); /* wiped: the message may have been a token */
 
-/* Feeds received bytes to the parser. Returns 0, the handler's error, -ENOMEM, or -EPROTO with f->why. After an error
+/* Feeds received bytes to the parser. Returns 0, the handler's error, or -EPROTO with f->why. After an error
  * nothing more may be fed. */
 int grpc_frames_feed(GrpcFrames *f, const void *data, size_t size) _must_check_;
 int grpc_frames_end(GrpcFrames *f) _must_check_; /* -EPROTO in the middle of a message */

@@ -53,23 +53,17 @@ static int set_server_name(GrpcChannel *ch) {
 
         ch->base = address_url(ch->tls.server_name, port);
         redirect = format("::%s", ch->endpoint + strlen("https://"));
-        if (!ch->base || !redirect)
-                return -ENOMEM;
 
-        ch->connect_to = curl_slist_append(NULL, redirect);
-        return ch->connect_to ? 0 : -ENOMEM;
+        ch->connect_to = check_alloc(curl_slist_append(NULL, redirect));
+        return 0;
 }
 
 int grpc_channel_new(const char *endpoint, const GrpcTls *tls, GrpcChannel **ret) {
-        _cleanup_(grpc_channel_freep) GrpcChannel *ch = calloc(1, sizeof(*ch));
+        _cleanup_(grpc_channel_freep) GrpcChannel *ch = xcalloc(1, sizeof(*ch));
         int r;
 
-        if (!ch)
-                return -ENOMEM;
         ch->tls = *tls;
-        ch->endpoint = strdup(endpoint);
-        if (!ch->endpoint)
-                return -ENOMEM;
+        ch->endpoint = xstrdup(endpoint);
 
         if (tls->server_name) {
                 r = set_server_name(ch);
@@ -161,7 +155,6 @@ static size_t on_curl_header(char *line, size_t size, size_t n, void *userdata) 
                 if (_code != CURLE_OK)                                                                                 \
                         return _code;                                                                                  \
         } while (false)
-
 static int on_server_certificate(X509_STORE_CTX *context, void *userdata) {
         GrpcChannel *ch = userdata;
         struct tm tm = {};
@@ -256,8 +249,6 @@ static int prepare(GrpcChannel *ch, Transfer *t, Error **reterr) {
         bool is_new = !ch->easy;
         CURLcode code = CURLE_OK;
 
-        if (!url)
-                return -ENOMEM;
         if (is_new) {
                 ch->multi = curl_multi_init();
                 ch->easy = curl_easy_init();

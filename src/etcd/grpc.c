@@ -24,66 +24,43 @@ static void free_headers(struct curl_slist *list) {
 }
 DEFINE_CLEANUP(struct curl_slist *, free_headers)
 
-static int add_header(struct curl_slist **list, const char *header) {
-        struct curl_slist *longer = curl_slist_append(*list, header);
-
-        if (!longer)
-                return -ENOMEM;
-        *list = longer;
-        return 0;
+static void add_header(struct curl_slist **list, const char *header) {
+        *list = check_alloc(curl_slist_append(*list, header));
 }
 
-static int add_token(struct curl_slist **list, const char *token) {
+static void add_token(struct curl_slist **list, const char *token) {
         char *header = format("authorization: %s", token);
-        int r;
 
-        if (!header)
-                return -ENOMEM;
-        r = add_header(list, header);
+        add_header(list, header);
         explicit_bzero(header, strlen(header));
         free(header);
-        return r;
 }
 
-static int add_timeout(struct curl_slist **list, uint64_t deadline) {
+static void add_timeout(struct curl_slist **list, uint64_t deadline) {
         uint64_t now = now_boot(), msec = deadline > now ? (deadline - now) / USEC_PER_MSEC + 1 : 1;
         char header[64];
 
         if (msec > TIMEOUT_MSEC_MAX)
-                return 0;
+                return;
         snprintf(header, sizeof(header), "grpc-timeout: %" PRIu64 "m", msec);
-        return add_header(list, header);
+        add_header(list, header);
 }
 
-static int call_headers(const GrpcCall *call, struct curl_slist **ret) {
+static struct curl_slist *call_headers(const GrpcCall *call) {
         static const char *const fixed[] = { ("content-type: " CONTENT_TYPE), "te: trailers", "expect:", "accept:" };
         _cleanup_(free_headersp) struct curl_slist *list = NULL;
-        int r;
 
-        for (size_t i = 0; i < ELEMENTSOF(fixed); i++) {
-                r = add_header(&list, fixed[i]);
-                if (r < 0)
-                        return r;
-        }
+        for (size_t i = 0; i < ELEMENTSOF(fixed); i++)
+                add_header(&list, fixed[i]);
         /* A stream may rightly take longer than any one of its messages. */
-        if (call->idle == 0) {
-                r = add_timeout(&list, call->deadline);
-                if (r < 0)
-                        return r;
-        }
-        if (call->needs_leader) {
-                r = add_header(&list, "hasleader: true");
-                if (r < 0)
-                        return r;
-        }
-        if (call->token) {
-                r = add_token(&list, call->token);
-                if (r < 0)
-                        return r;
-        }
+        if (call->idle == 0)
+                add_timeout(&list, call->deadline);
+        if (call->needs_leader)
+                add_header(&list, "hasleader: true");
+        if (call->token)
+                add_token(&list, call->token);
 
-        *ret = TAKE_PTR(list);
-        return 0;
+        return TAKE_PTR(list);
 }
 
 /* What a call has seen of its answer. */
@@ -216,9 +193,7 @@ static int exchange(GrpcChannel *ch, const GrpcCall *call, Answer *a, Error **re
         const char *why;
         int r;
 
-        r = call_headers(call, &headers);
-        if (r < 0)
-                return r;
+        headers = call_headers(call);
         transfer.headers = headers;
         a->transfer = &transfer;
 
@@ -272,9 +247,7 @@ static int on_text(const void *data, size_t size, void *userdata) {
 
         if (size > GRPC_MESSAGE_SIZE_MAX - t->size)
                 return -EPROTO;
-        grown = realloc(t->data, t->size + size + 1);
-        if (!grown)
-                return -ENOMEM;
+        grown = xrealloc(t->data, t->size + size + 1);
         memcpy(grown + t->size, data, size);
         t->data = grown;
         t->size += size;

@@ -12,22 +12,19 @@
 
 /* Aligned for O_DIRECT, which has less work with huge pages. Caller frees. */
 static uint8_t *new_block(void) {
-        uint8_t *block = aligned_alloc(SNAPSHOT_BLOCK_SIZE, SNAPSHOT_BLOCK_SIZE);
+        uint8_t *block = check_alloc(aligned_alloc(SNAPSHOT_BLOCK_SIZE, SNAPSHOT_BLOCK_SIZE));
 
-        if (block)
-                (void) madvise(block, SNAPSHOT_BLOCK_SIZE, MADV_HUGEPAGE);
+        (void) madvise(block, SNAPSHOT_BLOCK_SIZE, MADV_HUGEPAGE);
         return block;
 }
 
 int snapshot_sink_init(SnapshotSink *s, int fd) {
         *s = (SnapshotSink){
                 .fd = fd,
-                .digest = EVP_MD_CTX_new(),
+                .digest = check_alloc(EVP_MD_CTX_new()),
                 .filling = new_block(),
                 .full = new_block(),
         };
-        if (!s->digest || !s->filling || !s->full)
-                return -ENOMEM;
         return EVP_DigestInit_ex(s->digest, EVP_sha256(), NULL) == 1 ? 0 : -EIO;
 }
 

@@ -7,9 +7,9 @@
 /* Adds the host to the group of hosts that have this result. `groups` maps each result to an array of hosts. */
 static int add_to_group(json_t *groups, const char *result, const char *host) {
         if (!json_object_get(groups, result) && json_object_set_new(groups, result, json_array()) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         if (json_array_append_new(json_object_get(groups, result), json_string(host)) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         return 0;
 }
 
@@ -17,8 +17,7 @@ static char *join_hosts(const json_t *group) {
         _cleanup_strv_ char **hosts = NULL;
 
         for (size_t i = 0; i < json_array_size(group); i++)
-                if (strv_append(&hosts, json_string_value(json_array_get(group, i))) < 0)
-                        return NULL;
+                strv_append(&hosts, json_string_value(json_array_get(group, i)));
         return strv_join_and(hosts);
 }
 
@@ -36,16 +35,15 @@ static int describe_problems(const ClientServer *servers, size_t n, bool unliste
                         continue;
 
                 list = strv_join_and(members);
-                if (!list || add_to_group(groups, list, servers[i].host) < 0)
-                        return -ENOMEM;
+                if (add_to_group(groups, list, servers[i].host) < 0)
+                        return -EILSEQ;
         }
 
         json_object_foreach (groups, endpoints, group) {
                 _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
 
-                text = hosts ? format("%s %s %s", hosts, verb, endpoints) : NULL;
-                if (!text || strv_append(ret, text) < 0)
-                        return -ENOMEM;
+                text = format("%s %s %s", hosts, verb, endpoints);
+                strv_append(ret, text);
         }
         return 0;
 }
@@ -65,14 +63,13 @@ int client_servers_describe_unchecked(const ClientServer *servers, size_t n, cha
 
         for (size_t i = 0; i < n; i++)
                 if (servers[i].not_checked && add_to_group(groups, servers[i].not_checked, servers[i].host) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
 
         json_object_foreach (groups, reason, group) {
                 _cleanup_free_ char *hosts = join_hosts(group), *text = NULL;
 
-                text = hosts ? format("whether %s can reach every etcd node (%s)", hosts, reason) : NULL;
-                if (!text || strv_append(ret, text) < 0)
-                        return -ENOMEM;
+                text = format("whether %s can reach every etcd node (%s)", hosts, reason);
+                strv_append(ret, text);
         }
         return 0;
 }

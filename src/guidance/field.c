@@ -80,15 +80,14 @@ static void write_wrapped(const FieldLayout *l, size_t indent, char *text, const
 }
 
 void field_print_text(const FieldLayout *layout, size_t indent, const char *text, const char *command) {
-        _cleanup_free_ char *clean = strdup(text);
+        _cleanup_free_ char *clean = xstrdup(text);
 
-        if (clean)
-                text_make_printable(clean);
+        text_make_printable(clean);
 
-        if (clean && layout->width > 0 && indent > 0)
+        if (layout->width > 0 && indent > 0)
                 write_wrapped(layout, indent, clean, command);
         else
-                fputs(clean ?: strerror(ENOMEM), layout->f);
+                fputs(clean, layout->f);
         fputc('\n', layout->f);
 }
 
@@ -107,7 +106,7 @@ static void print_finding_field(const FieldLayout *layout, const FindingRecord *
         _cleanup_strv_ char **commands = NULL;
         FieldLayout with_commands = *layout;
 
-        (void) (next_commands_list(&f->next, &commands) < 0);
+        next_commands_list(&f->next, &commands);
         with_commands.commands = commands;
         field_print(&with_commands, label, text, command);
 }

@@ -89,13 +89,8 @@ static void write_argument(FILE *f, const char *argument) {
 
 char *job_command(const JobCommand *c) {
         bool replaces = job_is_replacement(c->verb);
-        char *text = NULL;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&text, &size);
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         fprintf(f, "dhetcd %s%s%s", replaces ? "replace" : c->verb, c->extra ? " --" : "", c->extra ?: "");
         write_options(f, c);
@@ -105,15 +100,13 @@ char *job_command(const JobCommand *c) {
         STRV_FOREACH (node, c->nodes)
                 write_argument(f, *node);
 
-        if (fclose(f) != 0)
-                free(TAKE_PTR(text));
-        return text;
+        return memstream_finish(&stream);
 }
 
 Advice *advise_job(const char *host, const char *purpose, const JobCommand *command) {
         _cleanup_free_ char *text = job_command(command);
 
-        return text ? advise_on(host, purpose, "%s", text) : NULL;
+        return advise_on(host, purpose, "%s", text);
 }
 
 Advice *advise_removal_then_growth(const char *old, const JobOptions *options, char *const *nodes) {

@@ -22,7 +22,7 @@ static time_t next_same_weekday(time_t moment) {
         return mktime(&tm);
 }
 
-int job_outcome_complete(JobOutcome *job, Pool **pool) {
+void job_outcome_complete(JobOutcome *job, Pool **pool) {
         const JobOptions *options = &job->order->options;
         char date[DATE_SIZE];
         struct tm tm = {};
@@ -32,12 +32,11 @@ int job_outcome_complete(JobOutcome *job, Pool **pool) {
                 job->installer_outdated = true;
 
         if (!options->scheduled_for || !strptime(options->scheduled_for, CALENDAR_FIXED_DATE, &tm))
-                return 0;
+                return;
 
         next = next_same_weekday(timegm(&tm));
         if (!localtime_r(&next, &tm) || strftime(date, sizeof(date), "%F %H:%M", &tm) == 0)
-                return 0;
+                return;
 
         job->retry_time = pool_strdup(pool, date);
-        return job->retry_time ? 0 : -ENOMEM;
 }

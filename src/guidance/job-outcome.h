@@ -4,4 +4,4 @@
 #include "next-steps.h"
 
 /* Completes an outcome with the facts that depend on the clock and on the installed Deephaven. */
-int job_outcome_complete(JobOutcome *job, Pool **pool) _must_check_;
+void job_outcome_complete(JobOutcome *job, Pool **pool);

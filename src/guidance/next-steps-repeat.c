@@ -40,7 +40,7 @@ static char *command_to_repeat(const JobOutcome *job) {
                 return job_command(&command);
 
         units = strv_join(order->nodes, " dhetcd-add@");
-        return units ? format("systemctl start dhetcd-add@%s", units) : NULL;
+        return format("systemctl start dhetcd-add@%s", units);
 }
 
 static const char *describe_repetition(const JobOutcome *job) {

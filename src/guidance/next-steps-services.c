@@ -9,12 +9,12 @@
 
 static void restore_member(const ProcessNote *member, Tasks *tasks) {
         if (streq(member->command, START_ETCD_COMMAND))
-                return tasks_add_on(tasks, member->host, "start-etcd", strdup("Start etcd"), strdup(member->command));
+                return tasks_add_on(tasks, member->host, "start-etcd", xstrdup("Start etcd"), xstrdup(member->command));
 
         tasks_add_on(tasks, member->host, "check-etcd",
-                     strdup("Find out why etcd does not serve. Run \"" START_ETCD_COMMAND
-                            "\" only if its configuration, data directory and version are right"),
-                     strdup(member->command ?: "dhetcd doctor"));
+                     xstrdup("Find out why etcd does not serve. Run \"" START_ETCD_COMMAND
+                             "\" only if its configuration, data directory and version are right"),
+                     xstrdup(member->command ?: "dhetcd doctor"));
 }
 
 void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *tasks) {
@@ -26,7 +26,7 @@ void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *t
                         restore_member(member, tasks);
 
         if (etcd->n_members == 0 && streq(etcd->state, ETCD_DOWN))
-                tasks_add(tasks, "check-etcd", strdup("Find out why etcd has no quorum"), strdup("dhetcd doctor"));
+                tasks_add(tasks, "check-etcd", xstrdup("Find out why etcd has no quorum"), xstrdup("dhetcd doctor"));
 }
 
 static const struct {
@@ -43,12 +43,12 @@ static char *command_for(const ProcessNotes *services, const char *verb) {
         _cleanup_strv_ char **known = NULL;
 
         FOREACH_ITEM (service, services, items)
-                if (service->name && !service->unknown && strv_append(&known, service->name) < 0)
-                        return NULL;
+                if (service->name && !service->unknown)
+                        strv_append(&known, service->name);
 
         if (services->n_items > 1 && known)
                 return monit_command_for_each(services->items->account, verb, known);
-        return strdup(services->items->command ?: DH_MONIT " summary");
+        return xstrdup(services->items->command ?: DH_MONIT " summary");
 }
 
 /* The note lists the configuration server first, and so its host comes first. */
@@ -61,7 +61,7 @@ static void add_remedies(const DeephavenNote *note, size_t remedy, Tasks *tasks)
                         deephaven_note_select(note, condition, service->host);
 
                 if (there.n_items > 0 && there.items->name == service->name)
-                        tasks_add_on(tasks, service->host, remedies[remedy].id, strdup(remedies[remedy].text),
+                        tasks_add_on(tasks, service->host, remedies[remedy].id, xstrdup(remedies[remedy].text),
                                      command_for(&there, remedies[remedy].verb));
         }
 }
@@ -77,14 +77,14 @@ void steps_start_deephaven(const Situation *s, Tasks *tasks) {
 
         FOREACH_ITEM (host, note, unasked)
                 tasks_add_on(tasks, host->host, "check-services",
-                             strdup("Check whether the installer has stopped Deephaven, and start what is down"),
-                             strdup(host->command ?: DH_MONIT " summary"));
+                             xstrdup("Check whether the installer has stopped Deephaven, and start what is down"),
+                             xstrdup(host->command ?: DH_MONIT " summary"));
 
         /* The job does not know which services were running before somebody else stopped them. */
         if (deephaven_was_already_down(note))
                 tasks_add(tasks, "check-services",
-                          strdup("Check whether Deephaven is running, and start it unless it is stopped on purpose. "
-                                 "If an installer on another host has stopped it, the summary of that job has the "
-                                 "commands. To list the services that monit does not report as OK"),
-                          strdup("dhetcd doctor"));
+                          xstrdup("Check whether Deephaven is running, and start it unless it is stopped on purpose. "
+                                  "If an installer on another host has stopped it, the summary of that job has the "
+                                  "commands. To list the services that monit does not report as OK"),
+                          xstrdup("dhetcd doctor"));
 }

@@ -17,8 +17,6 @@
 char *cnf_command(const char *verb, const char *dir, char *const *hosts) {
         _cleanup_free_ char *words = strv_join(hosts, " ");
 
-        if (!words)
-                return NULL;
         if (!dir)
                 return format("dhetcd cnf %s%s%s", verb, *words ? " " : "", words);
         return format("dhetcd cnf %s --installer-dir=%s%s%s", verb, SHELL_QUOTED(dir), *words ? " " : "", words);
@@ -51,8 +49,7 @@ static const char *installer_dir(const SiteFacts *site) {
 }
 
 static void append(char ***list, const char *item, Tasks *tasks) {
-        if (strv_append_once(list, item) < 0)
-                tasks->out_of_memory = true;
+        strv_append_once(list, item);
 }
 
 /* Adds a task for the host that has the installer. Takes ownership of the command. */
@@ -91,7 +88,7 @@ static void run_installer(const SiteFacts *site, Tasks *tasks) {
 
         if (site->outdated)
                 text = format("Run the installer; until then, the clients on %s use the old list of members" MAY_STOP,
-                              hosts ?: "?");
+                              hosts);
         add_for_installer(site, "installer", text ?: "Run the installer" MAY_STOP, steps_installer_command(site),
                           tasks);
 }
@@ -101,7 +98,7 @@ static void run_installer(const SiteFacts *site, Tasks *tasks) {
 /* A host that already has another role is named as in the file, because it would otherwise get a second entry. */
 static void add_to_cnf(const SiteFacts *site, char *const *addresses, Tasks *tasks) {
         _cleanup_free_ char *hosts = strv_join_and(addresses);
-        _cleanup_free_ char *text = format("Add %s to the etcd nodes of cluster.cnf", hosts ?: "?");
+        _cleanup_free_ char *text = format("Add %s to the etcd nodes of cluster.cnf", hosts);
         _cleanup_strv_ char **labels = NULL;
 
         STRV_FOREACH (address, addresses)
@@ -122,7 +119,7 @@ static void remove_lost_node(const SiteFacts *site, const CnfHost *host, Tasks *
                         "Delete %s from cluster.cnf, because the installer cannot run while a node is unreachable. "
                         "The site loses its other roles too (%s). If the host will come back, wait for it instead, "
                         "and omit --all-roles",
-                        host->label, roles ?: "?");
+                        host->label, roles);
                 return add_for_installer(site, "cnf-remove", text, TAKE_PTR(drop), tasks);
         }
 
@@ -130,7 +127,7 @@ static void remove_lost_node(const SiteFacts *site, const CnfHost *host, Tasks *
                 "%s was unreachable when it left the cluster, and has other roles (%s). If it is back or will come "
                 "back, remove only its etcd role with \"%s\". If it is permanently gone, give the roles that the "
                 "site needs to another node, and delete it with \"%s\"",
-                host->label, roles ?: "?", keep ?: "?", drop ?: "?");
+                host->label, roles, keep, drop);
         add_for_installer(site, "cnf-remove", text, /* command= */ NULL, tasks);
 }
 
@@ -150,7 +147,7 @@ static void remove_from_cnf(const SiteFacts *site, char *const *nodes, const cha
                 return;
 
         hosts = strv_join_and(plain);
-        text = format("Remove %s from the etcd nodes of cluster.cnf%s", hosts ?: "?", condition);
+        text = format("Remove %s from the etcd nodes of cluster.cnf%s", hosts, condition);
         add_for_installer(site, "cnf-remove", text, cnf_command("remove", installer_dir(site), plain), tasks);
 }
 
@@ -171,7 +168,7 @@ static void regenerate_scripts(const SiteFacts *site, bool is_edited, Tasks *tas
 /* ---- facts that are unknown ---- */
 
 static void add_question(const SiteFacts *site, const char *question, char *command, Tasks *tasks) {
-        tasks_add(tasks, "cnf-check", strdup(question ?: "Check cluster.cnf"), command);
+        tasks_add(tasks, "cnf-check", xstrdup(question ?: "Check cluster.cnf"), command);
         if (installer_is_needed(site))
                 run_installer(site, tasks);
 }
@@ -180,7 +177,7 @@ static void ask_for_members(const SiteFacts *site, Tasks *tasks) {
         add_question(site,
                      "The member list could not be read. List the members on an etcd host, and compare them with the "
                      "etcd nodes of cluster.cnf. Add any new node there with \"dhetcd add\"",
-                     strdup("dhetcd cluster"), tasks);
+                     xstrdup("dhetcd cluster"), tasks);
 }
 
 static void ask_for_cnf(const SiteFacts *site, Tasks *tasks) {
@@ -188,7 +185,7 @@ static void ask_for_cnf(const SiteFacts *site, Tasks *tasks) {
         _cleanup_free_ char *question =
                 format("This host has no readable cluster.cnf. On the host that has the installer, check that its etcd "
                        "nodes are %s, and correct them with \"dhetcd cnf add\" and \"dhetcd cnf remove\"",
-                       members ?: "the members");
+                       members);
 
         add_question(site, question, cnf_command("show", installer_dir(site), NULL), tasks);
 }
@@ -198,8 +195,7 @@ static void ask_about_names(const SiteFacts *site, const CnfDifference *cnf, Tas
         _cleanup_free_ char *question =
                 format("Check that the etcd nodes of cluster.cnf include %s. It is unknown whether the "
                        "file means the same hosts by %s",
-                       cnf->missing && missing ? missing : "the new nodes",
-                       cnf->undecided && nodes ? nodes : "other addresses");
+                       cnf->missing ? missing : "the new nodes", cnf->undecided ? nodes : "other addresses");
 
         add_question(site, question, cnf_command("show", site->dir, NULL), tasks);
 }
@@ -259,7 +255,7 @@ static void ask_about_former_members(char *const *nodes, Tasks *tasks) {
         tasks_add(tasks, "former-member",
                   format("Decide whether to add %s to the cluster again. cluster.cnf lists %s as an etcd node, but "
                          "may be outdated",
-                         hosts ?: "?", nodes[1] ? "each of these former members" : "this former member"),
+                         hosts, nodes[1] ? "each of these former members" : "this former member"),
                   /* command= */ NULL);
 }
 
@@ -284,7 +280,7 @@ static void complete_replacement(const SiteFacts *site, char *const *nodes, Task
                             old),
                      job_command(&command));
         if (nodes[1])
-                tasks_add_on(tasks, site->member_host, "add", strdup("Add the other new nodes to the etcd cluster"),
+                tasks_add_on(tasks, site->member_host, "add", xstrdup("Add the other new nodes to the etcd cluster"),
                              job_command(&(JobCommand){ "add", site->options, nodes + 1 }));
         run_installer(site, tasks);
 }
@@ -310,7 +306,7 @@ static void grow(const SiteFacts *site, char *const *nodes, Tasks *tasks) {
         if (!all)
                 return ask_for_members(site, tasks);
 
-        tasks_add_on(tasks, site->dir_host, "repeat", strdup("Add the nodes and complete the installation" MAY_STOP),
+        tasks_add_on(tasks, site->dir_host, "repeat", xstrdup("Add the nodes and complete the installation" MAY_STOP),
                      command_with_installer(site, "grow", /* expect= */ NULL, all));
 }
 
@@ -335,15 +331,15 @@ static void join_nodes(const SiteFacts *site, const JobOutcome *job, char *const
 static void repair_files(const SiteFacts *site, Tasks *tasks) {
         if (site->needs_repair)
                 tasks_add_on(tasks, site->member_host, "repair",
-                             strdup("Remove the dead member from the files of the remaining members"),
-                             strdup(REPAIR_COMMAND));
+                             xstrdup("Remove the dead member from the files of the remaining members"),
+                             xstrdup(REPAIR_COMMAND));
 }
 
 static void give_up_addition(const SiteFacts *site, Tasks *tasks) {
         repair_files(site, tasks);
         STRV_FOREACH (node, site->schedules)
                 tasks_add_on(tasks, site->dir_host, "unschedule",
-                             strdup("Remove the schedule, which would add the nodes again"),
+                             xstrdup("Remove the schedule, which would add the nodes again"),
                              format("dhetcd unschedule %s", *node));
 
         follow_members(site, "", tasks);
@@ -388,7 +384,7 @@ static void settle_nodes(const SiteFacts *site, const JobOutcome *job, Tasks *ne
                 join_nodes(site, job, joining, next);
         } else if (site->successor)
                 tasks_add_on(next, site->member_host, "repeat",
-                             strdup("Add the new node, and then follow the steps in the summary of that job"),
+                             xstrdup("Add the new node, and then follow the steps in the summary of that job"),
                              add_command(site, job, (char *[]){ (char *) site->successor, NULL }));
         else
                 return follow_members(site, UNLESS_ADDED, next);
@@ -478,7 +474,6 @@ void steps_withhold_commands(Tasks *tasks) {
 
                 text = pool_format(&tasks->pool, "%s. Only when %s, run \"%s\"%s%s", task->text, condition,
                                    task->command, task->host ? " on " : "", task->host ?: "");
-                tasks->out_of_memory = tasks->out_of_memory || !text;
-                *task = (LeftTask){ task->id, text ?: task->text };
+                *task = (LeftTask){ task->id, text };
         }
 }

@@ -15,7 +15,7 @@
 /* Prints nothing if the job has no steps. `width` is that of a FieldLayout. */
 void next_steps_print(FILE *f, const JobView *job, size_t width);
 
-/* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps; NULL on OOM. */
+/* Returns the causes and the account as lines of the form "LABEL: TEXT", and then the next steps. */
 char *job_view_account_text(const JobView *view);
 
 /* Prints the steps of a finding, or else its command. */
@@ -23,7 +23,7 @@ void finding_print_fix(const FieldLayout *layout, const FindingRecord *f);
 
 bool job_has_next_steps(const JobView *job);
 
-/* Returns a step as one line, with its host and its command. Caller frees; NULL on OOM. */
+/* Returns a step as one line, with its host and its command. Caller frees. */
 char *task_to_string(const LeftTask *task);
 
 /* Returns the steps that come before the last installer run as advice for a refusal, or NULL. Their commands are joined

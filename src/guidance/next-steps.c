@@ -17,7 +17,6 @@ void next_steps_done(NextSteps *steps) {
 static void add_all(Tasks *to, const Tasks *from) {
         FOREACH_TASK (task, from)
                 tasks_add_copy(to, task);
-        to->out_of_memory = to->out_of_memory || from->out_of_memory;
 }
 
 /* A member that has to be stopped may be serving clients from another cluster, so that comes before all else. Processes
@@ -45,12 +44,9 @@ const char *task_hints_title(const LeftTask *task) {
 }
 
 /* Selects the hints that no later step repeats. A failure without any hint gets the command that shows its log. */
-static int select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, LeftTask *task) {
+static void select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, LeftTask *task) {
         const Error *problem = job->problem ?: PLAIN("");
         Hint *hints = pool_calloc(pool, problem->n_hints + 1, sizeof(Hint));
-
-        if (!hints)
-                return -ENOMEM;
 
         task->hints = hints;
         FOREACH_ITEM (hint, problem, hints)
@@ -58,44 +54,39 @@ static int select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, 
                         hints[task->n_hints++] = *hint;
 
         if (task->n_hints > 0 || job->canceled)
-                return 0;
+                return;
 
         hints[task->n_hints++] =
                 (Hint){ "For the full log, run", pool_format(pool, "journalctl DHETCD_JOB=%s", job->order->job) };
-        return hints->command ? 0 : -ENOMEM;
 }
 
 /* Hints are often alternatives, and some discard data. They stay together with their conditions, and the step has no
  * command of its own that a program could run blindly. */
-static int fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps) {
+static void fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps) {
         LeftTask task = {};
-        int r;
 
         if (!job || !job_went_wrong(job->state, job->reverted) || job->order->options.missed)
-                return 0;
+                return;
 
         task.id = job->preview ? "decide" : "fix-cause";
         task.text = task_hints_title(&task);
 
-        r = select_hints(job, later, &steps->pool, &task);
-        if (r < 0 || task.n_hints == 0)
-                return r;
+        select_hints(job, later, &steps->pool, &task);
+        if (task.n_hints == 0)
+                return;
 
         FOREACH_ITEM (hint, &task, hints) {
                 _cleanup_free_ char *text = hint_to_string(hint);
 
-                task.text = text ? pool_format(&steps->pool, "%s. %s", task.text, text) : NULL;
-                if (!task.text)
-                        return -ENOMEM;
+                task.text = pool_format(&steps->pool, "%s. %s", task.text, text);
         }
 
         tasks_add_copy(&steps->next, &task);
-        return 0;
 }
 
 /* ---- the field "unfinished_installation" ---- */
 
-static int describe_unfinished(const SiteFacts *site, const Tasks *change, NextSteps *steps) {
+static void describe_unfinished(const SiteFacts *site, const Tasks *change, NextSteps *steps) {
         UnfinishedInstallation *unfinished = &steps->unfinished;
         bool is_known = change->n > 0 && change->items->command && !streq(change->items->id, "cnf-check");
 
@@ -107,24 +98,18 @@ static int describe_unfinished(const SiteFacts *site, const Tasks *change, NextS
         /* The field has one host for both commands. */
         if (steps->give_up.n > 0 && streq(steps->give_up.items->host, unfinished->host))
                 unfinished->give_up = pool_take(&steps->pool, tasks_join_commands(&steps->give_up));
-        return unfinished->finish ? 0 : -ENOMEM;
 }
 
 /* ---- the order ---- */
 
 /* Nothing can be completed before the job itself has ended, and etcd may not serve until then. */
-static int list_for_stuck_job(const Situation *s, NextSteps *steps) {
-        int r;
-
-        r = fix_cause(s->job, &(Tasks){}, steps);
-        if (r < 0)
-                return r;
+static void list_for_stuck_job(const Situation *s, NextSteps *steps) {
+        fix_cause(s->job, &(Tasks){}, steps);
 
         steps_start_deephaven(s, &steps->next);
-        tasks_add(&steps->next, "show", strdup("When the job has ended, follow the steps in its new summary"),
+        tasks_add(&steps->next, "show", xstrdup("When the job has ended, follow the steps in its new summary"),
                   format("dhetcd show --brief %s", s->job->order->job));
         tasks_done(&steps->give_up);
-        return 0;
 }
 
 static bool repeats_job(const Tasks *tasks) {
@@ -148,15 +133,13 @@ static void add_services_after_installer(const Situation *s, Tasks *tasks) {
                              format("Only if you postpone the steps above, or services are still down after them: %s",
                                     task->text),
                              copy_or_null(task->command));
-        tasks->out_of_memory = tasks->out_of_memory || services.out_of_memory;
 }
 
 /* Ending an outage comes first, unless the cause of the failure blocks that. A member that has failed to restart would
  * fail again, and Deephaven cannot start without a quorum. */
-static int list_in_order(const Situation *s, const Tasks *change, NextSteps *steps) {
+static void list_in_order(const Situation *s, const Tasks *change, NextSteps *steps) {
         _cleanup_(tasks_done) Tasks blocked = {}, later = {};
         bool etcd_is_blocked = s->etcd && s->job && s->job->restart_failed;
-        int r;
 
         add_all(&later, change);
         if (s->job && steps_may_repeat(s->job) && !repeats_job(change) && !(s->tasks && repeats_job(s->tasks)))
@@ -172,49 +155,29 @@ static int list_in_order(const Situation *s, const Tasks *change, NextSteps *ste
                 steps_start_deephaven(s, etcd_is_blocked && streq(s->etcd->state, ETCD_DOWN) ? &blocked : &steps->next);
         add_further_tasks(s, /* urgent= */ false, &later);
 
-        r = fix_cause(s->job, &later, steps);
-        if (r < 0)
-                return r;
+        fix_cause(s->job, &later, steps);
 
         add_all(&steps->next, &blocked);
         add_all(&steps->next, &later);
-        return 0;
 }
 
-static int find_steps(const Situation *s, NextSteps *steps) {
+void next_steps_find(const Situation *s, NextSteps *steps) {
         _cleanup_(tasks_done) Tasks change = {};
-        int r;
 
+        assert(s);
+        assert(steps);
+
+        *steps = (NextSteps){};
         if (s->site)
                 steps_complete_change(s->site, s->job, &change, &steps->give_up);
         steps_withhold_commands(&change);
         steps_withhold_commands(&steps->give_up);
 
-        if (s->site && s->site->unfinished) {
-                r = describe_unfinished(s->site, &change, steps);
-                if (r < 0)
-                        return r;
-        }
+        if (s->site && s->site->unfinished)
+                describe_unfinished(s->site, &change, steps);
 
         if (s->job && s->job->state == JOB_STUCK)
-                r = list_for_stuck_job(s, steps);
+                list_for_stuck_job(s, steps);
         else
-                r = list_in_order(s, &change, steps);
-        if (r < 0)
-                return r;
-
-        return steps->next.out_of_memory || steps->give_up.out_of_memory ? -ENOMEM : 0;
-}
-
-int next_steps_find(const Situation *s, NextSteps *ret) {
-        int r;
-
-        assert(s);
-        assert(ret);
-
-        *ret = (NextSteps){};
-        r = find_steps(s, ret);
-        if (r < 0)
-                next_steps_done(ret);
-        return r;
+                list_in_order(s, &change, steps);
 }

@@ -116,11 +116,11 @@ typedef struct NextSteps {
 void next_steps_done(NextSteps *steps);
 
 /* Reads no file and makes no call. The result borrows from the situation. */
-int next_steps_find(const Situation *s, NextSteps *ret) _must_check_;
+void next_steps_find(const Situation *s, NextSteps *ret);
 
 /* Returns the sentence that precedes the hints of a step. */
 const char *task_hints_title(const LeftTask *task);
 
 /* Returns "dhetcd cnf VERB --installer-dir='DIR' HOST…", which without a directory edits the installed file. Caller
- * frees; NULL on OOM. */
+ * frees. */
 char *cnf_command(const char *verb, const char *dir, char *const *hosts);

@@ -11,17 +11,10 @@ void tasks_done(Tasks *tasks) {
 }
 
 static void append(Tasks *tasks, LeftTask task, char *text, char *command) {
-        LeftTask *items = reallocarray(tasks->items, tasks->n + 1, sizeof(LeftTask));
-        bool has_host = task.host;
-
-        tasks->items = items ?: tasks->items;
+        tasks->items = xreallocarray(tasks->items, tasks->n + 1, sizeof(LeftTask));
         task.host = pool_text(&tasks->pool, task.host);
         task.text = pool_take(&tasks->pool, text);
         task.command = pool_take(&tasks->pool, command);
-        if (!items || !task.text || (command && !task.command) || (has_host && !task.host)) {
-                tasks->out_of_memory = true;
-                return;
-        }
 
         tasks->items[tasks->n++] = task;
 }
@@ -35,7 +28,7 @@ void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
 }
 
 void tasks_add_copy(Tasks *tasks, const LeftTask *task) {
-        append(tasks, *task, strdup(task->text ?: "?"), copy_or_null(task->command));
+        append(tasks, *task, xstrdup(task->text ?: "?"), copy_or_null(task->command));
 }
 
 bool tasks_have_id(const Tasks *tasks, const char *id) {
@@ -63,8 +56,7 @@ char *tasks_join_commands(const Tasks *tasks) {
                 const char *command = task->command;
                 if (streq(command, REPAIR_COMMAND))
                         command = "(" REPAIR_COMMAND " || test $? = 3)";
-                if (strv_append(&commands, command) < 0)
-                        return NULL;
+                strv_append(&commands, command);
         }
         return commands ? strv_join(commands, " && ") : NULL;
 }

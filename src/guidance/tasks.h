@@ -11,12 +11,10 @@ typedef struct Tasks {
         Pool *pool;
         LeftTask *items;
         size_t n;
-        bool out_of_memory; /* a task could not be added */
 } Tasks;
 
 #define FOREACH_TASK(task, tasks)                                                                                      \
         for (const LeftTask *task = (tasks)->items; task && task < (tasks)->items + (tasks)->n; task++)
-
 void tasks_done(Tasks *tasks);
 
 /* These take ownership of both strings. `id` is static, and `command` may be NULL. */
@@ -30,5 +28,5 @@ bool tasks_have_id(const Tasks *tasks, const char *id);
 bool tasks_have_command(const Tasks *tasks, const char *command);
 
 /* Joins the commands of the first tasks with "&&". It stops before a task for another host or without a command.
- * Returns NULL if the first task has no command, or if memory runs out. Caller frees. */
+ * Returns NULL if the first task has no command. Caller frees. */
 char *tasks_join_commands(const Tasks *tasks);

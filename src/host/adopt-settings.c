@@ -45,11 +45,11 @@ static char *copy_of_same_path(const Stage *s, const char *config_dir, const cha
 
         if (!slash)
                 return NULL;
-        parent = strndup(path, (size_t) (slash - path));
-        if (!parent || stage_path(s, parent, &parent_copy, NULL) < 0 || !path_is_below(parent_copy, config_dir))
+        parent = xstrndup(path, (size_t) (slash - path));
+        if (stage_path(s, parent, &parent_copy, NULL) < 0 || !path_is_below(parent_copy, config_dir))
                 return NULL;
         copy = format("%s%s", parent_copy, slash);
-        return copy && path_exists(copy) == 0 ? TAKE_PTR(copy) : NULL;
+        return path_exists(copy) == 0 ? TAKE_PTR(copy) : NULL;
 }
 
 static int place_file(const Call *c, const Stage *s, const SettingsAnswer *settings, json_t *values, const char *id,
@@ -83,8 +83,6 @@ static int place_file(const Call *c, const Stage *s, const SettingsAnswer *setti
                 _cleanup_free_ char *own_path = format(DH_ETCD_LATEST "/shared.%s", id);
 
                 copy = format("%s/shared.%s", config_dir, id);
-                if (!own_path || !copy)
-                        return -ENOMEM;
                 r = config_settings_set_file(values, id, own_path);
                 if (r < 0)
                         return r;
@@ -123,7 +121,7 @@ int settings_adopt(const Call *c, const Stage *s, Error **reterr) {
 
         values = json_deep_copy(settings.values);
         if (!values)
-                return -ENOMEM;
+                return -EBADMSG;
 
         r = stage_path(s, DH_ETCD_CONFIG, &config_path, reterr);
         if (r < 0)
@@ -135,9 +133,7 @@ int settings_adopt(const Call *c, const Stage *s, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = config_settings_files(settings.values, &paths);
-        if (r < 0)
-                return r;
+        paths = config_settings_files(settings.values);
         json_object_foreach (paths, id, path) {
                 if (has_own(config, id))
                         continue;

@@ -17,8 +17,6 @@ static int open_preview(const Call *c, UndoPreview **ret, Error **reterr) {
                 return fail(reterr, -EINVAL, "\"after_undo\" needs a job");
 
         dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
-        if (!dir)
-                return -ENOMEM;
 
         return undo_preview_open(dir, ret, reterr);
 }
@@ -37,7 +35,7 @@ static int preview_trust(const UndoPreview *preview, const char *path, Pool **po
 
         (void) (certificates_parse(text, &trust, NULL) < 0); /* those before a damaged one count */
         port->trust = pool_take(pool, certificates_format(&trust));
-        return port->trust ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* An addition changes neither the certificates of a member that it finds, nor the paths in its config.yaml. */
@@ -58,7 +56,7 @@ int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
 
         facts->tls = tls = tls_facts_copy(facts->tls, &facts->pool);
         if (!tls)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = preview_trust(preview, config->peer.trusted_ca_file, &facts->pool, &tls->peer, reterr);
         if (r < 0)
@@ -101,7 +99,7 @@ static int preview_folder(const UndoPreview *preview, const ClientFolder *f, jso
                         return 0;
                 }
                 if (json_object_set_new(files, edited[i].name, text_to_json(text)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         if (json_object_size(files) > 0)
                 (void) json_object_set(future, f->name, files); /* fails for a name that is not UTF-8 */
@@ -113,9 +111,6 @@ int after_undo_clients(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(client_folders_done) ClientFolders folders = {};
         _cleanup_json_ json_t *future = json_object();
         int r;
-
-        if (!future)
-                return -ENOMEM;
 
         r = open_preview(c, &preview, reterr);
         if (r < 0)

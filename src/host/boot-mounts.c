@@ -21,10 +21,7 @@
 
 /* The name is escaped as systemd.unit(5) describes. */
 static char *unit_name_of(const char *mount_point, const char *suffix) {
-        char *name = malloc(strlen(mount_point) * strlen("\\x00") + strlen(suffix) + 1), *end = name;
-
-        if (!name)
-                return NULL;
+        char *name = xmalloc(strlen(mount_point) * strlen("\\x00") + strlen(suffix) + 1), *end = name;
 
         for (const char *c = mount_point + 1; *c; c++)
                 if (*c == '/')
@@ -74,7 +71,8 @@ static int add_unit_file(sd_bus *bus, const char *unit, BootMounts *mounts) {
         if (where[0] != '/' || has_failed_condition(bus, path))
                 return 0;
 
-        return boot_mounts_add(mounts, &(BootMount){ .where = where, .unit = unit });
+        boot_mounts_add(mounts, &(BootMount){ .where = where, .unit = unit });
+        return 0;
 }
 
 /* snapd enables a unit for every revision of every snap, and none of them concerns etcd. */
@@ -130,9 +128,9 @@ static int list_boot_mounts(sd_bus *bus, BootMounts *mounts, Error **reterr) {
 
 /* Returns the real path of the nearest directory that exists, or NULL. */
 static char *resolve_existing(const char *path) {
-        _cleanup_free_ char *at = strdup(path);
+        _cleanup_free_ char *at = xstrdup(path);
 
-        while (at && strchr(at, '/')) {
+        while (strchr(at, '/')) {
                 char *real = realpath(at, NULL);
 
                 if (real || errno != ENOENT)
@@ -160,7 +158,7 @@ static bool is_mounted_by_hand(sd_bus *bus, const BootMounts *mounts, const char
         _cleanup_free_ char *unit = unit_name_of(mount_point, ".mount"), *state = NULL, *file = NULL, *source = NULL;
         const BootMount *at_boot = boot_mounts_find(mounts, mount_point);
 
-        if (!unit || (at_boot && streq(at_boot->where, mount_point)))
+        if ((at_boot && streq(at_boot->where, mount_point)))
                 return false;
 
         /* A subvolume of btrfs has a device number of its own, but no active mount unit. */
@@ -200,9 +198,6 @@ static int is_pending(sd_bus *bus, const BootMount *mount, Error **reterr) {
         _cleanup_free_ char *unit = unit_name_of(mount->where, ".mount");
         _cleanup_free_ char *automount = unit_name_of(mount->where, ".automount");
         _cleanup_free_ char *load = NULL, *state = NULL, *automount_state = NULL;
-
-        if (!unit || !automount)
-                return -ENOMEM;
 
         state = unit_read_property(bus, unit, "ActiveState");
         if (streq(state, "active") || streq(state, "reloading"))
@@ -245,15 +240,12 @@ static int find_cover(sd_bus *bus, const BootMounts *mounts, const char *directo
         _cleanup_free_ char *real = NULL;
 
         /* Another check reports a directory that cannot be resolved. */
-        if (untrusted_path_resolve(directory, &real, NULL) < 0 && copy_optional(directory, &real) < 0)
-                return -ENOMEM;
+        if (untrusted_path_resolve(directory, &real, NULL) < 0)
+                real = copy_or_null(directory);
 
         for (size_t i = 0; i < ELEMENTSOF(parts); i++) {
                 _cleanup_free_ char *path = format("%s/%s", real, parts[i]);
                 int r;
-
-                if (!path)
-                        return -ENOMEM;
 
                 r = find_cover_of_path(bus, mounts, path, ret, reterr);
                 if (r != 0)
@@ -267,25 +259,24 @@ static int find_cover(sd_bus *bus, const BootMounts *mounts, const char *directo
 
 /* A new node does not know the name of its future data directory. It reports the parent directory, which stands for all
  * that do not exist yet, and each directory in it that exists or contains a mount point. */
-static int list_directories(const BootMounts *mounts, const HostFacts *facts, char ***list) {
+static void list_directories(const BootMounts *mounts, const HostFacts *facts, char ***list) {
         const char *const known[] = { DH_ETCD_DATA_PARENT, facts->data_directory.path, facts->config.wal_dir };
         _cleanup_free_ char *parent = NULL;
         const char *name;
         json_t *value;
 
         for (size_t i = 0; i < ELEMENTSOF(known); i++)
-                if (known[i] && strv_append_once(list, known[i]) < 0)
-                        return -ENOMEM;
+                if (known[i])
+                        strv_append_once(list, known[i]);
 
         json_object_foreach ((json_t *) facts->data_directories, name, value) {
                 _cleanup_free_ char *path = format(DH_ETCD_DATA_PARENT "/%s", name);
 
-                if (!path || strv_append_once(list, path) < 0)
-                        return -ENOMEM;
+                strv_append_once(list, path);
         }
 
         if (untrusted_path_resolve(DH_ETCD_DATA_PARENT, &parent, NULL) < 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (mount, mounts, items) {
                 _cleanup_free_ char *path = NULL;
@@ -295,23 +286,17 @@ static int list_directories(const BootMounts *mounts, const HostFacts *facts, ch
 
                 name = mount->where + strlen(parent) + 1;
                 path = format(DH_ETCD_DATA_PARENT "/%.*s", (int) strcspn(name, "/"), name);
-                if (!path || strv_append_once(list, path) < 0)
-                        return -ENOMEM;
+                strv_append_once(list, path);
         }
-        return 0;
 }
 
 static int add_covers(sd_bus *bus, const BootMounts *mounts, HostFacts *facts, Error **reterr) {
         _cleanup_strv_ char **directories = NULL;
         int r;
 
-        r = list_directories(mounts, facts, &directories);
-        if (r < 0)
-                return r;
+        list_directories(mounts, facts, &directories);
 
         facts->covers = pool_calloc(&facts->pool, strv_length(directories), sizeof(CoverFacts));
-        if (!facts->covers)
-                return -ENOMEM;
 
         STRV_FOREACH (directory, directories) {
                 const BootMount *mount = NULL;

@@ -20,21 +20,18 @@ static char *command_unit_name(const Command *c) {
         return format("dhetcd-%s-%d-%u.service", c->name, (int) getpid(), count);
 }
 
-static int list_binds(const Command *c, char ***ret) {
+static void list_binds(const Command *c, char ***ret) {
         if (!c->copies)
-                return 0;
+                return;
 
         STRV_FOREACH (root, c->roots) {
                 _cleanup_free_ char *copy = format("%s%s", c->copies, *root);
 
-                if (!copy)
-                        return -ENOMEM;
                 if (path_exists(*root) <= 0 || path_exists(copy) <= 0)
                         continue;
-                if (strv_append(ret, copy) < 0 || strv_append(ret, *root) < 0)
-                        return -ENOMEM;
+                strv_append(ret, copy);
+                strv_append(ret, *root);
         }
-        return 0;
 }
 
 static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t size, Error **reterr) {
@@ -49,8 +46,6 @@ static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t siz
         assert(size > 0);
 
         unit = command_unit_name(c);
-        if (!unit)
-                return -ENOMEM;
 
         if (c->input) {
                 r = unit_io_open_input(unit, c->input, &input, reterr);
@@ -62,9 +57,7 @@ static int run_command_once(sd_bus *bus, const Command *c, char *ret, size_t siz
         if (r < 0)
                 return r;
 
-        r = list_binds(c, &binds);
-        if (r < 0)
-                return r;
+        list_binds(c, &binds);
 
         const TransientUnit u = {
                 .name = unit,

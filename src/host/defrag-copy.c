@@ -50,7 +50,7 @@ static int summarize_copy(const char *program, json_t **ret, Error **reterr) {
 
         *ret = json_pack("[O O? O?]", json_object_get(status, "hash"), json_object_get(status, "revision"),
                          json_object_get(status, "totalKey"));
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int defragment_copy(const char *program, Error **reterr) {

@@ -58,8 +58,6 @@ static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
         c->job = c->request.call.job;
         c->step = c->request.call.step;
         c->dir = c->job ? format("%s/%s", DHETCD_HOST_DIR, c->job) : NULL;
-        if (c->job && !c->dir)
-                return -ENOMEM;
         /* A unit cannot ask for addresses. */
         (void) snprintf(c->address, sizeof(c->address), "%s",
                         c->request.call.host ?: host_own_address((char[256]){ "" }));
@@ -75,11 +73,7 @@ static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
 
 /* A unit finds its request in a file. */
 static int read_unit_request(Call *c, const char *job, const char *step, MethodFiles *files, Error **reterr) {
-        int r;
-
-        r = method_files(job, step, c->method, files);
-        if (r < 0)
-                return r;
+        *files = method_files(job, step, c->method);
 
         return json_file_read(files->request, &c->json, reterr);
 }
@@ -92,8 +86,6 @@ static json_t *make_result(int error, const json_t *answer, const Error *why) {
                 return method_result_write(&(MethodResult){ .answer = answer ?: empty });
 
         problem = error_copy(CAUSE(why, error));
-        if (!problem)
-                return NULL;
 
         script_add_evidence(&problem);
         return method_result_write(&(MethodResult){ .error = error, .why = problem->text, .problem = problem });

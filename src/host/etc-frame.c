@@ -37,9 +37,6 @@ static int add_entry(EtcFrame *frame, const char *name) {
         struct stat st;
         int r;
 
-        if (!real || !optional || !place)
-                return -ENOMEM;
-
         if (lstat(real, &st) < 0)
                 return -errno;
         if (S_ISLNK(st.st_mode))
@@ -51,11 +48,10 @@ static int add_entry(EtcFrame *frame, const char *name) {
         if (r < 0)
                 return -errno;
 
-        r = strv_append(&frame->binds, optional);
-        if (r < 0)
-                return r;
+        strv_append(&frame->binds, optional);
 
-        return strv_append(&frame->binds, real);
+        strv_append(&frame->binds, real);
+        return 0;
 }
 
 int etc_frame_make(EtcFrame *ret, Error **reterr) {
@@ -72,8 +68,8 @@ int etc_frame_make(EtcFrame *ret, Error **reterr) {
                 return fail(reterr, r, "/etc cannot be read: %s", strerror(-r));
 
         ret->path = format(UNIT_IO_DIR "/etc-%d", (int) getpid());
-        if (!ret->path || strv_append(&ret->binds, ret->path) < 0 || strv_append(&ret->binds, "/etc") < 0)
-                return -ENOMEM;
+        strv_append(&ret->binds, ret->path);
+        strv_append(&ret->binds, "/etc");
 
         (void) (remove_tree(ret->path) < 0); /* of a killed process that had this PID */
         if (mkdir(ret->path, 0755) < 0 || chmod(ret->path, 0755) < 0)

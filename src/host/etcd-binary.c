@@ -25,20 +25,18 @@ char *etcd_binary_find(const UnitState *unit, bool *ret_guessed) {
 
         *ret_guessed = false;
         if (is_named_etcd(unit->program))
-                return strdup(unit->program);
+                return xstrdup(unit->program);
 
         /* One argument may be a whole shell command. */
         command = strv_join(unit->arguments, " ");
-        if (!command)
-                return NULL;
 
         for (char *rest = command; rest;) {
                 const char *word = strsep(&rest, SHELL_SEPARATORS);
 
                 if (is_named_etcd(word) && is_executable_file(word))
-                        return strdup(word);
+                        return xstrdup(word);
         }
 
         *ret_guessed = true;
-        return strdup(is_executable_file("/usr/local/bin/etcd") ? "/usr/local/bin/etcd" : "/usr/bin/etcd");
+        return xstrdup(is_executable_file("/usr/local/bin/etcd") ? "/usr/local/bin/etcd" : "/usr/bin/etcd");
 }

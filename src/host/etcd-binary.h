@@ -6,5 +6,5 @@
 #include "systemd/unit-state.h"
 
 /* Returns the first absolute word of ExecStart= that is named "etcd". If there is none, returns a standard location,
- * which may not exist, and sets *ret_guessed. Caller frees; NULL on OOM. */
+ * which may not exist, and sets *ret_guessed. Caller frees. */
 char *etcd_binary_find(const UnitState *unit, bool *ret_guessed);

@@ -44,8 +44,8 @@ static void read_listeners(const char *path, json_t *ports, char ***urls) {
                                 (void) json_array_append_new(ports, json_integer(port));
 
                 url = address_url(address, port);
-                if (url && strv_length(*urls) < LISTENERS_MAX && strv_append_once(urls, url) < 0)
-                        return;
+                if (strv_length(*urls) < LISTENERS_MAX)
+                        strv_append_once(urls, url);
         }
 }
 

@@ -108,9 +108,6 @@ static int wait_for_client_port(const Call *c, const UnitState *started, uint64_
         AcceptState state = ACCEPT_CLOSED;
         int r;
 
-        if (!own)
-                return -ENOMEM;
-
         r = config_yaml_read(DH_ETCD_CONFIG, &config, reterr);
         if (r < 0)
                 return r;

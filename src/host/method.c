@@ -44,9 +44,6 @@ int call_note(const Call *c, const NoteKind *kind, const void *note, Error **ret
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir), *path = note_path(c, c->step, kind);
         int r;
 
-        if (!dir || !path)
-                return -ENOMEM;
-
         r = mkdir_durable(dir, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", dir, strerror(-r));
@@ -61,14 +58,11 @@ int call_note(const Call *c, const NoteKind *kind, const void *note, Error **ret
 }
 
 static int work_on_note(const Call *c, const char *step, const NoteKind *kind, NoteWork work, Error **reterr) {
-        _cleanup_free_ void *note = malloc(note_type(kind)->size);
+        _cleanup_free_ void *note = xmalloc(note_type(kind)->size);
         _cleanup_free_ char *path = note_path(c, step, kind);
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_json_ json_t *json = NULL;
         int r;
-
-        if (!note || !path)
-                return -ENOMEM;
 
         r = json_file_read(path, &json, reterr);
         if (r < 0)
@@ -87,9 +81,6 @@ int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **r
         _cleanup_close_ int fd = -EBADF;
         bool changed = false;
         int r;
-
-        if (!dir)
-                return -ENOMEM;
 
         fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         if (fd < 0 && errno == ENOENT)
@@ -118,14 +109,14 @@ int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **r
 
 int call_forget_note(const Call *c, const char *step, const NoteKind *kind, Error **reterr) {
         _cleanup_free_ char *path = note_path(c, step, kind);
-        int r = path ? unlink_durable(path) : -ENOMEM;
+        int r = unlink_durable(path);
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", path, strerror(-r)) : 0;
 }
 
 int call_forget_notes(const Call *c, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" NOTES_FOLDER, c->dir);
-        int r = dir ? remove_tree(dir) : -ENOMEM;
+        int r = remove_tree(dir);
 
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", dir, strerror(-r)) : 0;
 }

@@ -44,7 +44,7 @@ int call_run_unit(const Call *c, json_t **ret, Error **reterr) _must_check_;
 
 uint64_t call_timeout(const Call *c); /* microseconds: what its scripts and units may take */
 
-char *call_snapshot(const Call *c, const char *step); /* its path; caller frees, NULL on OOM */
+char *call_snapshot(const Call *c, const char *step); /* its path; caller frees */
 
 /* A note is a record for the undo, in host/JOB/notes/STEP.NAME. */
 typedef struct NoteKind {

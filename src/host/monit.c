@@ -27,10 +27,10 @@
 
 /* A file that dh_users has sourced may be gone by now; then its folder decides who could have put it there. */
 static bool is_safe_from_others(const char *path, const AdminUser *admin) {
-        _cleanup_free_ char *found = strdup(path);
+        _cleanup_free_ char *found = xstrdup(path);
         mode_t type = S_IFREG;
 
-        if (!found || *found != '/')
+        if (*found != '/')
                 return false;
 
         while (path_exists(found) == 0) {
@@ -111,9 +111,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
         if (r < 0)
                 return r;
 
-        r = unit_state_heed_failure(&state);
-        if (r < 0)
-                return r;
+        unit_state_heed_failure(&state);
         if (state.exec_main_status == EXIT_NOT_EXECUTABLE || state.exec_main_status == EXIT_NOT_FOUND)
                 return fail(reterr, -ENOEXEC,
                             "%s cannot execute " DH_MONIT " or a program that it runs (exit status %d)", admin->name,
@@ -122,7 +120,7 @@ static int run_monit(const Call *c, const AdminUser *admin, TransientUnit u, Err
                 return state.exec_main_status;
 
         failure = unit_failure_text(u.name, &state);
-        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.more_argv[0], failure ?: strerror(ENOMEM));
+        return fail(reterr, -EREMOTEIO, "\"dh_monit %s\" failed: %s", u.more_argv[0], failure);
 }
 
 /* Some callers pass on only the text of the error, so the lines go to the journal as well. */
@@ -151,9 +149,6 @@ int monit_ask(const Call *c, const AdminUser *admin, const char *verb, char **re
         int r;
 
         assert(verb);
-
-        if (!unit)
-                return -ENOMEM;
 
         r = unit_io_open_output(unit, &output, reterr);
         if (r < 0)
@@ -222,9 +217,6 @@ int monit_tell(const Call *c, const AdminUser *admin, const char *verb, const ch
         int r;
 
         assert(verb);
-
-        if (!unit)
-                return -ENOMEM;
 
         const TransientUnit u = {
                 .name = unit,

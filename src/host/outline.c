@@ -33,8 +33,7 @@ static char **plain_paths_in(const char *folder) {
                         continue;
 
                 path = format("%s/%s", folder, *name);
-                if (!path || strv_append(&paths, path) < 0)
-                        return NULL;
+                strv_append(&paths, path);
         }
         return TAKE_PTR(paths);
 }

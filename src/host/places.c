@@ -43,19 +43,16 @@ static char *planned_data_directory(const char *job) {
 }
 
 /* What config.yaml names counts only where root has set a place aside: the file belongs to the user etcd. */
-int places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) {
+void places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) {
         _cleanup_free_ char *planned = planned_data_directory(job), *real = NULL;
 
         *ret = (Places){ .items = pool_calloc(pool, PLACES_MAX, sizeof(PlaceNote)) };
-        if (!ret->items)
-                return -ENOMEM;
 
         add_place(ret, DH_ETCD_DATA_PARENT, /* parent= */ true, pool);
         if (data_dir && data_path_find_configured(data_dir, &real, NULL) >= 0)
                 add_place(ret, data_dir, /* parent= */ false, pool);
         if (planned)
                 add_place(ret, planned, /* parent= */ false, pool);
-        return 0;
 }
 
 /* ---- a data directory that a step has prepared ---- */
@@ -94,16 +91,11 @@ static int restore_data(const Call *c, const char *step, const void *record, Err
         const char *path = note->path;
         int r;
 
-        if (!tag)
-                return -ENOMEM;
-
         r = data_directory_remove_scratch(path, c->job, reterr);
         if (r < 0)
                 return r;
 
         movable = data_directory_movable(path);
-        if (!movable)
-                return -ENOMEM;
 
         data_fill_forget(movable); /* etcd is about to need the room */
         r = data_directory_move_back(path, tag, was, reterr);
@@ -126,12 +118,11 @@ int places_restore(const Call *c, const Places *places, Error **reterr) {
 
 /* ---- what is different ---- */
 
-int places_compare(const Places *places, char ***list) {
+void places_compare(const Places *places, char ***list) {
         FOREACH_ITEM (place, places, items) {
                 _cleanup_free_ char *difference = data_place_difference(place);
 
-                if (difference && strv_append(list, difference) < 0)
-                        return -ENOMEM;
+                if (difference)
+                        strv_append(list, difference);
         }
-        return 0;
 }

@@ -15,7 +15,7 @@ typedef struct Places {
 DECLARE_RECORD_PART(Places, places);
 
 /* Returns the current state of the places; `data_dir` is config.yaml's, or NULL. */
-int places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret) _must_check_;
+void places_inspect(const char *job, const char *data_dir, Pool **pool, Places *ret);
 
 /* To be called before the data directory at `path`, without links, is made empty in this step. */
 int places_keep_data(const Call *c, const char *path, DataDirectoryState was, Error **reterr) _must_check_;
@@ -28,4 +28,4 @@ int places_any_prepared(const Call *c, Error **reterr) _must_check_;
 int places_restore(const Call *c, const Places *places, Error **reterr) _must_check_;
 
 /* Appends a sentence for each that is different now. */
-int places_compare(const Places *places, char ***list) _must_check_;
+void places_compare(const Places *places, char ***list);

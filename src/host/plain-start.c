@@ -76,7 +76,7 @@ static bool runs_as_root_anyway(const UnitState *unit) {
         _cleanup_free_ char *path = format("/proc/%u", (unsigned) unit->main_pid);
         struct stat st;
 
-        return !streq(unit_user(unit), "root") && path && stat(path, &st) >= 0 && st.st_uid == 0;
+        return !streq(unit_user(unit), "root") && stat(path, &st) >= 0 && st.st_uid == 0;
 }
 
 bool unit_starts_etcd_plainly(const UnitState *unit) {
@@ -88,7 +88,7 @@ bool unit_starts_etcd_plainly(const UnitState *unit) {
                 return false;
 
         etcd = etcd_binary_find(unit, &guessed);
-        if (!command || !etcd || guessed || may_be_script(etcd) || strpbrk(command, ";&|\n"))
+        if (guessed || may_be_script(etcd) || strpbrk(command, ";&|\n"))
                 return false;
 
         (void) strsep(&rest, " "); /* argv[0] need not be the path of the program */

@@ -12,12 +12,10 @@
 
 static int put_back(const char *job, const char *step, char ***kept, Error **reterr) {
         _cleanup_free_ char *snapshot = format("%s/%s/" SNAPSHOTS_FOLDER "/%s", DHETCD_HOST_DIR, job, step);
-        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, snapshot ?: "");
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, snapshot);
         _cleanup_(host_lock_done) HostLock lock = {};
         int r;
 
-        if (!snapshot || !made)
-                return -ENOMEM;
         if (geteuid() != 0)
                 return fail(reterr, -EPERM, "only root can put files back");
         if (!job_id_is_valid(job) || strchr(step, '/') || path_exists(made) <= 0)

@@ -10,7 +10,7 @@
 /* etcd handles SIGTERM, and so does a wrapper that passes the signal on. */
 static bool lacks_sigterm_handler(uint32_t pid) {
         _cleanup_free_ char *path = format("/proc/%u/status", (unsigned) pid);
-        _cleanup_(fclosep) FILE *f = path ? fopen(path, "re") : NULL;
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
         unsigned long long caught;
         char line[256];
 

@@ -80,9 +80,6 @@ static int run_method_unit(const Call *c, const MethodFiles *files, const char *
         _cleanup_strv_ char **writable = NULL;
         int r;
 
-        if (!title)
-                return -ENOMEM;
-
         r = call_find_writable(c, &writable, reterr);
         if (r < 0)
                 return r;
@@ -142,18 +139,17 @@ static int find_earlier(const Call *c, const MethodFiles *files, const char *uni
 
 static int make_folder(const Call *c, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" CALLS_FOLDER, c->dir);
-        int r = folder ? mkdir_durable(folder, 0700) : -ENOMEM;
+        int r = mkdir_durable(folder, 0700);
 
-        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder ?: "a directory", strerror(-r)) : 0;
+        return r < 0 ? fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r)) : 0;
 }
 
 int call_run_unit(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *unit = format(METHOD_UNIT, c->job, c->step, c->method);
         _cleanup_(method_files_done) MethodFiles files = {};
-        int r = unit ? method_files(c->job, c->step, c->method, &files) : -ENOMEM;
+        int r;
 
-        if (r < 0)
-                return r;
+        files = method_files(c->job, c->step, c->method);
 
         r = host_call_add(c->json, &(HostCall){ .host = c->address, .again = path_exists(files.request) != 0 });
         if (r < 0)

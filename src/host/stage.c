@@ -28,7 +28,7 @@ void stage_done(Stage *s) {
 static int stage_new(const Call *c, Stage *ret, Error **reterr) {
         ret->snapshot = call_snapshot(c, c->step);
         ret->copies = format("%s/" COPIES_FOLDER, c->dir);
-        return ret->snapshot && ret->copies ? host_roots(&ret->roots, reterr) : -ENOMEM;
+        return host_roots(&ret->roots, reterr);
 }
 
 /* ---- paths ---- */
@@ -43,7 +43,7 @@ typedef struct LinkOwner {
 static void read_link(const Stage *s, const char *path, LinkOwner *owner, char ret[static PATH_MAX]) {
         _cleanup_free_ char *at = format("%s%s", strv_covers(s->roots, path) ? s->copies : "", path);
         struct stat st;
-        ssize_t n = at && lstat(at, &st) >= 0 ? readlink(at, ret, PATH_MAX - 1) : -1;
+        ssize_t n = lstat(at, &st) >= 0 ? readlink(at, ret, PATH_MAX - 1) : -1;
 
         ret[n > 0 ? n : 0] = '\0';
         if (n <= 0 || st.st_uid == 0 || (!strv_covers(s->roots, path) && link_is_of_root(path)))
@@ -54,17 +54,15 @@ static void read_link(const Stage *s, const char *path, LinkOwner *owner, char r
 
 /* Component by component: `real` has no link any more, `left` is still to be followed. */
 static int resolve_staged_path(const Stage *s, const char *path, LinkOwner *owner, char **ret) {
-        _cleanup_free_ char *real = strdup(""), *left = strdup(path);
+        _cleanup_free_ char *real = xstrdup(""), *left = xstrdup(path);
         unsigned links = 0;
 
-        while (real && left && *left) {
+        while (*left) {
                 size_t n = strspn(left, "/"), length = strcspn(left + n, "/");
                 _cleanup_free_ char *next = format("%s/%.*s", real, (int) length, left + n),
-                                    *rest = strdup(left + n + length);
+                                    *rest = xstrdup(left + n + length);
                 char target[PATH_MAX];
 
-                if (!next || !rest)
-                        return -ENOMEM;
                 free(left);
                 left = NULL;
                 read_link(s, next, owner, target);
@@ -87,8 +85,6 @@ static int resolve_staged_path(const Stage *s, const char *path, LinkOwner *owne
                         real = TAKE_PTR(next);
                 }
         }
-        if (!real || !left)
-                return -ENOMEM;
         *ret = TAKE_PTR(real);
         return 0;
 }
@@ -104,8 +100,6 @@ static int find_copy(const Stage *s, const char *path, LinkOwner *owner, char **
                             "%s points outside %s and %s, the only directories in which a job changes files", path,
                             DH_ETCD_DIR, DH_SYSCONFIG_DIR);
         copy = format("%s%s", s->copies, real);
-        if (!copy)
-                return -ENOMEM;
         if (path_exists(copy) <= 0)
                 return fail(reterr, -ENOENT, "%s does not exist", path);
         *ret = TAKE_PTR(copy);
@@ -160,9 +154,7 @@ int stage_reset(const Stage *s, const char *path, Error **reterr) {
         if (r < 0)
                 return fail(reterr, r, "%s cannot be resolved: %s", SHORT(path), strerror(-r));
 
-        parent = strndup(copy, (size_t) (strrchr(copy, '/') - copy));
-        if (!parent)
-                return -ENOMEM;
+        parent = xstrndup(copy, (size_t) (strrchr(copy, '/') - copy));
         if (stat(parent, &st) < 0)
                 return fail(reterr, -errno, "%s cannot be examined: %s", parent, strerror(errno));
 
@@ -186,7 +178,7 @@ static int take_anew(const Stage *s, Error **reterr) {
         char digest[DIGEST_HEX_SIZE];
         int r;
 
-        r = made ? snapshot_describe(s->snapshot, digest, &note, reterr) : -ENOMEM;
+        r = snapshot_describe(s->snapshot, digest, &note, reterr);
         if (r >= 0)
                 r = snapshot_remove(made, reterr);
         if (r >= 0)
@@ -234,7 +226,7 @@ static bool is_made(const Stage *s) {
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, s->snapshot);
         char digest[DIGEST_HEX_SIZE];
 
-        return made && snapshot_describe(made, digest, NULL, NULL) >= 0;
+        return snapshot_describe(made, digest, NULL, NULL) >= 0;
 }
 
 void stage_log_kept(const Call *c, char *const *kept) {
@@ -353,7 +345,5 @@ int stage_try(const Call *c, StageWork work, Error **reterr) {
 int stage_replace(const Call *c, const char *step, Error **reterr) {
         _cleanup_(stage_done) Stage s = { .snapshot = call_snapshot(c, step) };
 
-        if (!s.snapshot)
-                return -ENOMEM;
         return is_made(&s) ? replace_host_files(c, s.snapshot, /* keep_others= */ true, reterr) : 0;
 }

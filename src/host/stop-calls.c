@@ -18,16 +18,16 @@ static int list_units(const Call *c, char ***ret, Error **reterr) {
         const char *unit;
         int r;
 
-        if (!scripts || !calls || !own)
-                return -ENOMEM;
         r = sd_bus_call_method(bus_current(c->bus), SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                "ListUnitsByPatterns", &error, &answer, "asas", 0, 2, scripts, calls);
         if (r >= 0)
                 r = sd_bus_message_enter_container(answer, 'a', "(ssssssouso)");
         while (r >= 0 && (r = sd_bus_message_read(answer, "(ssssssouso)", &unit, NULL, NULL, NULL, NULL, NULL, NULL,
                                                   NULL, NULL, NULL)) > 0)
-                if (!streq(unit, own))
-                        r = strv_append(ret, unit);
+                if (!streq(unit, own)) {
+                        strv_append(ret, unit);
+                        r = 0;
+                }
         return r < 0 ? fail(reterr, r, "the running units cannot be listed: %s", error.message ?: strerror(-r)) : 0;
 }
 

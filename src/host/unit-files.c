@@ -15,9 +15,6 @@ int unit_files_begin(const Call *c, Error **reterr) {
         _cleanup_free_ char *made = format("%s/" SNAPSHOTS_FOLDER "/%s" SNAPSHOT_MADE, c->dir, c->step);
         int r;
 
-        if (!made)
-                return -ENOMEM;
-
         r = call_note(c, &note_kind, NULL, reterr);
         if (r < 0)
                 return r;
@@ -31,9 +28,6 @@ static int take_made(const Call *c, const char *step, const void *note, Error **
                                        (char *) UNIT_DIR "multi-user.target.wants/" DH_ETCD_UNIT, NULL };
         _cleanup_free_ char *path = call_snapshot(c, step);
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = snapshot_take_copy(path, /* at= */ "", files, reterr);
         if (r < 0 && r != -ENOENT)

@@ -13,25 +13,26 @@
 #include "protocol/method-files.h"
 #include "txn/snapshot.h"
 
-static int add_writable(char ***list, const char *path, size_t n) {
+static void add_writable(char ***list, const char *path, size_t n) {
         _cleanup_free_ char *text = format("-%.*s", (int) n, path);
 
-        return !text ? -ENOMEM : strv_contains(*list, text) ? 0 : strv_append(list, text);
+        if (!strv_contains(*list, text))
+                strv_append(list, text);
 }
 
 /* Where etcd's data is, which root may have put elsewhere. */
-static int add_data(char ***list, const Config *config) {
+static void add_data(char ***list, const Config *config) {
         _cleanup_free_ char *vendors = NULL;
         DataPlace own;
-        int r = strv_append(list, "-" DH_ETCD_DATA_ROOT);
 
-        if (r >= 0 && config && config->data_directory)
-                r = add_writable(list, config->data_directory, strlen(config->data_directory));
-        if (r >= 0 && untrusted_path_resolve(DH_ETCD_DATA_PARENT, &vendors, NULL) >= 0)
-                r = add_writable(list, vendors, strlen(vendors));
-        if (r >= 0 && data_place_find_own(&own, NULL) >= 0)
-                r = add_writable(list, own.parent, strlen(own.parent));
-        return r;
+        strv_append(list, "-" DH_ETCD_DATA_ROOT);
+
+        if (config && config->data_directory)
+                add_writable(list, config->data_directory, strlen(config->data_directory));
+        if (untrusted_path_resolve(DH_ETCD_DATA_PARENT, &vendors, NULL) >= 0)
+                add_writable(list, vendors, strlen(vendors));
+        if (data_place_find_own(&own, NULL) >= 0)
+                add_writable(list, own.parent, strlen(own.parent));
 }
 
 /* The directories of the configuration. */
@@ -40,28 +41,28 @@ static int add_configuration(char ***list, Error **reterr) {
         int r = host_roots(&roots, reterr);
 
         STRV_FOREACH (root, roots)
-                if (r >= 0)
-                        r = add_writable(list, *root,
-                                         dir_is_empty(*root) >= 0 ? strlen(*root)
-                                                                  : (size_t) (strrchr(*root, '/') - *root));
+                if (r >= 0) {
+                        add_writable(list, *root,
+                                     dir_is_empty(*root) >= 0 ? strlen(*root) : (size_t) (strrchr(*root, '/') - *root));
+                        r = 0;
+                }
         return r;
 }
 
 /* The folders of WritePaths= get what a script has written to their copies. */
-static int add_write_paths(char ***list, const char *paths) {
+static void add_write_paths(char ***list, const char *paths) {
         for (size_t n; paths && *paths; paths += n + strspn(paths + n, " ")) {
                 n = strcspn(paths, " ");
-                if (n > 0 && add_writable(list, paths, n) < 0)
-                        return -ENOMEM;
+                if (n > 0)
+                        add_writable(list, paths, n);
         }
-        return 0;
 }
 
 /* What they were in each snapshot of the job. */
 static int add_snapshots(char ***list, const Call *c, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **all = NULL;
-        int r = folder ? snapshot_list(folder, /* made= */ false, &all, reterr) : -ENOMEM;
+        int r = snapshot_list(folder, /* made= */ false, &all, reterr);
 
         STRV_FOREACH (snapshot, all) {
                 _cleanup_strv_ char **directories = NULL;
@@ -69,31 +70,29 @@ static int add_snapshots(char ***list, const Call *c, Error **reterr) {
                 if (r >= 0)
                         r = snapshot_directories(*snapshot, &directories, reterr);
                 STRV_FOREACH (path, directories)
-                        if (r >= 0)
-                                r = add_writable(list, *path, strlen(*path));
+                        if (r >= 0) {
+                                add_writable(list, *path, strlen(*path));
+                                r = 0;
+                        }
         }
         return r;
 }
 
 /* Adds where etcd's data was when the job began: config.yaml, which names it, may have been reverted or removed
  * since. */
-static int add_places(char ***list, const Call *c) {
+static void add_places(char ***list, const Call *c) {
         _cleanup_(snapshot_note_done) SnapshotNote before = {};
         _cleanup_free_ char *first = NULL;
 
         if (first_snapshot(c, &first, NULL) < 0 || read_snapshot_note(first, &before, NULL) < 0)
-                return 0;
+                return;
         FOREACH_ITEM (place, &before.places, items) {
                 DataPlace p;
-                int r;
 
                 if (data_place_find(place->path, &p, NULL) < 0)
                         continue;
-                r = add_writable(list, p.parent, strlen(p.parent));
-                if (r < 0)
-                        return r;
+                add_writable(list, p.parent, strlen(p.parent));
         }
-        return 0;
 }
 
 /* An undo needs nothing but the job's snapshots: whatever somebody has made of the host since cannot keep it from its
@@ -104,9 +103,8 @@ static int add_for_method(char ***list, const Call *c, Error **reterr) {
         if (c->flags & METHOD_DATA_ONLY)
                 return 0;
 
-        r = strv_append(list, "-/run/systemd/system"); /* for member.c and transfer-watch.c */
-        if (r < 0)
-                return r;
+        strv_append(list, "-/run/systemd/system");
+        /* for member.c and transfer-watch.c */
         if (!(c->flags & METHOD_UNDOES))
                 return add_configuration(list, reterr);
 
@@ -114,7 +112,8 @@ static int add_for_method(char ***list, const Call *c, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return add_places(list, c);
+        add_places(list, c);
+        return 0;
 }
 
 int call_find_writable(const Call *c, char ***ret, Error **reterr) {
@@ -127,19 +126,12 @@ int call_find_writable(const Call *c, char ***ret, Error **reterr) {
         if (r < 0 && !undoes)
                 return r;
 
-        r = strv_append(&writable, DHETCD_STATE_DIR);
-        if (r < 0)
-                return r;
+        strv_append(&writable, DHETCD_STATE_DIR);
 
-        r = add_data(&writable, config);
-        if (r < 0)
-                return r;
+        add_data(&writable, config);
 
-        if (c->flags & METHOD_SCRIPTS) {
-                r = add_write_paths(&writable, config->script_write_paths);
-                if (r < 0)
-                        return r;
-        }
+        if (c->flags & METHOD_SCRIPTS)
+                add_write_paths(&writable, config->script_write_paths);
 
         r = add_for_method(&writable, c, reterr);
         if (r < 0)

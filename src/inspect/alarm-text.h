@@ -9,5 +9,5 @@
 typedef const char *(*AlarmAddress)(uint64_t member_id, const void *userdata);
 
 /* Returns a sentence for each alarm, with its member and the commands that clear it. `revision` is the newest revision
- * of the data. The caller frees the result, which is NULL if there is no alarm, and on OOM. */
+ * of the data. The caller frees the result, which is NULL if there is no alarm. */
 Error *alarms_explain(const EtcdAlarms *alarms, int64_t revision, AlarmAddress address, const void *userdata);

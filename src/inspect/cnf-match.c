@@ -8,7 +8,6 @@ typedef struct Match {
         Pool **pool;
         char *const *unplaced;   /* the members that are not known to be a node with any role */
         bool any_node_may_match; /* one of those may even be a node without the etcd role */
-        bool out_of_memory;
 } Match;
 
 json_t *view_host_addresses(const View *v) {
@@ -56,10 +55,6 @@ static void add_to_list(Match *m, char *const **list, const char *item) {
         size_t n = strv_length(*list);
         char **longer = pool_calloc(m->pool, n + 2, sizeof(char *)), *copy = pool_text(m->pool, item);
 
-        if (!longer || !copy) {
-                m->out_of_memory = true;
-                return;
-        }
         for (size_t i = 0; i < n; i++)
                 longer[i] = (*list)[i];
         longer[n] = copy;
@@ -134,12 +129,10 @@ static CnfHost match_node(Match *m, const CnfNode *node) {
                           pool_texts(m->pool, node->other_roles) };
 }
 
-int cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret) {
+void cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret) {
         Match m = { evidence, ret, pool };
 
         *ret = (CnfDifference){ .known = true, .hosts = pool_calloc(pool, nodes->n, sizeof(CnfHost)) };
-        if (!ret->hosts)
-                return -ENOMEM;
 
         STRV_FOREACH (member, evidence->site->members)
                 place_member(&m, nodes, *member);
@@ -150,14 +143,11 @@ int cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, C
         for (size_t i = 0; i < nodes->n; i++) {
                 const CnfHost host = match_node(&m, nodes->items + i);
 
-                if (!host.label || !host.address || !host.other_roles)
-                        return -ENOMEM;
                 ret->hosts[ret->n_hosts++] = host;
         }
 
         STRV_FOREACH (member, m.unplaced)
                 add_to_list(&m, &ret->to_ask, *member);
-        return m.out_of_memory ? -ENOMEM : 0;
 }
 
 int cnf_match_file(const ClusterCnf *cnf, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret) {
@@ -168,10 +158,10 @@ int cnf_match_file(const ClusterCnf *cnf, const CnfEvidence *evidence, Pool **po
         if (r < 0)
                 return r;
 
-        r = cnf_match(nodes, evidence, pool, ret);
+        cnf_match(nodes, evidence, pool, ret);
         if (cluster_cnf_error(cnf))
                 *ret = (CnfDifference){
                         .known = true, .has_errors = true, .hosts = ret->hosts, .n_hosts = ret->n_hosts
                 };
-        return r;
+        return 0;
 }

@@ -20,7 +20,7 @@ json_t *view_host_addresses(const View *v);
 const char *cnf_node_among(const CnfNode *node, char *const *hosts, const json_t *answers);
 
 /* A pure function. The result lies in the pool. */
-int cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret) _must_check_;
+void cnf_match(const CnfNodes *nodes, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret);
 
 /* Resolves the nodes of the file, and matches them. */
 int cnf_match_file(const ClusterCnf *cnf, const CnfEvidence *evidence, Pool **pool, CnfDifference *ret) _must_check_;

@@ -25,10 +25,6 @@ static uint64_t timeout_after(const Inspector *in, MemberSign sign) {
         return sign == SIGN_NO_LEADER ? LEADERLESS_TIMEOUT : in->timeout;
 }
 
-static bool is_fatal(int error) {
-        return error == -ECANCELED || error == -ENOMEM;
-}
-
 /* ---- the member list ---- */
 
 /* Stores the first address among the URLs. Returns whether there is one. */
@@ -43,14 +39,11 @@ static bool find_address(char *const *urls, char ret[static ADDRESS_MAX]) {
         return false;
 }
 
-static int add_listed_members(ViewCluster *c) {
-        c->members = calloc(c->list->n + 1, sizeof(ViewMember));
-        if (!c->members)
-                return -ENOMEM;
+static void add_listed_members(ViewCluster *c) {
+        c->members = xcalloc(c->list->n + 1, sizeof(ViewMember));
 
         for (const EtcdMember *entry = c->list->items; entry < c->list->items + c->list->n; entry++) {
                 ViewMember *m = c->members + c->n_members++;
-                int r;
 
                 m->id = entry->id;
                 m->name = entry->name;
@@ -59,92 +52,75 @@ static int add_listed_members(ViewCluster *c) {
                 if (!find_address(entry->peer_urls, m->address))
                         (void) find_address(entry->client_urls, m->address);
 
-                r = etcd_member_endpoint(entry, &m->endpoint);
-                if (r < 0)
-                        return r;
+                etcd_member_endpoint(entry, &m->endpoint);
                 m->health = m->endpoint ? MEMBER_NO_ANSWER : MEMBER_NOT_STARTED;
         }
-        return 0;
 }
 
-static int add_endpoints_as_members(ViewCluster *c) {
-        c->members = calloc(strv_length(c->endpoints) + 1, sizeof(ViewMember));
-        if (!c->members)
-                return -ENOMEM;
+static void add_endpoints_as_members(ViewCluster *c) {
+        c->members = xcalloc(strv_length(c->endpoints) + 1, sizeof(ViewMember));
 
         STRV_FOREACH (url, c->endpoints) {
                 ViewMember *m = c->members + c->n_members++;
 
-                *m = (ViewMember){ .endpoint = strdup(*url), .health = MEMBER_NO_ANSWER };
-                if (!m->endpoint)
-                        return -ENOMEM;
+                *m = (ViewMember){ .endpoint = xstrdup(*url), .health = MEMBER_NO_ANSWER };
                 (void) find_address((char *[]){ *url, NULL }, m->address);
         }
-        return 0;
 }
 
 /* The job that has locked this host may have added members that config.yaml does not list yet. */
-static int assume_nodes_of_job(const char *job, View *v) {
+static void assume_nodes_of_job(const char *job, View *v) {
         _cleanup_(portable_plan_done) PortablePlan stored = {};
 
         if (!job_id_is_valid(job) || !host_plan_find(job, &stored))
-                return 0;
+                return;
 
         FOREACH_ITEM (host, &stored.plan, hosts) {
                 ViewMember *m;
-                int r;
 
                 if (!host->peer_url || view_member_by_peer(v, host->peer_url))
                         continue;
 
-                r = view_assume_member(v, host->name, host->peer_url, host->client_url, &m);
-                if (r < 0)
-                        return r;
+                m = view_assume_member(v, host->name, host->peer_url, host->client_url);
                 m->vote_unknown = !host->member;
         }
-        return 0;
 }
 
 /* A former member's config.yaml has the members of its time. */
-static int assume_members_of_history(View *v) {
+static void assume_members_of_history(View *v) {
         _cleanup_(history_done) History history = {};
 
-        if (history_load(HISTORY_PATH, &history, NULL) < 0)
-                return add_endpoints_as_members(&v->cluster);
+        if (history_load(HISTORY_PATH, &history, NULL) < 0) {
+                add_endpoints_as_members(&v->cluster);
+                return;
+        }
 
         FOREACH_ITEM (host, &history.last, hosts) {
-                ViewMember *m;
-                int r;
-
                 if (!host->member)
                         continue;
-                r = view_assume_member(v, host->name, host->peer_url, host->client_url, &m);
-                if (r < 0)
-                        return r;
+                view_assume_member(v, host->name, host->peer_url, host->client_url);
         }
-        return 0;
 }
 
 /* Without a member list, the members are those of this host's config.yaml. */
-static int assume_members(const HostFacts *own, View *v) {
+static void assume_members(const HostFacts *own, View *v) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
 
-        if (own->left_by)
-                return assume_members_of_history(v);
-        if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0)
-                return add_endpoints_as_members(&v->cluster);
+        if (own->left_by) {
+                assume_members_of_history(v);
+                return;
+        }
+        if (cluster_entries_parse(own->config.initial_cluster ?: "", &entries, NULL) < 0) {
+                add_endpoints_as_members(&v->cluster);
+                return;
+        }
 
         for (const ClusterEntry *entry = entries->items; entry < entries->items + entries->n; entry++) {
                 bool is_own = streq(entry->peer_url, own->config.initial_advertise_peer_urls);
-                ViewMember *m;
-                int r;
 
-                r = view_assume_member(v, entry->name, entry->peer_url,
-                                       is_own ? own->config.advertise_client_urls : NULL, &m);
-                if (r < 0)
-                        return r;
+                view_assume_member(v, entry->name, entry->peer_url, is_own ? own->config.advertise_client_urls : NULL);
         }
-        return assume_nodes_of_job(own->lock.job, v);
+        assume_nodes_of_job(own->lock.job, v);
 }
 
 /* Returns the client port at the address of this host's member, if that runs; else NULL. The URLs that a member
@@ -180,7 +156,7 @@ static int try_list(const Inspector *in, const char *endpoint, ListSource source
         int r;
 
         r = etcd_member_list(in->etcd, endpoint, source == LIST_OF_QUORUM, timeout, &list, &why);
-        if (is_fatal(r))
+        if (r == -ECANCELED)
                 return r;
         if (r < 0) {
                 note_list_error(c, r, why);
@@ -212,14 +188,14 @@ static int find_list_of_quorum(const Inspector *in, char *const *endpoints, uint
                 int r;
 
                 r = ret_alive ? inspect_sign(in, *url, &sign, &why) : 0;
-                if (is_fatal(r))
+                if (r == -ECANCELED)
                         return r;
                 if (r < 0) {
                         note_list_error(c, r, why);
                         continue;
                 }
-                if (ret_alive && strv_append(ret_alive, *url) < 0)
-                        return -ENOMEM;
+                if (ret_alive)
+                        strv_append(ret_alive, *url);
                 if (sign == SIGN_NO_LEADER) {
                         why = error_new("%s has no leader", *url);
                         note_list_error(c, -EHOSTDOWN, why);
@@ -242,13 +218,12 @@ static int find_list(const Inspector *in, const HostFacts *own, bool need_quorum
         int r;
 
         r = first ? etcd_status(in->etcd, first, need_quorum ? in->timeout : PROBE_TIMEOUT, &status, NULL) : -ENOENT;
-        if (is_fatal(r))
+        if (r == -ECANCELED)
                 return r;
-        if (r >= 0 && !status.learner && strv_append(&order, first) < 0)
-                return -ENOMEM;
+        if (r >= 0 && !status.learner)
+                strv_append(&order, first);
         STRV_FOREACH (url, c->endpoints)
-                if (strv_append_once(&order, *url) < 0)
-                        return -ENOMEM;
+                strv_append_once(&order, *url);
 
         r = find_list_of_quorum(in, order, status.cluster_id, c, need_quorum ? NULL : &alive);
         if (r != 0)
@@ -274,9 +249,7 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
         if (r < 0)
                 return r;
 
-        r = etcd_client_set_voters(in->etcd, c->endpoints);
-        if (r < 0)
-                return r;
+        etcd_client_set_voters(in->etcd, c->endpoints);
 
         r = find_list(in, own, need_quorum, c);
         if (r < 0)
@@ -290,7 +263,13 @@ int inspect_member_list(const Inspector *in, const HostFacts *own, bool need_quo
                 return fail(reterr, c->error_code, "the cluster does not answer: %s", CAUSE(c->error, c->error_code),
                             advise("To diagnose the cluster, run", "dhetcd doctor"));
 
-        return c->list ? add_listed_members(c) : assume_members(own, v);
+        if (!c->list) {
+                assume_members(own, v);
+                return 0;
+        }
+
+        add_listed_members(c);
+        return 0;
 }
 
 /* ---- the members ---- */
@@ -335,7 +314,7 @@ int inspect_member(const Inspector *in, View *v, ViewMember *m) {
         }
 
         r = etcd_status(in->etcd, m->endpoint, timeout_after(in, m->sign), &m->status, &m->error);
-        if (is_fatal(r))
+        if (r == -ECANCELED)
                 return r;
         if (v->cluster.source == LIST_OF_QUORUM)
                 m->silent = r < 0 && r != -EHOSTDOWN && etcd_error_is_transient(r);
@@ -454,7 +433,7 @@ static int query_alarms(const Inspector *in, View *v) {
                         v->cluster.auth_off = etcd_auth_is_off(in->etcd);
                         return 0;
                 }
-                if (is_fatal(r))
+                if (r == -ECANCELED)
                         return r;
         }
         return 0;
@@ -469,9 +448,7 @@ static bool is_url_of_member(const EtcdMembers *list, const char *url) {
 
 /* After a rescue or a restore the members that were left out may run again, as a cluster of their own. */
 static int find_strangers(const Inspector *in, ViewCluster *c) {
-        c->strangers = calloc(strv_length(c->endpoints) + 1, sizeof(ViewStranger));
-        if (!c->strangers)
-                return -ENOMEM;
+        c->strangers = xcalloc(strv_length(c->endpoints) + 1, sizeof(ViewStranger));
 
         STRV_FOREACH (url, c->endpoints) {
                 _cleanup_(etcd_status_done) EtcdStatus status = {};
@@ -482,15 +459,13 @@ static int find_strangers(const Inspector *in, ViewCluster *c) {
                         continue;
 
                 r = etcd_status(in->etcd, *url, PROBE_TIMEOUT, &status, NULL);
-                if (is_fatal(r))
+                if (r == -ECANCELED)
                         return r;
                 if (r < 0 ||
                     (status.cluster_id == c->list->cluster_id && etcd_members_find_id(c->list, status.member_id)))
                         continue;
 
-                *stranger = (ViewStranger){ strdup(*url), status.cluster_id, status.member_id };
-                if (!stranger->url)
-                        return -ENOMEM;
+                *stranger = (ViewStranger){ xstrdup(*url), status.cluster_id, status.member_id };
                 c->n_strangers++;
         }
         return 0;
@@ -527,18 +502,18 @@ int inspect_metrics(const Inspector *in, View *v) {
 
                 /* A member may serve its metrics on another port. */
                 r = etcd_metrics(in->etcd, m->endpoint, in->timeout, &m->metrics, NULL);
-                if (is_fatal(r))
+                if (r == -ECANCELED)
                         return r;
                 m->has_metrics = r >= 0;
         }
         return 0;
 }
 
-int view_take_list(View *v, EtcdMembers *list) {
+void view_take_list(View *v, EtcdMembers *list) {
         assert(!v->cluster.list);
 
         v->cluster.list = list;
         v->cluster.source = LIST_OF_QUORUM;
         v->cluster.id_is_own = true;
-        return add_listed_members(&v->cluster);
+        add_listed_members(&v->cluster);
 }

@@ -171,11 +171,8 @@ static int run_round(const Inspector *in, View *v, unsigned number, Round *round
 }
 
 int inspect_data(const Inspector *in, View *v) {
-        _cleanup_free_ Hashed *voters = calloc(v->cluster.n_members + 1, sizeof(Hashed));
+        _cleanup_free_ Hashed *voters = xcalloc(v->cluster.n_members + 1, sizeof(Hashed));
         Round round = { .voters = voters };
-
-        if (!voters)
-                return -ENOMEM;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (!m->learner && member_works(m))
@@ -189,12 +186,10 @@ int inspect_data(const Inspector *in, View *v) {
 
                 free(TAKE_PTR(v->cluster.data_error));
                 r = run_round(in, v, number, &round, &why);
-                if (r >= 0 || r == -ECANCELED || r == -ENOMEM)
+                if (r >= 0 || r == -ECANCELED)
                         return r;
 
                 v->cluster.data_error = error_copy(CAUSE(why, r));
-                if (!v->cluster.data_error)
-                        return -ENOMEM;
                 if (r == -ETIMEDOUT)
                         break;
 

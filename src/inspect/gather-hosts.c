@@ -16,26 +16,18 @@ typedef struct Query {
         int result;
 } Query;
 
-static int add_view_host(View *v, const char *address, ViewHost **ret) {
-        ViewHost *grown = reallocarray(v->hosts, v->n_hosts + 1, sizeof(ViewHost));
-
-        if (!grown)
-                return -ENOMEM;
-        v->hosts = grown;
+static void add_view_host(View *v, const char *address, ViewHost **ret) {
+        v->hosts = xreallocarray(v->hosts, v->n_hosts + 1, sizeof(ViewHost));
 
         *ret = v->hosts + v->n_hosts++;
         **ret = (ViewHost){};
         (void) snprintf((*ret)->address, sizeof((*ret)->address), "%s", address);
-        return 0;
 }
 
 int view_add_own_facts(View *v, const HostFacts *own) {
         ViewHost *h;
-        int r;
 
-        r = add_view_host(v, "this host", &h);
-        if (r < 0)
-                return r;
+        add_view_host(v, "this host", &h);
 
         h->this_host = true;
         return host_facts_copy(own, &h->facts);
@@ -61,15 +53,15 @@ static int ask_for_schedules(const InspectedHost *h, ViewHost *host) {
         int r;
 
         r = host_examine(h->client, CALL_TIMEOUT, &facts, NULL);
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
         if (r < 0 || !facts.nights)
                 return 0;
 
         json = pool_take_json(&host->facts.pool, record_write(night_facts_type(), facts.nights));
         nights = pool_calloc(&host->facts.pool, 1, sizeof(NightFacts));
-        if (!json || !nights)
-                return -ENOMEM;
+        if (!json)
+                return -EILSEQ;
 
         host->facts.nights = nights;
         return record_read(night_facts_type(), json, &host->facts.pool, nights, NULL);
@@ -88,12 +80,12 @@ static int query_host(const Query *query) {
                 r = host_examine(h->client, CALL_TIMEOUT, &host->facts, &host->error);
         else
                 r = host_describe(h->client, CALL_TIMEOUT, &host->facts, &host->error);
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
         if (r < 0) {
                 host->error_code = r;
                 host->error = host->error ?: error_new("%s: %s", h->address, strerror(-r));
-                return host->error ? 0 : -ENOMEM;
+                return 0;
         }
 
         host->clock_skew = call_clock_skew((CallTimes){ sent, now_real() }, host->facts.time_usec);
@@ -110,7 +102,7 @@ static int query_host(const Query *query) {
                 return 0;
 
         r = host_admin_user(h->client, CALL_TIMEOUT, &host->admin, &host->admin_error);
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
         if (r < 0 && !host->admin_error)
                 host->admin_error = error_new("%s", strerror(-r));
@@ -124,11 +116,7 @@ static void run_query(void *item) {
 }
 
 int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
-        _cleanup_free_ Query *queries = calloc(hosts->n_items + 1, sizeof(Query));
-        int r;
-
-        if (!queries)
-                return -ENOMEM;
+        _cleanup_free_ Query *queries = xcalloc(hosts->n_items + 1, sizeof(Query));
 
         FOREACH_ITEM (h, hosts, items) {
                 ViewHost *host;
@@ -136,9 +124,7 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
                 if (view_host(v, h->address))
                         continue;
 
-                r = add_view_host(v, h->address, &host);
-                if (r < 0)
-                        return r;
+                add_view_host(v, h->address, &host);
                 host->this_host = h->this_host;
                 host->role = h->role;
         }
@@ -164,25 +150,21 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
 
 /* ---- the hosts of an installation ---- */
 
-static int add_address(char ***list, const char *address) {
+static void add_address(char ***list, const char *address) {
         if (!address || address_check(address) < 0)
-                return 0;
+                return;
 
-        return strv_append(list, address);
+        strv_append(list, address);
 }
 
-int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) {
+void view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
-        int r;
 
-        FOREACH_VIEW_MEMBER (m, v) {
-                r = add_address(addresses, member_address(m));
-                if (r < 0)
-                        return r;
-        }
+        FOREACH_VIEW_MEMBER (m, v)
+                add_address(addresses, member_address(m));
         if (v->cluster.source == LIST_OF_QUORUM || !own->config.initial_cluster ||
             cluster_entries_parse(own->config.initial_cluster, &entries, NULL) < 0)
-                return 0;
+                return;
 
         for (size_t i = 0; i < entries->n; i++) {
                 char address[ADDRESS_MAX];
@@ -191,45 +173,30 @@ int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresse
                 if (address_from_url(entries->items[i].peer_url, address, &port) < 0)
                         continue;
 
-                r = add_address(addresses, address);
-                if (r < 0)
-                        return r;
+                add_address(addresses, address);
         }
-        return 0;
 }
 
 /* The address of a former member may belong to a stranger by now, so its host is not examined. */
-int inspect_awaited_hosts(const Inspector *in, View *v) {
+void inspect_awaited_hosts(const Inspector *in, View *v) {
         const ViewHost *own = view_this_host(v);
 
         if (!in->etcd || !own)
-                return 0;
+                return;
 
         STRV_FOREACH (address, own->facts.awaited) {
                 _cleanup_free_ char *peer_url = address_url(*address, DH_ETCD_PEER_PORT);
 
-                if (!peer_url)
-                        return -ENOMEM;
-                if (!view_host(v, *address) && inspect_peer_answers(in, peer_url) &&
-                    strv_append(&v->awaited_running, *address) < 0)
-                        return -ENOMEM;
+                if (!view_host(v, *address) && inspect_peer_answers(in, peer_url))
+                        strv_append(&v->awaited_running, *address);
         }
-        return 0;
 }
 
-int inspect_related_hosts(const View *v, char ***addresses) {
+void inspect_related_hosts(const View *v, char ***addresses) {
         FOREACH_VIEW_HOST (h, v) {
-                int r;
+                add_address(addresses, h->facts.lock.coordinator);
 
-                r = add_address(addresses, h->facts.lock.coordinator);
-                if (r < 0)
-                        return r;
-
-                STRV_FOREACH (rival, h->facts.history.state.rivals) {
-                        r = add_address(addresses, *rival);
-                        if (r < 0)
-                                return r;
-                }
+                STRV_FOREACH (rival, h->facts.history.state.rivals)
+                        add_address(addresses, *rival);
         }
-        return 0;
 }

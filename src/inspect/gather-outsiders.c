@@ -12,12 +12,12 @@
 
 #define CALLERS_MAX 8U /* each may cost a timeout */
 
-static int add_outsider(const View *v, const char *address, char ***list) {
+static void add_outsider(const View *v, const char *address, char ***list) {
         if (address_check(address) < 0 || view_host(v, address) || strv_contains(*list, address) ||
             strv_length(*list) >= EXAMINED_HOSTS_MAX)
-                return 0;
+                return;
 
-        return strv_append(list, address);
+        strv_append(list, address);
 }
 
 /* The kernel prints an address as one or four words in the machine's byte order. */
@@ -34,98 +34,72 @@ static bool parse_socket_address(const char *hex, char ret[static ADDRESS_MAX]) 
         return n == 4 && inet_ntop(AF_INET6, &address, ret, ADDRESS_MAX);
 }
 
-static int list_callers(const View *v, const char *table, char ***list) {
+static void list_callers(const View *v, const char *table, char ***list) {
         _cleanup_(fclosep) FILE *f = fopen(table, "re");
         char line[512];
 
         while (f && strv_length(*list) < CALLERS_MAX && fgets(line, sizeof(line), f)) {
                 char remote[33], address[ADDRESS_MAX];
                 unsigned port, remote_port;
-                int r;
 
                 if (sscanf(line, " %*u: %*[0-9A-F]:%x %32[0-9A-F]:%x", &port, remote, &remote_port) != 3)
                         continue;
                 if (port != DH_ETCD_PEER_PORT || remote_port == 0 || !parse_socket_address(remote, address))
                         continue;
 
-                r = add_outsider(v, address, list);
-                if (r < 0)
-                        return r;
+                add_outsider(v, address, list);
         }
-        return 0;
 }
 
 /* A connection that etcd has rejected may be in its journal only. */
-static int list_rejected(const View *v, char *const *journal, char ***list) {
+static void list_rejected(const View *v, char *const *journal, char ***list) {
         for (size_t i = strv_length(journal); i > 0 && strv_length(*list) < CALLERS_MAX; i--) {
                 char source[ADDRESS_MAX];
                 _cleanup_free_ char *words = etcd_log_rejection_in(journal[i - 1], source);
-                int r;
 
                 if (!words)
                         continue;
 
-                r = add_outsider(v, source, list);
-                if (r < 0)
-                        return r;
+                add_outsider(v, source, list);
         }
-        return 0;
 }
 
 /* Anybody may connect, so only a host with a peer port of its own counts. */
-static int add_callers(const Inspector *in, const View *v, char ***list) {
+static void add_callers(const Inspector *in, const View *v, char ***list) {
         _cleanup_strv_ char **callers = NULL;
-        int r;
 
-        r = list_callers(v, "/proc/self/net/tcp", &callers);
-        if (r < 0)
-                return r;
+        list_callers(v, "/proc/self/net/tcp", &callers);
 
-        r = list_callers(v, "/proc/self/net/tcp6", &callers);
-        if (r < 0)
-                return r;
+        list_callers(v, "/proc/self/net/tcp6", &callers);
 
-        r = list_rejected(v, view_this_host(v)->facts.journal, &callers);
-        if (r < 0)
-                return r;
+        list_rejected(v, view_this_host(v)->facts.journal, &callers);
 
         STRV_FOREACH (address, callers) {
                 _cleanup_free_ char *peer_url = address_url(*address, DH_ETCD_PEER_PORT);
 
-                if (!peer_url)
-                        return -ENOMEM;
                 if (strv_contains(*list, *address) || !inspect_peer_answers(in, peer_url))
                         continue;
 
-                r = add_outsider(v, *address, list);
-                if (r < 0)
-                        return r;
+                add_outsider(v, *address, list);
         }
-        return 0;
 }
 
-int inspect_outsiders(const Inspector *in, const View *v, char ***ret) {
+void inspect_outsiders(const Inspector *in, const View *v, char ***ret) {
         const ViewHost *own = view_this_host(v);
-        int r;
 
         if (!in->etcd || !own || !own->facts.nights || !member_works(view_member_at(v, own->address)))
-                return 0;
+                return;
 
         FOREACH_ITEM (login, &own->facts, logins) {
                 if (!login->waits)
                         continue;
 
-                r = add_outsider(v, login->address, ret);
-                if (r < 0)
-                        return r;
+                add_outsider(v, login->address, ret);
         }
 
         FOREACH_ITEM (schedule, own->facts.nights, schedules)
-                STRV_FOREACH (node, schedule->nodes) {
-                        r = add_outsider(v, *node, ret);
-                        if (r < 0)
-                                return r;
-                }
+                STRV_FOREACH (node, schedule->nodes)
+                        add_outsider(v, *node, ret);
 
-        return add_callers(in, v, ret);
+        add_callers(in, v, ret);
 }

@@ -56,16 +56,12 @@ static void add_member_as_peer(SurveyRequest *request, const View *v, const View
         };
 }
 
-static int add_port_of_new_node(SurveyRequest *request, const View *v, const ViewHost *node, uint16_t port,
-                                bool measure) {
+static void add_port_of_new_node(SurveyRequest *request, const View *v, const ViewHost *node, uint16_t port,
+                                 bool measure) {
         const char *url = pool_take(&request->pool, address_url(node->address, port));
-
-        if (!url)
-                return -ENOMEM;
 
         request->peers[request->n_peers++] =
                 (SurveyPeer){ .url = url, .listener = listens(v, node), .measure = measure };
-        return 0;
 }
 
 /* A member may serve its clients only at another address, which a new node need not reach from its own. */
@@ -110,13 +106,10 @@ static bool tries_client_ports(const Survey *s, const ViewHost *h) {
 
 /* Each present or future member tries the peer port of every other. The client port is tried in both directions between
  * each new node and the others, and from this host, which sends the job's requests to etcd. */
-static int list_peers(const Survey *s, const ViewHost *from, SurveyRequest *request) {
+static void list_peers(const Survey *s, const ViewHost *from, SurveyRequest *request) {
         const View *v = s->view;
-        int r;
 
         request->peers = pool_calloc(&request->pool, 2 * (v->cluster.n_members + v->n_hosts), sizeof(SurveyPeer));
-        if (!request->peers)
-                return -ENOMEM;
 
         FOREACH_VIEW_MEMBER (m, v) {
                 if (!is_peer(s, from) || !runs(m))
@@ -131,18 +124,11 @@ static int list_peers(const Survey *s, const ViewHost *from, SurveyRequest *requ
                 if (!(s->flags & SURVEY_NEW_NODES) || node == from || !has_not_started(v, node))
                         continue;
 
-                if (is_peer(s, from)) {
-                        r = add_port_of_new_node(request, v, node, DH_ETCD_PEER_PORT, measures_speed(s, from));
-                        if (r < 0)
-                                return r;
-                }
-                if (tries_client_ports(s, from)) {
-                        r = add_port_of_new_node(request, v, node, DH_ETCD_CLIENT_PORT, /* measure= */ false);
-                        if (r < 0)
-                                return r;
-                }
+                if (is_peer(s, from))
+                        add_port_of_new_node(request, v, node, DH_ETCD_PEER_PORT, measures_speed(s, from));
+                if (tries_client_ports(s, from))
+                        add_port_of_new_node(request, v, node, DH_ETCD_CLIENT_PORT, /* measure= */ false);
         }
-        return 0;
 }
 
 static int count_connections(const Survey *s, const ViewHost *node) {
@@ -159,14 +145,11 @@ static bool would_refuse(const View *v, const ViewMember *m, const ViewHost *fro
 }
 
 /* Clients do not try endpoints that are known not to answer: other checks report those members. */
-static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, SurveyFolders *ret) {
+static void describe_clients(const Survey *s, const ViewHost *from, Pool **pool, SurveyFolders *ret) {
         const View *v = s->view;
         char **skip = pool_calloc(pool, v->cluster.n_members + v->n_hosts + 1, sizeof(char *));
         char **scratch = pool_calloc(pool, v->n_hosts + 1, sizeof(char *));
         SurveyVerifier *verifiers = pool_calloc(pool, v->n_hosts, sizeof(SurveyVerifier));
-
-        if (!skip || !scratch || !verifiers)
-                return -ENOMEM;
 
         *ret = (SurveyFolders){
                 .skip = skip,
@@ -190,7 +173,6 @@ static int describe_clients(const Survey *s, const ViewHost *from, Pool **pool, 
                 if (is_in_scratch_cluster(v, h->address))
                         *scratch++ = h->address;
         }
-        return 0;
 }
 
 static const char *etcd_account(const View *v, const ViewHost *node) {
@@ -224,7 +206,6 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, Er
                 .package = s->flags & SURVEY_VENDOR_FILES,
                 .cnf = s->flags & SURVEY_VENDOR_FILES,
         };
-        int r;
 
         if (waits || is_in_scratch_cluster(s->view, host->address)) {
                 request.etcd = host_facts_etcd(&installed_etcd_source(s->view, host)->facts);
@@ -235,13 +216,9 @@ static int ask_host(const Survey *s, const ViewHost *host, SurveyAnswer *ret, Er
         if (s->flags & SURVEY_NEW_NODES)
                 request.syncs = folder_to_time(s->view, host, &request.pool);
 
-        r = describe_clients(s, host, &request.pool, &clients);
-        if (r < 0)
-                return r;
+        describe_clients(s, host, &request.pool, &clients);
 
-        r = list_peers(s, host, &request);
-        if (r < 0)
-                return r;
+        list_peers(s, host, &request);
 
         return host_survey(s->asked->client, request.configure || request.after_undo ? s->job : NULL, &request, ret,
                            reterr);
@@ -271,11 +248,11 @@ static int survey_host(const Survey *s) {
         host->survey_times.sent = now_boot();
         r = ask_host(s, host, &host->survey, &host->survey_error);
         host->survey_times.answered = now_boot();
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
         if (r < 0) {
                 host->survey_error = host->survey_error ?: error_new("%s", strerror(-r));
-                return host->survey_error ? 0 : -ENOMEM;
+                return 0;
         }
 
         remember_logins(h, &host->survey);
@@ -338,9 +315,7 @@ int inspect_survey(const InspectedHosts *hosts, const char *job, SurveyFlags fla
         if ((flags & (SURVEY_VENDOR_FILES | SURVEY_NEW_NODES)) && !v->installer_dir)
                 v->installer_dir = find_installer_dir();
 
-        surveys = calloc(hosts->n_items + 1, sizeof(Survey));
-        if (!surveys)
-                return -ENOMEM;
+        surveys = xcalloc(hosts->n_items + 1, sizeof(Survey));
 
         for (size_t i = 0; i < hosts->n_items; i++)
                 surveys[i] = (Survey){ .view = v, .flags = flags, .job = job, .asked = hosts->items + i };

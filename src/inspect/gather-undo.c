@@ -18,7 +18,7 @@ int inspect_after_undo(const InspectedHosts *hosts, const char *job, View *v) {
                         host->role = ROLE_LEFT;
 
                 r = host_describe_after_undo(h->client, job, CALL_TIMEOUT, &facts, &host->undo_error);
-                if (r == -ECANCELED || r == -ENOMEM)
+                if (r == -ECANCELED)
                         return r;
                 if (r < 0)
                         continue;

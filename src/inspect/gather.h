@@ -2,7 +2,7 @@
 #pragma once
 
 /* Gathers the parts of a view. Nothing is changed. What does not answer becomes a fact of the view; these functions
- * fail only if the job is canceled, memory runs out, or as is said. */
+ * fail only if the job is canceled, or as their comments say. */
 
 #include "basic/names.h"
 #include "basic/record.h"
@@ -50,7 +50,7 @@ int inspect_member(const Inspector *in, View *v, ViewMember *m) _must_check_;
 int inspect_metrics(const Inspector *in, View *v) _must_check_;
 
 /* Takes ownership of a quorum's member list, for a view that has no cluster yet. */
-int view_take_list(View *v, EtcdMembers *list) _must_check_;
+void view_take_list(View *v, EtcdMembers *list);
 
 /* ---- gather-liveness.c ---- */
 
@@ -102,19 +102,19 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) _must
 int view_add_own_facts(View *v, const HostFacts *own) _must_check_;
 
 /* Appends the addresses of the members and, where no quorum answers, those that this host's config.yaml names. */
-int view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses) _must_check_;
+void view_find_member_hosts(const View *v, const HostFacts *own, char ***addresses);
 
 /* Finds the former members that have not been heard of, and whose peer port answers. */
-int inspect_awaited_hosts(const Inspector *in, View *v) _must_check_;
+void inspect_awaited_hosts(const Inspector *in, View *v);
 
 /* Appends the addresses of the hosts whose jobs have locked a host of the view, and of the other side of a split. */
-int inspect_related_hosts(const View *v, char ***addresses) _must_check_;
+void inspect_related_hosts(const View *v, char ***addresses);
 
 /* ---- gather-outsiders.c ---- */
 
 /* Lists the hosts outside the view that may have been added before this host's machine was reverted: those that are set
  * up or scheduled as new nodes, and those whose etcd connects to this host's peer port. */
-int inspect_outsiders(const Inspector *in, const View *v, char ***ret) _must_check_;
+void inspect_outsiders(const Inspector *in, const View *v, char ***ret);
 
 /* ---- gather-survey.c ---- */
 

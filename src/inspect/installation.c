@@ -20,7 +20,7 @@ bool newest_job(bool (*matches)(const JobRecord *job, const void *what), const v
                 if (!job_id_is_valid(e->d_name))
                         continue;
                 path = format("%s/%s/job.json", DHETCD_JOBS_DIR, e->d_name);
-                if (!path || job_record_load(path, &job, NULL) < 0 || !matches(&job, what))
+                if (job_record_load(path, &job, NULL) < 0 || !matches(&job, what))
                         continue;
                 if (found && job.order.queued_usec <= ret->order.queued_usec)
                         continue;
@@ -42,7 +42,7 @@ static char *last_installer_dir(void) {
 
         if (!newest_job(ran_installer, NULL, &job))
                 return NULL;
-        return strdup(job.order.options.installer_dir);
+        return xstrdup(job.order.options.installer_dir);
 }
 
 char *find_installer_dir(void) {

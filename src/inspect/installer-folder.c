@@ -18,42 +18,38 @@ static int check_configured_dir(const char *dir, Error **reterr) {
         return downgrade_check_dir(dir, reterr);
 }
 
-static int inspect_setting(View *v) {
+static void inspect_setting(View *v) {
         _cleanup_free_ char *dir = installer_configured_dir();
         _cleanup_free_ Error *why = NULL;
         int r;
 
         if (!dir)
-                return 0;
+                return;
 
         r = check_configured_dir(dir, &why);
         if (r >= 0)
-                return 0;
+                return;
 
         v->installer.denied = r == -EACCES;
         v->installer.unusable = pool_take(&v->pool, error_copy(CAUSE(why, r)));
-        return v->installer.unusable ? 0 : -ENOMEM;
 }
 
 /* A job that has edited the file may have failed to run the jar afterwards. */
-static int inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
+static void inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, dir), *list = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *file = NULL;
         const CnfDifference *cnf = &v->installer.site.edited;
         const char *fault;
-        int r;
 
-        if (!path)
-                return -ENOMEM;
         if (cluster_cnf_read(path, &file, NULL) < 0)
-                return 0;
+                return;
         if (!edited_by_job &&
             !cluster_cnf_has_generated(file)) /* A person is preparing a change, as the vendor says. */
-                return 0;
+                return;
 
-        r = site_gather_from_view(v, dir, /* run= */ NULL, &v->installer.site);
-        if (r < 0 || cnf->has_errors || (cnf->uncertain && !cnf->others))
-                return r;
+        site_gather_from_view(v, dir, /* run= */ NULL, &v->installer.site);
+        if (cnf->has_errors || (cnf->uncertain && !cnf->others))
+                return;
 
         if (cnf->others)
                 fault = "has etcd nodes that are not members: ";
@@ -62,32 +58,30 @@ static int inspect_folder_cnf(const char *dir, bool edited_by_job, View *v) {
         else if (edited_by_job && cluster_cnf_generated_check(file) <= 0)
                 fault = "was edited, and the installer's jar has not run since";
         else
-                return 0;
+                return;
 
         list = strv_join(cnf->others ?: cnf->missing, ", ");
-        v->installer.cnf_fault = pool_format(&v->pool, "%s %s%s", path, fault, list ?: "?");
+        v->installer.cnf_fault = pool_format(&v->pool, "%s %s%s", path, fault, list);
         v->installer.site.scripts_outdated = true;
-        return v->installer.cnf_fault ? 0 : -ENOMEM;
 }
 
-int inspect_installer_folder(View *v) {
+void inspect_installer_folder(View *v) {
         _cleanup_(installer_run_done) InstallerRun run = {};
-        int r;
 
-        r = inspect_setting(v);
-        if (r < 0 || !v->site.members)
-                return r;
+        inspect_setting(v);
+        if (!v->site.members)
+                return;
 
         if (installer_run_load(INSTALLER_RUN_PATH, &run, NULL) >= 0 && run.only_prepared &&
             downgrade_check_dir(run.dir, NULL) >= 0) {
-                r = inspect_folder_cnf(run.dir, /* edited_by_job= */ true, v);
-                if (r < 0 || v->installer.cnf_fault)
-                        return r;
+                inspect_folder_cnf(run.dir, /* edited_by_job= */ true, v);
+                if (v->installer.cnf_fault)
+                        return;
         }
 
         /* The finding cnf-stale has the commands for an installation that is behind the members. */
         if (!v->installer_dir || !v->site.installed.known || cnf_may_differ(&v->site.installed))
-                return 0;
+                return;
 
-        return inspect_folder_cnf(v->installer_dir, /* edited_by_job= */ false, v);
+        inspect_folder_cnf(v->installer_dir, /* edited_by_job= */ false, v);
 }

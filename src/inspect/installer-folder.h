@@ -6,4 +6,4 @@
 #include "gather.h"
 
 /* Sets View.installer, once View.site is known. */
-int inspect_installer_folder(View *v) _must_check_;
+void inspect_installer_folder(View *v);

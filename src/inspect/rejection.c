@@ -14,13 +14,12 @@ int rejection_read_journal(HostClient *host, char ***ret) {
         int r;
 
         r = host_examine(host, CALL_TIMEOUT, &facts, NULL);
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
 
         n = strv_length(facts.journal);
         for (size_t i = n > RECENT_LINES ? n - RECENT_LINES : 0; i < n; i++)
-                if (strv_append(ret, facts.journal[i]) < 0)
-                        return -ENOMEM;
+                strv_append(ret, facts.journal[i]);
         return 0;
 }
 

@@ -11,19 +11,18 @@
 
 /* ---- the history ---- */
 
-static int follow_member(View *v, const HistoryEntry *entry, ViewMember *m) {
+static void follow_member(View *v, const HistoryEntry *entry, ViewMember *m) {
         bool adds = streq(entry->kind, "add") || streq(entry->kind, "grow") || job_is_replacement(entry->kind);
         bool is_member = entry_has_member(entry, m->address);
 
         if (!is_member && m->joined.usec > 0)
                 m->joined = (MemberJoin){ .absent_usec = entry->usec };
         if (!is_member || m->joined.usec > 0)
-                return 0;
+                return;
 
         m->joined.usec = entry->usec;
         m->joined.by_job = adds && strv_contains(entry->nodes, m->address);
         m->joined.host = pool_strdup(&v->pool, entry->host);
-        return entry->host && !m->joined.host ? -ENOMEM : 0;
 }
 
 static bool is_affected(const HistoryEntry *entry, const EntryHost *host, RestartReason reason) {
@@ -32,15 +31,15 @@ static bool is_affected(const HistoryEntry *entry, const EntryHost *host, Restar
         return host->member && host->missed == 0;
 }
 
-static int add_change(View *v, const HistoryEntry *entry, RestartReason reason, bool doubtful) {
+static void add_change(View *v, const HistoryEntry *entry, RestartReason reason, bool doubtful) {
         _cleanup_strv_ char **hosts = NULL;
         ClusterChange *change = v->changes + v->n_changes;
 
         FOREACH_ITEM (host, entry, hosts)
-                if (is_affected(entry, host, reason) && strv_append(&hosts, host->address) < 0)
-                        return -ENOMEM;
+                if (is_affected(entry, host, reason))
+                        strv_append(&hosts, host->address);
         if (reason == RESTART_ABANDON && !hosts) /* The job only ended the wait for a former member. */
-                return 0;
+                return;
 
         *change = (ClusterChange){
                 .reason = reason,
@@ -50,11 +49,8 @@ static int add_change(View *v, const HistoryEntry *entry, RestartReason reason, 
                 .usec = entry->ca_usec ?: entry->usec,
                 .hosts = pool_texts(&v->pool, hosts),
         };
-        if (!change->job || !change->host || !change->hosts)
-                return -ENOMEM;
 
         v->n_changes++;
-        return 0;
 }
 
 static ClusterChange *find_first_phase(const View *v) {
@@ -65,7 +61,7 @@ static ClusterChange *find_first_phase(const View *v) {
 }
 
 /* Releases up to 1.7.0 do not record whether the CA is new, or whether a job continues a first phase. */
-static int follow_renewal(View *v, const HistoryEntry *entry) {
+static void follow_renewal(View *v, const HistoryEntry *entry) {
         bool pauses = entry->unfinished && streq(entry->unfinished->job, entry->job);
         ClusterChange *first = find_first_phase(v);
         bool continues = first && !pauses && (!entry->ca || streq(entry->ca, ENTRY_CA_OF_FIRST_PHASE));
@@ -74,31 +70,38 @@ static int follow_renewal(View *v, const HistoryEntry *entry) {
                 first->reason = RESTART_NEW_CA;
                 first->doubtful = first->doubtful && !entry->ca;
                 first->completed_by = pool_strdup(&v->pool, entry->job);
-                if (!first->completed_by)
-                        return -ENOMEM;
         }
 
         /* A second phase has a time of its own only if it had to distribute the CA again. */
         if (streq(entry->ca, ENTRY_CA_KEPT) || (continues && entry->ca_usec == 0))
-                return 0;
-        return add_change(v, entry, pauses ? RESTART_COMING_CA : RESTART_NEW_CA, !streq(entry->ca, ENTRY_CA_NEW));
+                return;
+        add_change(v, entry, pauses ? RESTART_COMING_CA : RESTART_NEW_CA, !streq(entry->ca, ENTRY_CA_NEW));
 }
 
 /* A job can have several entries. The first one is closest to the moment of the change. */
-static int follow_job(View *v, const HistoryEntry *entry) {
-        if (streq(entry->kind, "renew"))
-                return follow_renewal(v, entry);
-        if (streq(entry->kind, "restore"))
-                return add_change(v, entry, RESTART_RESTORE, /* doubtful= */ false);
-        if (streq(entry->kind, "rescue"))
-                return add_change(v, entry, RESTART_RESCUE, /* doubtful= */ false);
-        if (streq(entry->kind, "abandon"))
-                return add_change(v, entry, RESTART_ABANDON, /* doubtful= */ false);
+static void follow_job(View *v, const HistoryEntry *entry) {
+        if (streq(entry->kind, "renew")) {
+                follow_renewal(v, entry);
+                return;
+        }
+        if (streq(entry->kind, "restore")) {
+                add_change(v, entry, RESTART_RESTORE, /* doubtful= */ false);
+                return;
+        }
+        if (streq(entry->kind, "rescue")) {
+                add_change(v, entry, RESTART_RESCUE, /* doubtful= */ false);
+                return;
+        }
+        if (streq(entry->kind, "abandon")) {
+                add_change(v, entry, RESTART_ABANDON, /* doubtful= */ false);
+                return;
+        }
 
         /* The new member may have the address of the old one, and still need another CA. */
-        if (job_is_replacement(entry->kind))
-                return add_change(v, entry, RESTART_ADDITION, /* doubtful= */ true);
-        return 0;
+        if (job_is_replacement(entry->kind)) {
+                add_change(v, entry, RESTART_ADDITION, /* doubtful= */ true);
+                return;
+        }
 }
 
 static void drop_obsolete_changes(View *v, const HistoryEntry *entry) {
@@ -115,7 +118,7 @@ static void drop_obsolete_changes(View *v, const HistoryEntry *entry) {
         v->n_changes = kept;
 }
 
-int view_follow_history(View *v, const History *history) {
+void view_follow_history(View *v, const History *history) {
         char previous_job[JOB_ID_DIGITS + 1] = "";
 
         FOREACH_VIEW_MEMBER (m, v)
@@ -123,39 +126,28 @@ int view_follow_history(View *v, const History *history) {
 
         v->n_changes = 0;
         v->changes = pool_calloc(&v->pool, history->n, sizeof(ClusterChange));
-        if (!v->changes)
-                return -ENOMEM;
 
         for (unsigned number = 1; number <= history->n; number++) {
                 _cleanup_(history_entry_done) HistoryEntry entry = {};
-                int r;
 
                 if (history_get(history, number, &entry) < 0)
                         continue;
 
-                FOREACH_VIEW_MEMBER (m, v) {
-                        r = follow_member(v, &entry, m);
-                        if (r < 0)
-                                return r;
-                }
+                FOREACH_VIEW_MEMBER (m, v)
+                        follow_member(v, &entry, m);
 
-                if (!entry.back && !streq(entry.job, previous_job)) {
-                        r = follow_job(v, &entry);
-                        if (r < 0)
-                                return r;
-                }
+                if (!entry.back && !streq(entry.job, previous_job))
+                        follow_job(v, &entry);
                 drop_obsolete_changes(v, &entry);
                 (void) snprintf(previous_job, sizeof(previous_job), "%s", entry.job);
         }
-        return 0;
 }
 
-int view_read_history(View *v) {
+void view_read_history(View *v) {
         _cleanup_(history_done) History history = {};
 
-        if (history_load(HISTORY_PATH, &history, NULL) == -ENOMEM)
-                return -ENOMEM;
-        return view_follow_history(v, &history);
+        (void) (history_load(HISTORY_PATH, &history, NULL) < 0);
+        view_follow_history(v, &history);
 }
 
 /* ---- clocks ---- */

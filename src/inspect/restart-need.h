@@ -30,7 +30,7 @@ const char *restart_reason_id(RestartReason reason);
 const char *restart_reason_text(RestartReason reason);
 
 /* Sets View.changes, and when each member has joined. */
-int view_follow_history(View *v, const History *history) _must_check_;
+void view_follow_history(View *v, const History *history);
 
 /* The same with this host's history. If that cannot be read, nothing is known about the past. */
-int view_read_history(View *v) _must_check_;
+void view_read_history(View *v);

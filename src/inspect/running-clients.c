@@ -8,13 +8,13 @@ void restart_group_done(RestartGroup *group) {
         free(group->command);
 }
 
-static int add_to_group(RestartGroup *group, const DeephavenProcess *process, const RestartNeed *need) {
+static void add_to_group(RestartGroup *group, const DeephavenProcess *process, const RestartNeed *need) {
         if (!process_name_is_deephavens(process->name))
-                return 0;
+                return;
 
         group->unknown_members |= need->unknown_members;
         group->stale_by = need->stale_by ?: group->stale_by;
-        return strv_append_once(&group->names, process->name);
+        strv_append_once(&group->names, process->name);
 }
 
 static int complete_group(RestartGroup *group, const DeephavenFacts *node) {
@@ -23,15 +23,15 @@ static int complete_group(RestartGroup *group, const DeephavenFacts *node) {
 
         group->list = strv_join(group->names, ", ");
         group->command = restart_command(node, group->names);
-        return group->list && group->command ? 1 : -ENOMEM;
+        return 1;
 }
 
 int restart_group_find(const View *v, const DeephavenFacts *node, RestartReason reason, RestartGroup *ret) {
         FOREACH_ITEM (process, node, processes) {
                 RestartNeed need = process_needs_restart(v, node, process);
 
-                if (restart_worst_reason(need.certain) == reason && add_to_group(ret, process, &need) < 0)
-                        return -ENOMEM;
+                if (restart_worst_reason(need.certain) == reason)
+                        add_to_group(ret, process, &need);
         }
         return complete_group(ret, node);
 }
@@ -44,8 +44,7 @@ int restart_group_before_renewal(const View *v, const DeephavenFacts *node, Rest
 
                 if (!(need.possible & RESTART_COMING_CA) || !process_name_is_deephavens(process->name))
                         continue;
-                if (add_to_group(ret, process, &need) < 0)
-                        return -ENOMEM;
+                add_to_group(ret, process, &need);
 
                 /* A service without a process ID never shows its restart. It is included only along with others. */
                 if (process->other_type)
@@ -65,23 +64,23 @@ int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, 
         FOREACH_ITEM (process, node, processes) {
                 RestartNeed need = process_needs_restart(v, node, process);
 
-                if ((need.certain & RESTART_ADDITION) && add_to_group(&group, process, &need) < 0)
-                        return -ENOMEM;
+                if (need.certain & RESTART_ADDITION)
+                        add_to_group(&group, process, &need);
         }
         r = complete_group(&group, node);
         if (r <= 0)
                 return r;
 
         for (size_t i = 0; i < v->cluster.n_members && i < 64; i++)
-                if (((group.unknown_members >> i) & 1) && strv_append(&lacked, v->cluster.members[i].address) < 0)
-                        return -ENOMEM;
+                if ((group.unknown_members >> i) & 1)
+                        strv_append(&lacked, v->cluster.members[i].address);
 
         members = strv_join(lacked, ", ");
         *ret = (ClientsBehind){ pool_text(pool, node->host), pool_texts(pool, group.names), pool_texts(pool, lacked) };
         ret->text = pool_format(pool, "%s started before the addition of %s, and cannot fail over there", group.list,
-                                members ?: "?");
+                                members);
         ret->command = pool_strdup(pool, group.command);
-        return ret->processes && ret->unknown_members && ret->text && ret->command ? 1 : -ENOMEM;
+        return 1;
 }
 
 /* "dh_monit restart all" would also restart etcd or sshd under monit, and start a service that a person has stopped. */
@@ -107,7 +106,7 @@ char *restart_command(const DeephavenFacts *node, char *const *names) {
 
         for (ProcessRank rank = 0; rank < _RANK_END; rank++)
                 STRV_FOREACH (name, names)
-                        if (process_rank(*name) == rank && strv_append(&ordered, *name) < 0)
-                                return NULL;
+                        if (process_rank(*name) == rank)
+                                strv_append(&ordered, *name);
         return monit_command_for_each(node->admin, "restart", ordered);
 }

@@ -25,5 +25,5 @@ int restart_group_before_renewal(const View *v, const DeephavenFacts *node, Rest
 /* Describes the processes of a node that are known to lack a voter. Returns 0 if there are none, else 1. */
 int node_clients_behind(const View *v, const DeephavenFacts *node, Pool **pool, ClientsBehind *ret) _must_check_;
 
-/* Returns the command that restarts these processes of a node. Caller frees; NULL on OOM. */
+/* Returns the command that restarts these processes of a node. Caller frees. */
 char *restart_command(const DeephavenFacts *node, char *const *names);

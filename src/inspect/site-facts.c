@@ -13,28 +13,25 @@
 #include "systemd/admin-timers.h"
 
 /* An empty list stays NULL. */
-static int keep_list(char *const *list, Pool **pool, char *const **ret) {
-        *ret = list ? pool_texts(pool, list) : NULL;
-        return list && !*ret ? -ENOMEM : 0;
+static char *const *keep_list(char *const *list, Pool **pool) {
+        return list ? pool_texts(pool, list) : NULL;
 }
 
 /* ---- the history ---- */
 
 /* An adoption is ignored, because it may record a manual change long after it was made. */
-static int list_removed_by(const HistoryEntry *entry, char ***list) {
+static void list_removed_by(const HistoryEntry *entry, char ***list) {
         FOREACH_ITEM (host, entry, hosts)
-                if (host->left_by && streq(host->left_by, entry->job) && !streq(entry->kind, ENTRY_ADOPTION) &&
-                    strv_append_once(list, host->address) < 0)
-                        return -ENOMEM;
+                if (host->left_by && streq(host->left_by, entry->job) && !streq(entry->kind, ENTRY_ADOPTION))
+                        strv_append_once(list, host->address);
         STRV_FOREACH (node, entry->nodes)
-                if (streq(entry->kind, ENTRY_ROLLBACK) && strv_append_once(list, *node) < 0)
-                        return -ENOMEM;
-        return 0;
+                if (streq(entry->kind, ENTRY_ROLLBACK))
+                        strv_append_once(list, *node);
 }
 
 /* Reads the changes of the members since the unfinished run, or without one only the last change. If the run has no
  * recorded place in the history, all changes count as later ones. */
-static int read_changes(SiteFacts *site, const History *history, const InstallerRun *run, Pool **pool) {
+static void read_changes(SiteFacts *site, const History *history, const InstallerRun *run, Pool **pool) {
         unsigned last = history->last.changed ? history->last.changed->number : 0;
         _cleanup_strv_ char **left = NULL;
 
@@ -43,33 +40,32 @@ static int read_changes(SiteFacts *site, const History *history, const Installer
 
                 if (history_get(history, number, &entry) < 0)
                         continue;
-                if (list_removed_by(&entry, &left) < 0)
-                        return -ENOMEM;
+                list_removed_by(&entry, &left);
                 if (number == last && job_is_replacement(entry.kind) && entry.back && strv_length(entry.nodes) == 1 &&
                     address_check(entry.nodes[0]) >= 0 && !strv_contains(site->members, entry.nodes[0]))
                         site->successor = pool_text(pool, entry.nodes[0]);
         }
-        return keep_list(left, pool, &site->left_since);
+        site->left_since = keep_list(left, pool);
 }
 
-int site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool) {
+void site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         _cleanup_(history_state_done) HistoryState state = {};
         _cleanup_(history_done) History history = {};
         _cleanup_strv_ char **former = NULL, **gone = NULL;
 
         if (history_load(HISTORY_PATH, &history, NULL) < 0)
-                return 0;
+                return;
         (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
 
         FOREACH_ITEM (host, &history.last, hosts) {
-                if (!host->member && strv_append(&former, host->address) < 0)
-                        return -ENOMEM;
-                if (!host->member && host_is_awaited(&state, host) && strv_append(&gone, host->address) < 0)
-                        return -ENOMEM;
+                if (!host->member)
+                        strv_append(&former, host->address);
+                if (!host->member && host_is_awaited(&state, host))
+                        strv_append(&gone, host->address);
         }
-        if (keep_list(former, pool, &site->former) < 0 || keep_list(gone, pool, &site->gone) < 0)
-                return -ENOMEM;
-        return read_changes(site, &history, run, pool);
+        site->former = keep_list(former, pool);
+        site->gone = keep_list(gone, pool);
+        read_changes(site, &history, run, pool);
 }
 
 /* ---- files that list a removed member ---- */
@@ -130,13 +126,13 @@ static char *describe_run(const InstallerRun *run) {
 
 static int add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         if (!site->dir)
-                site->dir = pool_take(pool, installer_dir_unless_older(strdup(run->dir)));
+                site->dir = pool_take(pool, installer_dir_unless_older(xstrdup(run->dir)));
 
         site->new_nodes = strv_length(run->nodes) > 0 ? run->nodes : NULL;
         site->options = run->options;
         site->awaits_nodes = run->awaits_nodes;
         site->unfinished = pool_take(pool, describe_run(run));
-        return site->unfinished ? 0 : -ENOMEM;
+        return 0;
 }
 
 static bool schedule_adds_new_node(const Schedule *schedule, const SiteFacts *site) {
@@ -146,13 +142,13 @@ static bool schedule_adds_new_node(const Schedule *schedule, const SiteFacts *si
         return false;
 }
 
-static int add_schedules(SiteFacts *site, Pool **pool) {
+static void add_schedules(SiteFacts *site, Pool **pool) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
         _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
         _cleanup_strv_ char **nodes = NULL;
 
         if ((!site->new_nodes && !site->edited.others) || add_timers_read(ADD_TIMERS_DIR, &all) < 0)
-                return 0;
+                return;
         if (sd_bus_open_system(&bus) >= 0)
                 (void) (admin_timers_append(bus, &all) < 0);
 
@@ -162,10 +158,9 @@ static int add_schedules(SiteFacts *site, Pool **pool) {
                 if (!schedule_adds_new_node(schedule, site) || schedule_is_spent(entry) ||
                     address_check(schedule->nodes[0]) < 0)
                         continue;
-                if (strv_append_once(&nodes, schedule->nodes[0]) < 0)
-                        return -ENOMEM;
+                strv_append_once(&nodes, schedule->nodes[0]);
         }
-        return keep_list(nodes, pool, &site->schedules);
+        site->schedules = keep_list(nodes, pool);
 }
 
 /* A host outside the cluster can run etcd jobs if it has the root client, but it cannot add itself. */
@@ -185,42 +180,37 @@ static const char *find_member_host(const SiteFacts *site) {
 }
 
 /* Without the installer's cluster.cnf, the nodes of the unfinished run tell what that file lists. */
-static int assume_edited_cnf(SiteFacts *site, Pool **pool) {
+static void assume_edited_cnf(SiteFacts *site, Pool **pool) {
         _cleanup_strv_ char **others = NULL;
 
         if (site->edited.known || !site->unfinished)
-                return 0;
+                return;
 
         STRV_FOREACH (node, site->new_nodes)
-                if (!strv_contains(site->members, *node) && strv_append(&others, *node) < 0)
-                        return -ENOMEM;
+                if (!strv_contains(site->members, *node))
+                        strv_append(&others, *node);
 
         site->edited.known = true;
-        return keep_list(others, pool, &site->edited.others);
+        site->edited.others = keep_list(others, pool);
 }
 
 /* A file that cannot be read stays unknown. */
-static int match_file(const SiteFacts *site, const SiteQueries *queries, const char *path, CnfDifference *ret) {
+static void match_file(const SiteFacts *site, const SiteQueries *queries, const char *path, CnfDifference *ret) {
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
 
-        if (!path)
-                return -ENOMEM;
         if (cluster_cnf_read(path, &cnf, NULL) < 0)
-                return 0;
-        return queries->match_cnf(site, cnf, queries->userdata, ret) == -ENOMEM ? -ENOMEM : 0;
+                return;
+        queries->match_cnf(site, cnf, queries->userdata, ret);
 }
 
-static int inspect_directory(SiteFacts *site, const SiteQueries *queries, Pool **pool) {
+static void inspect_directory(SiteFacts *site, const SiteQueries *queries, Pool **pool) {
         _cleanup_(installer_done) Installer installer = {};
         _cleanup_strv_ char **silent = NULL;
-        int r;
 
         if (!site->dir || site->dir_host)
-                return 0;
+                return;
 
-        r = match_file(site, queries, pool_format(pool, "%s/" CNF_FILE, site->dir), &site->edited);
-        if (r < 0)
-                return r;
+        match_file(site, queries, pool_format(pool, "%s/" CNF_FILE, site->dir), &site->edited);
 
         site->jar_command = pool_take(pool, installer_jar_command(site->dir));
         site->scripts_outdated = installer_find(site->dir, &installer, NULL) >= 0 && installer.jar;
@@ -228,32 +218,25 @@ static int inspect_directory(SiteFacts *site, const SiteQueries *queries, Pool *
         /* The query takes time, and matters only if the file has a node that could replace the member. */
         STRV_FOREACH (member, site->edited.missing)
                 if ((site->edited.others || cnf_replacement(&site->edited)) &&
-                    queries->member_is_down(*member, queries->userdata) && strv_append(&silent, *member) < 0)
-                        return -ENOMEM;
-        if (keep_list(silent, pool, &site->silent) < 0)
-                return -ENOMEM;
-        return add_schedules(site, pool);
+                    queries->member_is_down(*member, queries->userdata))
+                        strv_append(&silent, *member);
+        site->silent = keep_list(silent, pool);
+        add_schedules(site, pool);
 }
 
-int site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool) {
-        int r;
-
-        if (run && add_run(site, run, pool) < 0)
-                return -ENOMEM;
+void site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool) {
+        if (run)
+                add_run(site, run, pool);
         if (!site->dir)
                 site->dir = pool_take(pool, find_installer_dir());
 
-        r = site_read_history(site, run, pool);
-        if (r < 0 || !site->members)
-                return r;
+        site_read_history(site, run, pool);
+        if (!site->members)
+                return;
 
-        r = match_file(site, queries, CNF_INSTALLED, &site->installed);
-        if (r < 0)
-                return r;
+        match_file(site, queries, CNF_INSTALLED, &site->installed);
 
-        r = inspect_directory(site, queries, pool);
-        if (r < 0)
-                return r;
+        inspect_directory(site, queries, pool);
 
         site->member_host = find_member_host(site);
         site->needs_repair = files_need_repair(site, queries->removed);
@@ -261,7 +244,7 @@ int site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *que
         /* The operator has given up the replacement once nothing lists the dead member any more. */
         if (!site->needs_repair && !site->members_changed && !site->installed.others)
                 site->successor = NULL;
-        return assume_edited_cnf(site, pool);
+        assume_edited_cnf(site, pool);
 }
 
 /* ---- the doctor ---- */
@@ -279,15 +262,14 @@ static bool is_down_in_view(const char *address, void *view) {
         return m && !member_works(m) && !member_runs_without_status(m);
 }
 
-int site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret) {
+void site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret) {
         _cleanup_strv_ char **members = NULL;
 
         FOREACH_VIEW_MEMBER (m, v)
-                if (v->cluster.source == LIST_OF_QUORUM && member_address(m) && strv_append(&members, m->address) < 0)
-                        return -ENOMEM;
+                if (v->cluster.source == LIST_OF_QUORUM && member_address(m))
+                        strv_append(&members, m->address);
 
         *ret = (SiteFacts){ .dir = pool_text(&v->pool, dir) };
-        if (keep_list(members, &v->pool, &ret->members) < 0)
-                return -ENOMEM;
-        return site_gather(ret, run, &(SiteQueries){ match_with_view, is_down_in_view, v, &v->removed }, &v->pool);
+        ret->members = keep_list(members, &v->pool);
+        site_gather(ret, run, &(SiteQueries){ match_with_view, is_down_in_view, v, &v->removed }, &v->pool);
 }

@@ -16,13 +16,13 @@ typedef struct SiteQueries {
 
 /* The caller sets `members`, and `dir` and `dir_host` if it knows them. `run` is the unfinished installer run or NULL,
  * and the result borrows from it. */
-int site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool) _must_check_;
+void site_gather(SiteFacts *site, const InstallerRun *run, const SiteQueries *queries, Pool **pool);
 
 /* Fills in only the facts from the history. */
-int site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool) _must_check_;
+void site_read_history(SiteFacts *site, const InstallerRun *run, Pool **pool);
 
 /* Calls site_gather() for the doctor. `dir` and `run` may be NULL. */
-int site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret) _must_check_;
+void site_gather_from_view(View *v, const char *dir, const InstallerRun *run, SiteFacts *ret);
 
 /* Returns the address of the node in removed->left that the URL names, or NULL. */
 const char *find_removed_node(const MembershipRecord *removed, const char *url);

@@ -33,7 +33,7 @@ char *start_failure_command(const char *failure, const HostFacts *facts) {
         if (!failure)
                 return NULL;
         if (strcasestr(failure, "no space left") && room_set_aside(facts) > 0)
-                return strdup("dhetcd prune-data");
+                return xstrdup("dhetcd prune-data");
         if (!strcasestr(failure, "permission denied") || !user || facts->etcd_uid == 0 || facts->unit.user_changed)
                 return NULL;
 

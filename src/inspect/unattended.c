@@ -44,14 +44,12 @@ static void ask_for_logins(void *item) {
         }
 }
 
-int inspect_logins(const InspectedHosts *hosts, View *v) {
-        _cleanup_free_ LoginQuery *queries = calloc(hosts->n_items + 1, sizeof(LoginQuery));
+void inspect_logins(const InspectedHosts *hosts, View *v) {
+        _cleanup_free_ LoginQuery *queries = xcalloc(hosts->n_items + 1, sizeof(LoginQuery));
         size_t n = 0;
 
-        if (!queries)
-                return -ENOMEM;
         if (!view_has_timers(v))
-                return 0;
+                return;
 
         FOREACH_ITEM (h, hosts, items) {
                 ViewHost *host = view_host(v, h->address);
@@ -60,7 +58,6 @@ int inspect_logins(const InspectedHosts *hosts, View *v) {
                         queries[n++] = (LoginQuery){ v, host, h->client };
         }
         run_in_parallel(ask_for_logins, queries, n, sizeof(LoginQuery));
-        return 0;
 }
 
 /* ---- figures ---- */
@@ -94,15 +91,11 @@ DoctorFigures *view_doctor_figures(const View *v, Pool **pool) {
         DoctorFigures *f = pool_calloc(pool, 1, sizeof(DoctorFigures));
         char **silent = pool_calloc(pool, v->n_hosts + 1, sizeof(char *));
 
-        if (!f || !silent)
-                return NULL;
         *f = (DoctorFigures){ .silent_hosts = silent,
                               .timers = view_has_timers(v),
                               .schedules_skipped = v->schedules_skipped };
         f->databases = pool_calloc(pool, v->cluster.n_members, sizeof(DatabaseSize));
         f->certificates = pool_calloc(pool, CERTIFICATES_MAX, sizeof(CertificateEnd));
-        if (!f->databases || !f->certificates)
-                return NULL;
 
         FOREACH_VIEW_MEMBER (m, v) {
                 uint64_t quota = member_quota(m, view_facts(v, m->address));

@@ -10,7 +10,7 @@ bool host_has_timers(const ViewHost *h);
 bool view_has_timers(const View *v);
 
 /* If any host has timers, lets the other members' hosts try to reach each other, and sets `cannot_reach`. */
-int inspect_logins(const InspectedHosts *hosts, View *v) _must_check_;
+void inspect_logins(const InspectedHosts *hosts, View *v);
 
-/* The figures borrow from the view. Returns NULL on OOM. */
+/* The figures borrow from the view. */
 DoctorFigures *view_doctor_figures(const View *v, Pool **pool);

@@ -13,7 +13,7 @@ static const char *role_of(const View *v, const ViewMember *m) {
         return v->cluster.leader != 0 && m->status.member_id == v->cluster.leader ? "leader" : "follower";
 }
 
-static int describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
+static void describe_member(const View *v, const ViewMember *m, Pool **pool, MemberStatus *ret) {
         const char *silence = m->error ? m->error->text : NULL;
         static const char *const healths[] = {
                 [MEMBER_NOT_STARTED] = "not started", [MEMBER_NO_ANSWER] = "no answer", [MEMBER_OTHER] = "other member",
@@ -35,11 +35,9 @@ static int describe_member(const View *v, const ViewMember *m, Pool **pool, Memb
                 .error = pool_text(pool, member_answers(m) ? s->errors : silence),
         };
         if (!member_answers(m))
-                return 0;
+                return;
 
         ret->figures = figures = pool_calloc(pool, 1, sizeof(MemberFigures));
-        if (!figures)
-                return -ENOMEM;
 
         *figures = (MemberFigures){
                 .version = pool_text(pool, s->version),
@@ -52,13 +50,10 @@ static int describe_member(const View *v, const ViewMember *m, Pool **pool, Memb
                 .certificate_expires_usec = s->certificate_expires,
                 .leader = pool_text(pool, ID_TEXT(s->leader)),
         };
-        return 0;
 }
 
 static int list_clients_behind(const View *v, Pool **pool, ClusterStatus *status) {
         status->clients_behind = pool_calloc(pool, v->n_hosts + v->n_further_nodes, sizeof(ClientsBehind));
-        if (!status->clients_behind)
-                return -ENOMEM;
 
         for (size_t i = 0; view_node(v, i); i++) {
                 int r = node_clients_behind(v, view_node(v, i), pool,
@@ -71,7 +66,7 @@ static int list_clients_behind(const View *v, Pool **pool, ClusterStatus *status
         return 0;
 }
 
-int view_cluster_status(const View *v, ClusterStatus *ret) {
+ClusterStatus view_cluster_status(const View *v) {
         static const char *const sources[] = {
                 [LIST_NONE] = "none",
                 [LIST_OF_ONE_MEMBER] = "one member",
@@ -84,8 +79,7 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
         ClusterStatus status;
 
         for (size_t i = 0; i < c->n_strangers; i++)
-                if (strv_append(&strangers, c->strangers[i].url) < 0)
-                        return -ENOMEM;
+                strv_append(&strangers, c->strangers[i].url);
 
         status = (ClusterStatus){
                 .members = pool_calloc(&pool, c->n_members, sizeof(MemberStatus)),
@@ -102,21 +96,15 @@ int view_cluster_status(const View *v, ClusterStatus *ret) {
                 .list_error = pool_text(&pool, c->error ? c->error->text : NULL),
                 .foreign_endpoints = pool_texts(&pool, strangers),
         };
-        if (!status.members || !status.foreign_endpoints || list_clients_behind(v, &pool, &status) < 0)
-                return -ENOMEM;
+        list_clients_behind(v, &pool, &status);
 
         FOREACH_VIEW_MEMBER (m, v) {
-                int r;
-
-                r = describe_member(v, m, &pool, status.members + status.n_members++);
-                if (r < 0)
-                        return r;
+                describe_member(v, m, &pool, status.members + status.n_members++);
 
                 status.healthy_voters += !m->learner && m->health == MEMBER_HEALTHY;
                 status.working_voters += !m->learner && member_works(m);
         }
 
         status.pool = TAKE_PTR(pool);
-        *ret = status;
-        return 0;
+        return status;
 }

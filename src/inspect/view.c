@@ -189,48 +189,33 @@ ViewMember *view_member_by_peer(const View *v, const char *peer_url) {
         return NULL;
 }
 
-static int keep_string(ViewCluster *c, const char *s, const char **ret) {
-        int r;
+static const char *keep_string(ViewCluster *c, const char *s) {
+        strv_append(&c->assumed, s ?: "");
 
-        r = strv_append(&c->assumed, s ?: "");
-        if (r < 0)
-                return r;
-
-        *ret = s ? c->assumed[strv_length(c->assumed) - 1] : NULL;
-        return 0;
+        return s ? c->assumed[strv_length(c->assumed) - 1] : NULL;
 }
 
-int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint, ViewMember **ret) {
+ViewMember *view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint) {
         ViewCluster *c = &v->cluster;
-        ViewMember *grown = reallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+        ViewMember *grown = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
         char host[HOST_MAX];
         uint16_t port;
-        int r;
 
-        if (!grown)
-                return -ENOMEM;
         c->members = grown;
         m = c->members + c->n_members++;
         *m = (ViewMember){};
 
-        r = keep_string(c, name, &m->name);
-        if (r < 0)
-                return r;
-        r = keep_string(c, peer_url, &m->peer_url);
-        if (r < 0)
-                return r;
+        m->name = keep_string(c, name);
+        m->peer_url = keep_string(c, peer_url);
         if (address_from_url(peer_url ?: "", m->address, &port) < 0)
                 m->address[0] = '\0';
 
         if (endpoint || host_from_url(peer_url ?: "", host, &port) >= 0) {
-                m->endpoint = endpoint ? strdup(endpoint) : address_url(host, DH_ETCD_CLIENT_PORT);
-                if (!m->endpoint)
-                        return -ENOMEM;
+                m->endpoint = endpoint ? xstrdup(endpoint) : address_url(host, DH_ETCD_CLIENT_PORT);
                 m->health = MEMBER_NO_ANSWER;
         }
 
-        *ret = m;
-        return 0;
+        return m;
 }
 
 const char *member_label(const ViewMember *m) {

@@ -231,8 +231,7 @@ ViewMember *view_member_by_peer(const View *v, const char *peer_url);
 
 /* Adds a member that no member list has confirmed. Without an endpoint it gets the client port at its peer address.
  * Strings are copied, and may be NULL. Pointers to other members are not valid afterwards. */
-int view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint,
-                       ViewMember **ret) _must_check_;
+ViewMember *view_assume_member(View *v, const char *name, const char *peer_url, const char *endpoint);
 
 static inline bool member_answers(const ViewMember *m) {
         return m->health >= MEMBER_OTHER;
@@ -313,7 +312,7 @@ bool view_has_voters_apart(const View *v);
 Error *view_explain_alarms(const View *v, bool by_address);
 
 /* The status borrows nothing from the view. */
-int view_cluster_status(const View *v, ClusterStatus *ret) _must_check_;
+ClusterStatus view_cluster_status(const View *v);
 
 /* Returns the size at which a member raises NOSPACE, from its metrics or else from its config.yaml. Returns UINT64_MAX
  * if there is no limit, or if neither is known. `facts` may be NULL. */

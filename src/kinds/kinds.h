@@ -10,7 +10,6 @@ extern const JobKind *const job_kinds[JOB_KINDS_COUNT + 1]; /* ends with NULL */
 
 #define FOREACH_JOB_KIND(kind)                                                                                         \
         for (const JobKind *kind, *const *kind##_at = job_kinds; (kind = *kind##_at); kind##_at++)
-
 /* Returns NULL for an unknown name, and for NULL. */
 const JobKind *job_kind_from_string(const char *name);
 

@@ -121,7 +121,7 @@ static char *find_logged_error(const char *unit, const UnitState *state) {
                 if (journal_read_event(event_message_id(EVENT_UNIT_ERROR), unit, state->started, &lines) < 0)
                         return NULL;
                 if (lines && strncmp(lines[0], status, strlen(status)) == 0)
-                        return strdup(lines[0]);
+                        return xstrdup(lines[0]);
 
                 (void) usleep(JOURNAL_PAUSE_USEC);
         }
@@ -135,8 +135,6 @@ static int notify_of_failure(sd_bus *bus, const char *unit, const char *cause, c
                 return 0;
 
         text = unit_failure_notification(unit, cause, logged);
-        if (!text)
-                return -ENOMEM;
         return send_notification(bus, &(Notification){ .event = "unit-failed", .text = text }, reterr);
 }
 
@@ -179,8 +177,8 @@ static int print_webhook(const char *host, Error **reterr) {
                 return r;
 
         text = job_notification(host, &job);
-        if (!text || json_object_set_new(json, "text", json_string(text)) < 0)
-                return -ENOMEM;
+        if (json_object_set_new(json, "text", json_string(text)) < 0)
+                return -EILSEQ;
         if (json_dumpf(json, stdout, JSON_COMPACT) < 0 || fflush(stdout) == EOF)
                 return -EIO;
         return 0;
@@ -211,9 +209,7 @@ static int run_monitor(int argc, char *argv[], Error **reterr) {
         if (argc == 3 && streq(argv[1], "webhook"))
                 return print_webhook(argv[2], reterr);
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
 
         r = sd_bus_open_system(&bus);
         if (r < 0)

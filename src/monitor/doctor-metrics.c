@@ -64,12 +64,8 @@ static void put_figures(FILE *f, const DoctorFigures *figures) {
 }
 
 char *doctor_metrics_format(const DoctorAnswer *answer) {
-        _cleanup_free_ char *text = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
-
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         textfile_gauge(f, "dhetcd_last_doctor_timestamp_seconds", "When dhetcd-doctor.service last ran.",
                        now_real() / USEC_PER_SEC);
@@ -84,7 +80,5 @@ char *doctor_metrics_format(const DoctorAnswer *answer) {
         if (answer && answer->figures)
                 put_figures(f, answer->figures);
 
-        if (fclose(f) != 0)
-                return NULL;
-        return TAKE_PTR(text);
+        return memstream_finish(&stream);
 }

@@ -79,12 +79,9 @@ static const FindingRecord *find_main_finding(const FindingRecord *list, size_t 
 static char *describe_news(const Notification *news, size_t remaining) {
         const FindingRecord *first = news->n_appeared > 0 ? find_main_finding(news->appeared, news->n_appeared)
                                                           : find_main_finding(news->gone, news->n_gone);
-        size_t size, changes = news->n_appeared + news->n_gone;
-        _cleanup_free_ char *text = NULL;
-        FILE *out = open_memstream(&text, &size);
-
-        if (!out)
-                return NULL;
+        size_t changes = news->n_appeared + news->n_gone;
+        MemStream stream;
+        FILE *out = memstream_open(&stream);
 
         fprintf(out, "%s: %s%s%s (%s)", news->n_appeared > 0 ? "Problem" : "Resolved", first->host ?: "",
                 first->host ? ": " : "", first->cause ?: "?", first->id ?: "?");
@@ -98,9 +95,7 @@ static char *describe_news(const Notification *news, size_t remaining) {
                 write_finding(out, f, /* is_new= */ false);
         fprintf(out, "\nOpen findings: %zu. To list them, run: dhetcd doctor\n", remaining);
 
-        if (fclose(out) != 0)
-                return NULL;
-        return TAKE_PTR(text);
+        return memstream_finish(&stream);
 }
 
 int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_after, Notification *ret) {
@@ -110,8 +105,6 @@ int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_
         ret->gone = pool_calloc(&ret->pool, before->n_findings, sizeof(FindingRecord));
         ret_after->findings =
                 pool_calloc(&ret_after->pool, before->n_findings + now->n_findings, sizeof(FindingRecord));
-        if (!ret->appeared || !ret->gone || !ret_after->findings)
-                return -ENOMEM;
 
         FOREACH_ITEM (f, now, findings) {
                 if (streq(f->severity, "note"))
@@ -139,5 +132,5 @@ int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_
         }
 
         ret->text = pool_take(&ret->pool, describe_news(ret, ret_after->n_findings));
-        return ret->text ? 1 : -ENOMEM;
+        return 1;
 }

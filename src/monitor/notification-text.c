@@ -56,12 +56,10 @@ char *job_notification(const char *host, const JobView *job) {
                 text = format("%s: %s%s%s", host, job->headline, *result ? ": " : "", result);
         else
                 text = format("%s: Job %s: %s", host, job->record.order.job ?: "?", result);
-        if (!text || !omits_a_node(text, &job->record.order))
+        if (!omits_a_node(text, &job->record.order))
                 return TAKE_PTR(text);
 
         nodes = strv_join(job->record.order.nodes, ", ");
-        if (!nodes)
-                return NULL;
 
         return format("%s\nNodes: %s", text, nodes);
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* The texts of notifications that a reader may see without any other field. The caller frees them; NULL on OOM. */
+/* The texts of notifications that a reader may see without any other field. The caller frees them. */
 
 #include "protocol/job-view.h"
 

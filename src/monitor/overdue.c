@@ -32,8 +32,8 @@ static int find_services(char ***ret) {
         FOREACH_ITEM (entry, &all, items) {
                 _cleanup_free_ char *unit = add_timer_service(entry->schedule.nodes[0]);
 
-                if (!unit || (needs_service(entry) && strv_append(ret, unit) < 0))
-                        return -ENOMEM;
+                if (needs_service(entry))
+                        strv_append(ret, unit);
         }
         return 0;
 }
@@ -98,8 +98,6 @@ bool overdue_failure_is_known(const char *unit) {
                 return false;
 
         path = format(UNIT_IO_DIR "/reported-%s-%" PRIu64, unit, date);
-        if (!path)
-                return false;
         if (path_exists(path) > 0)
                 return true;
 

@@ -117,10 +117,8 @@ bool process_name_is_valid(const char *name) {
 
 char *monit_command(const char *admin, const char *verb, const char *name) {
         _cleanup_free_ char *words = process_name_is_valid(name) ? format("%s %s", verb, PROCESS_WORD(name))
-                                                                 : strdup(name ? "summary" : verb);
+                                                                 : xstrdup(name ? "summary" : verb);
 
-        if (!words)
-                return NULL;
         if (!monit_word_is_plain(admin))
                 return format(DH_MONIT " %s", words);
         return format("sudo -u %s " DH_MONIT " %s", admin, words);
@@ -131,11 +129,11 @@ char *monit_command_for_each(const char *admin, const char *verb, char *const *n
         _cleanup_strv_ char **words = NULL;
 
         STRV_FOREACH (name, names)
-                if (process_name_is_valid(*name) && strv_append(&words, PROCESS_WORD(*name)) < 0)
-                        return NULL;
+                if (process_name_is_valid(*name))
+                        strv_append(&words, PROCESS_WORD(*name));
         if (!words)
                 return monit_command(admin, "summary", /* name= */ NULL);
 
         list = strv_join(words, " ");
-        return call && list ? format("for name in %s; do %s \"$name\"; done", list, call) : NULL;
+        return format("for name in %s; do %s \"$name\"; done", list, call);
 }

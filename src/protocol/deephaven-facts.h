@@ -88,7 +88,7 @@ bool process_name_is_valid(const char *name);
 bool monit_word_is_plain(const char *word); /* it needs no quoting */
 
 /* Returns "sudo -u ADMIN dh_monit VERB NAME". `admin` and `name` may be NULL. A name that dh_monit could mistake gives
- * the command that lists all services. Caller frees; NULL on OOM. */
+ * the command that lists all services. Caller frees. */
 char *monit_command(const char *admin, const char *verb, const char *name);
 
 /* The same for several services, as a loop of the shell. */

@@ -374,5 +374,5 @@ typedef struct HostRequest {
 int host_request_read(const char *method, const json_t *json, HostRequest *ret, Error **reterr) _must_check_;
 void host_request_done(HostRequest *request);
 
-/* Returns a shallow copy of a request without the members that may differ when the call is repeated; NULL on OOM. */
+/* Returns a shallow copy of a request without the members that may differ when the call is repeated. */
 json_t *host_request_identity(const json_t *request);

@@ -18,14 +18,13 @@ const JobOption *job_find_option(const JobKind *kind, const char *name) {
 char *job_phrase(const char *phrase, char *const *nodes) {
         _cleanup_free_ char *list = strv_join(nodes, ", ");
 
-        return list ? format("%s%s %s", phrase, strv_length(nodes) > 1 ? "s" : "", list) : NULL;
+        return format("%s%s %s", phrase, strv_length(nodes) > 1 ? "s" : "", list);
 }
 
 char *job_title(const JobKind *kind, char *const *nodes) {
         char *title = job_phrase(kind->doing, nodes);
 
-        if (title)
-                *title = (char) toupper((unsigned char) *title);
+        *title = (char) toupper((unsigned char) *title);
         return title;
 }
 

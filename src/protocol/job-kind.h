@@ -95,7 +95,7 @@ bool job_step_lasts(const JobKind *kind, const char *step);
 /* Returns NULL if that kind of job takes no such option. */
 const JobOption *job_find_option(const JobKind *kind, const char *name);
 
-/* "adding etcd nodes 10.0.0.2, 10.0.0.3"; caller frees, NULL on OOM. The title begins with a capital letter. */
+/* "adding etcd nodes 10.0.0.2, 10.0.0.3"; caller frees. The title begins with a capital letter. */
 char *job_phrase(const char *phrase, char *const *nodes);
 char *job_title(const JobKind *kind, char *const *nodes);
 

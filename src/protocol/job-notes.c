@@ -168,9 +168,9 @@ ProcessNotes deephaven_note_select(const DeephavenNote *note, const char *condit
         if (!note)
                 return some;
 
-        some.items = calloc(note->n_down + 1, sizeof(ProcessNote));
+        some.items = xcalloc(note->n_down + 1, sizeof(ProcessNote));
         FOREACH_ITEM (process, note, down)
-                if (some.items && streq(process->condition, condition) && (!host || streq(process->host, host)))
+                if (streq(process->condition, condition) && (!host || streq(process->host, host)))
                         some.items[some.n_items++] = *process;
         return some;
 }

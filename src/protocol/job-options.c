@@ -75,9 +75,8 @@ JobOptions job_options_parse(const json_t *json) {
         return options;
 }
 
-int job_options_copy(const JobOptions *options, JobOptions *ret) {
-        *ret = job_options_parse(options->json ? json_deep_copy(options->json) : json_object());
-        return ret->json ? 0 : -ENOMEM;
+JobOptions job_options_copy(const JobOptions *options) {
+        return job_options_parse(options->json ? json_deep_copy(options->json) : json_object());
 }
 
 void job_options_done(JobOptions *options) {
@@ -90,7 +89,7 @@ int job_options_set(JobOptions *options, const char *name, json_t *value) {
         int r = json_object_set_new(json, name, value);
 
         *options = job_options_parse(json);
-        return r < 0 ? -ENOMEM : 0;
+        return r < 0 ? -EILSEQ : 0;
 }
 
 void job_options_remove(JobOptions *options, const char *name) {

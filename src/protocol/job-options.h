@@ -61,9 +61,9 @@ DECLARE_RECORD_PART(JobOptions, job_options);
 JobOptions job_options_parse(const json_t *json);
 
 /* The remaining functions are for options that own their JSON object. */
-int job_options_copy(const JobOptions *options, JobOptions *ret) _must_check_;
+JobOptions job_options_copy(const JobOptions *options);
 void job_options_done(JobOptions *options);
 
-/* Takes ownership of `value`. Returns -ENOMEM if that is NULL. */
+/* Takes ownership of `value`. Returns -EILSEQ if that is NULL. */
 int job_options_set(JobOptions *options, const char *name, json_t *value) _must_check_;
 void job_options_remove(JobOptions *options, const char *name);

@@ -143,7 +143,7 @@ json_t *job_view_to_json(const JobView *view) {
         return job_view_write(view);
 }
 
-int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...) {
+void job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...) {
         AccountLine *lines = pool_calloc(&view->pool, view->n_account + 1, sizeof(AccountLine));
         char *text;
         va_list ap;
@@ -151,8 +151,6 @@ int job_view_add_command(JobView *view, const char *label, const char *command, 
         va_start(ap, fmt);
         text = pool_take(&view->pool, format_args(fmt, ap));
         va_end(ap);
-        if (!lines || !text)
-                return -ENOMEM;
 
         text_make_printable(text);
         for (size_t i = 0; i < view->n_account; i++)
@@ -160,7 +158,6 @@ int job_view_add_command(JobView *view, const char *label, const char *command, 
         lines[view->n_account++] =
                 (AccountLine){ .label = label, .text = text, .command = pool_strdup(&view->pool, command) };
         view->account = lines;
-        return 0;
 }
 
 const char *job_view_skip_warning(const JobView *view, const char *text) {

@@ -104,8 +104,7 @@ json_t *job_view_to_json(const JobView *view);
 
 /* These append a line to the account. `label` is static, or NULL. `command` is NULL, or occurs in the line. */
 #define job_view_add_line(view, label, ...) job_view_add_command(view, label, /* command= */ NULL, __VA_ARGS__)
-int job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...)
-        _printf_(4, 5) _must_check_;
+void job_view_add_command(JobView *view, const char *label, const char *command, const char *fmt, ...) _printf_(4, 5);
 
 /* Returns the job's text, or that of its first cause, without the warning that the headline already shows. */
 const char *job_view_skip_warning(const JobView *view, const char *text);

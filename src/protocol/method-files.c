@@ -11,12 +11,11 @@
 
 #define SIZE_MAX_OF_FILE (8 * 1024 * 1024)
 
-int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) {
-        *ret = (MethodFiles){
+MethodFiles method_files(const char *job, const char *step, const char *method) {
+        return (MethodFiles){
                 .request = format("%s/%s/" CALLS_FOLDER "/%s.%s.request", DHETCD_HOST_DIR, job, step, method),
                 .result = format("%s/%s/" CALLS_FOLDER "/%s.%s.result", DHETCD_HOST_DIR, job, step, method),
         };
-        return ret->request && ret->result ? 0 : -ENOMEM;
 }
 
 void method_files_done(MethodFiles *f) {
@@ -49,8 +48,8 @@ int method_answer(const json_t *result, json_t **ret, Error **reterr) {
 }
 
 int method_write_fd(int fd, const json_t *v, Error **reterr) {
-        _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;
-        int r = text ? write_all(fd, text, strlen(text)) : -ENOMEM;
+        _cleanup_free_ char *text = v ? json_dumps(v, JSON_COMPACT) : NULL;
+        int r = text ? write_all(fd, text, strlen(text)) : -EILSEQ;
 
         return r < 0 ? fail(reterr, r, "a message between processes cannot be written: %s", strerror(-r)) : 0;
 }
@@ -65,9 +64,7 @@ int method_read_fd(int fd, json_t **ret, Error **reterr) {
                 return -ENODATA;
         if (st.st_size > SIZE_MAX_OF_FILE)
                 return -E2BIG;
-        text = malloc((size_t) st.st_size);
-        if (!text)
-                return -ENOMEM;
+        text = xmalloc((size_t) st.st_size);
         if (pread(fd, text, (size_t) st.st_size, 0) != st.st_size)
                 return -EIO;
         *ret = json_loadb(text, (size_t) st.st_size, JSON_REJECT_DUPLICATES, NULL);

@@ -23,7 +23,7 @@ typedef struct MethodFiles {
         char *request, *result;
 } MethodFiles;
 
-int method_files(const char *job, const char *step, const char *method, MethodFiles *ret) _must_check_;
+MethodFiles method_files(const char *job, const char *step, const char *method);
 void method_files_done(MethodFiles *f);
 
 typedef struct MethodResult {

@@ -85,7 +85,7 @@ char *timer_fault_text(const TimerFault *fault, const char *timer, char *const *
                 return format("%s %s", SHORT(timer), fault->text);
 
         units = strv_join_and(waits_for);
-        return units ? format("%s %s. It is waiting for %s", SHORT(timer), fault->text, SHORT(units)) : NULL;
+        return format("%s %s. It is waiting for %s", SHORT(timer), fault->text, SHORT(units));
 }
 
 const char *timer_fault_unit(const TimerFault *fault, const char *timer, char *const *waits_for) {

@@ -51,7 +51,7 @@ typedef struct TimerFault {
 /* Returns NULL for NULL and for an unknown ID. */
 const TimerFault *timer_fault_find(const char *id);
 
-/* Returns the sentence that reports the fault. `waits_for` is as in ScheduleEntry. Caller frees; NULL on OOM. */
+/* Returns the sentence that reports the fault. `waits_for` is as in ScheduleEntry. Caller frees. */
 char *timer_fault_text(const TimerFault *fault, const char *timer, char *const *waits_for);
 
 /* Returns the unit to which the fault's verb applies: the last one that the timer is waiting for, or else the timer. */

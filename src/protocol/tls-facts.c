@@ -19,7 +19,7 @@ TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool) {
         const json_t *json = pool_take_json(pool, tls_facts_write(from));
         TlsFacts *copy = pool_calloc(pool, 1, sizeof(TlsFacts));
 
-        if (!copy || record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
+        if (record_read(tls_facts_type(), json, pool, copy, NULL) < 0)
                 return NULL;
         return copy;
 }

@@ -17,4 +17,4 @@ typedef struct TlsFacts {
 } TlsFacts;
 DECLARE_RECORD(TlsFacts, tls_facts);
 
-TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool); /* NULL on OOM */
+TlsFacts *tls_facts_copy(const TlsFacts *from, Pool **pool);

@@ -77,7 +77,7 @@ int host_write_history(HostClient *h, const char *job, const History *present, c
                 .verdict = verdict_to_string(verdict),
         });
         if (host_call_add(request, &(HostCall){ .job = job }) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         return host_client_call(h, HOST_METHOD(WriteHistory), TAKE_PTR(request), CALL_TIMEOUT, NULL, reterr);
 }
 

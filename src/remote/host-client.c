@@ -58,7 +58,7 @@ static int copy_list(const HostClient *h, const char *method, char *const *list,
                 return host_client_bad_answer(h, method, reterr);
 
         *ret = n > 0 ? strv_copy(list) : NULL;
-        return n > 0 && !*ret ? -ENOMEM : 0;
+        return 0;
 }
 
 /* ---- inspecting ---- */
@@ -88,8 +88,8 @@ int host_admin_user(HostClient *h, uint64_t timeout, HostAdmin *ret, Error **ret
         if (*answer.user == '\0' || strlen(answer.user) > USER_SIZE_MAX)
                 return host_client_bad_answer(h, "AdminUser", reterr);
 
-        *ret = (HostAdmin){ .name = strdup(answer.user), .uid = answer.uid, .gid = answer.gid };
-        return ret->name ? 0 : -ENOMEM;
+        *ret = (HostAdmin){ .name = xstrdup(answer.user), .uid = answer.uid, .gid = answer.gid };
+        return 0;
 }
 
 int host_describe_deephaven(HostClient *h, DeephavenFacts *ret, Error **reterr) {
@@ -170,7 +170,7 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
                 return host_client_bad_answer(h, "Settings", reterr);
 
         *ret = settings_answer_write(&answer);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 int host_script_output(HostClient *h, const char *job, const char *step, const char *script, uint64_t timeout,
@@ -224,7 +224,7 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
         _cleanup_free_ char *text = base64_encode(data, size);
 
         if (!text)
-                return -ENOMEM;
+                return -E2BIG;
         return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
 }
 
@@ -305,11 +305,10 @@ int host_undo(HostClient *h, const char *job, uint64_t timeout, char ***kept, Er
                 return r;
 
         STRV_FOREACH (path, answer.kept)
-                if (strv_append_once(kept, *path) < 0)
-                        return -ENOMEM;
+
+                strv_append_once(kept, *path);
         STRV_FOREACH (copy, answer.displaced)
-                if (strv_append_once(kept, *copy) < 0)
-                        return -ENOMEM;
+                strv_append_once(kept, *copy);
 
         return answer.changed;
 }

@@ -59,7 +59,7 @@ bool host_client_connect_failed(const HostClient *h);
 void host_client_connect(HostClient *h);
 void host_client_set_cancel(HostClient *h, int cancel_fd); /* -1: from now on nothing cancels (undo) */
 /* Sets the host that coordinates the calls' jobs. Calls fail with -ESTALE if another host does. */
-int host_client_set_coordinator(HostClient *h, const char *coordinator) _must_check_;
+void host_client_set_coordinator(HostClient *h, const char *coordinator);
 const char *host_client_coordinator(const HostClient *h);
 /* Sets the entry of the history on which the calls build, or NULL. They fail with -ESTALE on a host that is further. */
 void host_client_set_entry(HostClient *h, const char *id);

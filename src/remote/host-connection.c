@@ -64,10 +64,9 @@ HostConnection *host_connection_free(HostConnection *c) {
 }
 
 static HostConnection *connection_alloc(void) {
-        HostConnection *c = calloc(1, sizeof(HostConnection));
+        HostConnection *c = xcalloc(1, sizeof(HostConnection));
 
-        if (c)
-                c->stderr_fd = -EBADF;
+        c->stderr_fd = -EBADF;
         return c;
 }
 
@@ -98,8 +97,6 @@ int host_connection_new_local(HostConnection **ret) {
         _cleanup_(host_connection_freep) HostConnection *c = connection_alloc();
         int r;
 
-        if (!c)
-                return -ENOMEM;
         c->speaks_dbus = true;
         r = sd_bus_open_system(&c->bus);
         if (r < 0)
@@ -114,8 +111,6 @@ int host_connection_new_ssh(char *const *command, HostConnection **ret) {
         int pair[2];
         int r;
 
-        if (!c)
-                return -ENOMEM;
         if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
                 return -errno;
         ours = pair[0];

@@ -40,10 +40,7 @@ static int exchange_part(HostClient *h, const FileTransfer *t, const Position *p
 
 int host_send_file(HostClient *h, const FileTransfer *t, Error **reterr) {
         Position p = { .total = t->size, .begun = now_boot(), .reported = now_boot() };
-        _cleanup_free_ void *buffer = malloc(FILE_PART_SIZE);
-
-        if (!buffer)
-                return -ENOMEM;
+        _cleanup_free_ void *buffer = xmalloc(FILE_PART_SIZE);
 
         do {
                 size_t size = p.total - p.done < FILE_PART_SIZE ? (size_t) (p.total - p.done) : FILE_PART_SIZE;
@@ -68,10 +65,7 @@ int host_send_file(HostClient *h, const FileTransfer *t, Error **reterr) {
 
 int host_fetch_file(HostClient *h, const FileTransfer *t, Error **reterr) {
         Position p = { .begun = now_boot(), .reported = now_boot() };
-        _cleanup_free_ void *buffer = malloc(FILE_PART_SIZE);
-
-        if (!buffer)
-                return -ENOMEM;
+        _cleanup_free_ void *buffer = xmalloc(FILE_PART_SIZE);
 
         do {
                 _cleanup_(part_answer_done) PartAnswer part = {};

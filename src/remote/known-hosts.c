@@ -41,7 +41,7 @@ static bool set_fingerprint(KnownKey *k) {
         return true;
 }
 
-/* The next word of *p, a copy; NULL where there is none, or no memory. */
+/* The next word of *p, a copy; NULL where there is none. */
 static char *next_word(const char **p, const char *end) {
         const char *from;
 
@@ -50,7 +50,7 @@ static char *next_word(const char **p, const char *end) {
         from = *p;
         while (*p < end && !strchr(BLANKS, **p))
                 (*p)++;
-        return *p > from ? strndup(from, (size_t) (*p - from)) : NULL;
+        return *p > from ? xstrndup(from, (size_t) (*p - from)) : NULL;
 }
 
 /* 1: a key; 0: none. */
@@ -71,26 +71,25 @@ static int parse_key_line(const char *p, const char *end, KnownKey *k) {
 
 int known_keys_read(const char *text, KnownKeys *ret) {
         for (const char *p = text, *end; *p; p = *end ? end + 1 : end) {
-                KnownKey key = {}, *grown;
+                KnownKey key = {};
 
                 end = strchrnul(p, '\n');
                 if (parse_key_line(p, end, &key) == 0) {
                         known_key_done(&key);
                         continue;
                 }
-                grown = ret->n < KEYS_MAX ? reallocarray(ret->items, ret->n + 1, sizeof(KnownKey)) : NULL;
-                if (!grown) {
+                if (ret->n == KEYS_MAX) {
                         known_key_done(&key);
-                        return ret->n < KEYS_MAX ? -ENOMEM : -E2BIG;
+                        return -E2BIG;
                 }
-                ret->items = grown;
+                ret->items = xreallocarray(ret->items, ret->n + 1, sizeof(KnownKey));
                 ret->items[ret->n++] = key;
         }
         return 0;
 }
 
 char *known_host_name(const char *address, unsigned port) {
-        return port == 0 || port == 22 ? strdup(address) : format("[%s]:%u", address, port);
+        return port == 0 || port == 22 ? xstrdup(address) : format("[%s]:%u", address, port);
 }
 
 /* The field of hosts of a line: behind the marker, if there is one. */
@@ -139,11 +138,9 @@ static bool copy_without(const char *line, const char *end, const char *name, ch
 }
 
 char *known_hosts_without(const char *text, const char *name, size_t *ret_removed) {
-        char *copy = malloc(strlen(text) + 1), *out = copy;
+        char *copy = xmalloc(strlen(text) + 1), *out = copy;
 
         *ret_removed = 0;
-        if (!copy)
-                return NULL;
         for (const char *p = text, *end; *p; p = *end ? end + 1 : end) {
                 end = strchrnul(p, '\n');
                 if (copy_without(p, end, name, &out))

@@ -29,12 +29,12 @@ typedef struct KnownKeys {
 void known_keys_done(KnownKeys *k);
 
 /* Reads all lines of `text`; comments, empty lines and lines that are no keys (which ssh ignores too) are left out.
- * Appends to *ret. -ENOMEM, or -E2BIG for more than 4096 keys. */
+ * Appends to *ret. Returns -E2BIG for more than 4096 keys. */
 int known_keys_read(const char *text, KnownKeys *ret) _must_check_;
 
-/* How known_hosts names a host: "ADDRESS", or "[ADDRESS]:PORT" where the port is not 22. NULL on OOM. */
+/* How known_hosts names a host: "ADDRESS", or "[ADDRESS]:PORT" where the port is not 22. */
 char *known_host_name(const char *address, unsigned port);
 
 /* `text` without `name`: lines that name it alone go, from those that name others too it is taken out; every other byte
- * stays. NULL on OOM. *ret_removed: how many lines named it. */
+ * stays. *ret_removed: how many lines named it. */
 char *known_hosts_without(const char *text, const char *name, size_t *ret_removed);

@@ -56,10 +56,9 @@ typedef struct Reconnection {
 } Reconnection;
 
 Reconnector *reconnector_new(const ReconnectPolicy *policy) {
-        Reconnector *c = malloc(sizeof(Reconnector));
+        Reconnector *c = xmalloc(sizeof(Reconnector));
 
-        if (c)
-                *c = (Reconnector){ .policy = *policy, .mutex = PTHREAD_MUTEX_INITIALIZER };
+        *c = (Reconnector){ .policy = *policy, .mutex = PTHREAD_MUTEX_INITIALIZER };
         return c;
 }
 
@@ -82,19 +81,14 @@ Reconnector *reconnector_free(Reconnector *c) {
 }
 
 static LoginState *find_or_add_login(Reconnector *c, const LoginTarget *target) {
-        _cleanup_free_ char *host = strdup(target->host), *user = strdup(target->user ?: "");
+        _cleanup_free_ char *host = xstrdup(target->host), *user = xstrdup(target->user ?: "");
         LoginState *login;
-
-        if (!host || !user)
-                return NULL;
 
         for (login = c->logins; login; login = login->next)
                 if (streq(login->host, host) && streq(login->user, user))
                         return login;
 
-        login = malloc(sizeof(LoginState));
-        if (!login)
-                return NULL;
+        login = xmalloc(sizeof(LoginState));
 
         *login = (LoginState){ TAKE_PTR(host), TAKE_PTR(user), PTHREAD_MUTEX_INITIALIZER, .next = c->logins };
         c->logins = login;
@@ -261,8 +255,6 @@ int reconnector_run(Reconnector *c, const LoginTarget *target, LoginAttempt atte
         pthread_mutex_lock(&c->mutex);
         login = find_or_add_login(c, target);
         pthread_mutex_unlock(&c->mutex);
-        if (!login)
-                return -ENOMEM;
 
         pthread_mutex_lock(&login->mutex);
         r = repeat_login(&(Reconnection){ &c->policy, target, login }, attempt, userdata, reterr);

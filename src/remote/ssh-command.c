@@ -28,26 +28,23 @@ static bool path_is_plain(const char *path) {
         return path[0] == '/' && strspn(path, LETTERS "/._-+@:,=") == strlen(path);
 }
 
-static int append_option(char ***argv, const char *name, const char *value) {
+static void append_option(char ***argv, const char *name, const char *value) {
         _cleanup_free_ char *option = format("%s=%s", name, value);
-        int r;
 
-        if (!option)
-                return -ENOMEM;
-        r = strv_append(argv, "-o");
-        return r < 0 ? r : strv_append(argv, option);
+        strv_append(argv, "-o");
+        strv_append(argv, option);
 }
 
-static int append_number(char ***argv, const char *name, unsigned value) {
+static void append_number(char ***argv, const char *name, unsigned value) {
         char text[16];
 
         snprintf(text, sizeof(text), "%u", value);
-        return append_option(argv, name, text);
+        append_option(argv, name, text);
 }
 
 /* What is the same for every host. The first value that ssh gets for an option counts, so root's own configuration
  * changes none of these; what else it says (ProxyJump, HostName, keys) is what it takes to reach the host. */
-static int append_fixed(char ***argv) {
+static void append_fixed(char ***argv) {
         static const char *const options[][2] = {
                 /* Older versions of ssh do not know all of the options, neither ours nor those of the configuration. */
                 { "IgnoreUnknown", "*" },
@@ -70,37 +67,31 @@ static int append_fixed(char ***argv) {
                 { "LogLevel", "INFO" },
                 { "GlobalKnownHostsFile", GLOBAL_KNOWN_HOSTS },
         };
-        int r = 0;
 
-        for (size_t i = 0; r >= 0 && i < ELEMENTSOF(options); i++)
-                r = append_option(argv, options[i][0], options[i][1]);
-        return r;
+        for (size_t i = 0; i < ELEMENTSOF(options); i++)
+                append_option(argv, options[i][0], options[i][1]);
 }
 
-static int append_identity(char ***argv, const char *file) {
-        int r;
-
+static void append_identity(char ***argv, const char *file) {
         if (!file)
-                return 0;
-        r = append_option(argv, "IdentityFile", file);
-        return r < 0 ? r : append_option(argv, "IdentitiesOnly", "yes");
+                return;
+        append_option(argv, "IdentityFile", file);
+        append_option(argv, "IdentitiesOnly", "yes");
 }
 
-static int append_destination(char ***argv, const char *user, const char *address) {
+static void append_destination(char ***argv, const char *user, const char *address) {
         _cleanup_free_ char *destination = format("%s@%s", user, address);
-        int r;
 
-        r = destination ? strv_append(argv, "--") : -ENOMEM;
-        if (r >= 0)
-                r = strv_append(argv, destination);
-        return r < 0 ? r : strv_append(argv, BRIDGE);
+        strv_append(argv, "--");
+        strv_append(argv, destination);
+
+        strv_append(argv, BRIDGE);
 }
 
 int ssh_command(const char *address, const SshOptions *options, char ***ret, Error **reterr) {
         const char *known_hosts = options->known_hosts ?: "/dev/null", *identity = options->identity_file;
         const char *program = getenv("SYSTEMD_SSH"); /* as systemd's own tools take it */
         _cleanup_strv_ char **argv = NULL;
-        int r;
 
         if (address_check(address) < 0)
                 return fail(reterr, -EINVAL, "'%s' is not a valid host address", address);
@@ -112,27 +103,16 @@ int ssh_command(const char *address, const SshOptions *options, char ***ret, Err
                             path_is_plain(known_hosts) ? identity : known_hosts,
                             advise_text("Correct it in dhetcd.conf"));
 
-        r = strv_append(&argv, program && *program ? program : "ssh");
-        if (r >= 0)
-                r = strv_append(&argv, "-xT");
-        if (r >= 0)
-                r = append_fixed(&argv);
-        if (r >= 0)
-                r = append_option(&argv, "UserKnownHostsFile", known_hosts);
-        if (r >= 0)
-                r = append_number(&argv, "ConnectTimeout", options->connect_timeout);
-        if (r >= 0)
-                r = append_number(&argv, "ServerAliveInterval", HOST_UNREACHABLE_SECONDS / ALIVE_QUESTIONS);
-        if (r >= 0)
-                r = append_number(&argv, "ServerAliveCountMax", ALIVE_QUESTIONS);
-        if (r >= 0)
-                r = append_number(&argv, "Port", host_ports_find(options->host_ports, address, options->port));
-        if (r >= 0)
-                r = append_identity(&argv, identity);
-        if (r >= 0)
-                r = append_destination(&argv, options->user, host_names_find(options->host_names, address));
-        if (r < 0)
-                return r;
+        strv_append(&argv, program && *program ? program : "ssh");
+        strv_append(&argv, "-xT");
+        append_fixed(&argv);
+        append_option(&argv, "UserKnownHostsFile", known_hosts);
+        append_number(&argv, "ConnectTimeout", options->connect_timeout);
+        append_number(&argv, "ServerAliveInterval", HOST_UNREACHABLE_SECONDS / ALIVE_QUESTIONS);
+        append_number(&argv, "ServerAliveCountMax", ALIVE_QUESTIONS);
+        append_number(&argv, "Port", host_ports_find(options->host_ports, address, options->port));
+        append_identity(&argv, identity);
+        append_destination(&argv, options->user, host_names_find(options->host_names, address));
 
         *ret = TAKE_PTR(argv);
         return 0;
@@ -176,5 +156,5 @@ bool ssh_command_is_of_setup(char *const *argv) {
 char *ssh_command_user(char *const *argv) {
         const char *destination = argv[strv_length(argv) - 2];
 
-        return strndup(destination, strcspn(destination, "@"));
+        return xstrndup(destination, strcspn(destination, "@"));
 }

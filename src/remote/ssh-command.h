@@ -11,12 +11,12 @@
  * would change. */
 int ssh_command(const char *address, const SshOptions *options, char ***ret, Error **reterr) _must_check_;
 
-/* The same login as somebody would type it, to which a command can be added. Caller frees; NULL on OOM. */
+/* The same login as somebody would type it, to which a command can be added. Caller frees. */
 char *ssh_command_to_type(char *const *argv);
 
 /* Return whether ssh has a key to offer, and whether that is the key of "dhetcd setup". */
 bool ssh_command_has_key(char *const *argv);
 bool ssh_command_is_of_setup(char *const *argv);
 
-/* Returns the user as whom the command logs in. Caller frees; NULL on OOM. */
+/* Returns the user as whom the command logs in. Caller frees. */
 char *ssh_command_user(char *const *argv);

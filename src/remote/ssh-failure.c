@@ -164,17 +164,17 @@ Advice *ssh_failure_advice(SshFailure failure, const char *address, char *const 
                 return advice_join(advise_setup("The node may not be set up yet", address),
                                    advise("If it is set up, look for a rule such as AllowUsers= or PermitRootLogin= in "
                                           "its sshd. To test the login, run",
-                                          "%s", ssh ?: "ssh"));
+                                          "%s", ssh));
         case SSH_FAILURE_NO_CONNECTION:
                 return advice_join(advise_text("Check that %s is up, and that no firewall blocks ssh. If sshd listens "
                                                "on another address or port, repeat the setup",
                                                address),
-                                   advise("To test the connection, run", "%s", ssh ?: "ssh"));
+                                   advise("To test the connection, run", "%s", ssh));
         case SSH_FAILURE_NO_BRIDGE:
                 return advise_text("Install systemd-stdio-bridge on %s", address);
         case SSH_FAILURE_CLOSED:
                 return advise_on(address, "ssh gives no reason. To read the log of sshd, run", SSHD_LOG_COMMAND);
         default:
-                return advise("To test the login, run", "%s", ssh ?: "ssh");
+                return advise("To test the login, run", "%s", ssh);
         }
 }

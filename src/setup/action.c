@@ -22,33 +22,28 @@ void action_done(Action *a) {
         strv_free(a->notes);
 }
 
-_printf_(2, 0) static int append_line(char ***list, const char *fmt, va_list ap) {
+_printf_(2, 0) static void append_line(char ***list, const char *fmt, va_list ap) {
         _cleanup_free_ char *text = format_args(fmt, ap);
 
-        return text ? strv_append(list, text) : -ENOMEM;
+        strv_append(list, text);
 }
 
 int action_change(Action *a, const char *fmt, ...) {
         va_list ap;
-        int r;
 
         va_start(ap, fmt);
-        r = append_line(&a->changes, fmt, ap);
+        append_line(&a->changes, fmt, ap);
         va_end(ap);
-        if (r < 0)
-                return r;
 
         return !a->request.dry_run;
 }
 
-int action_note(Action *a, const char *fmt, ...) {
+void action_note(Action *a, const char *fmt, ...) {
         va_list ap;
-        int r;
 
         va_start(ap, fmt);
-        r = append_line(&a->notes, fmt, ap);
+        append_line(&a->notes, fmt, ap);
         va_end(ap);
-        return r;
 }
 
 int read_or_empty(const char *path, char **ret, Error **reterr) {
@@ -57,8 +52,8 @@ int read_or_empty(const char *path, char **ret, Error **reterr) {
 
         r = read_file(path, TEXT_SIZE_MAX, /* follow= */ true, ret, &size);
         if (r == -ENOENT) {
-                *ret = strdup("");
-                return *ret ? 0 : -ENOMEM;
+                *ret = xstrdup("");
+                return 0;
         }
         if (r < 0)
                 return fail_to_read(reterr, r, path, TEXT_SIZE_MAX);
@@ -69,11 +64,8 @@ int read_or_empty(const char *path, char **ret, Error **reterr) {
 }
 
 static int create_file(const char *path, const char *text, mode_t mode) {
-        _cleanup_free_ char *copy = strdup(path);
+        _cleanup_free_ char *copy = xstrdup(path);
         int r;
-
-        if (!copy)
-                return -ENOMEM;
 
         r = mkdir_durable(dirname(copy), 0755);
         if (r < 0)

@@ -21,7 +21,7 @@ void action_done(Action *a);
 
 /* Notes a change that is due. Returns 1 if the caller is to make it, and 0 in a dry run. */
 int action_change(Action *a, const char *fmt, ...) _printf_(2, 3) _must_check_;
-int action_note(Action *a, const char *fmt, ...) _printf_(2, 3) _must_check_;
+void action_note(Action *a, const char *fmt, ...) _printf_(2, 3);
 
 /* Reads a file of root. A missing one is empty. */
 int read_or_empty(const char *path, char **ret, Error **reterr) _must_check_;
@@ -35,7 +35,7 @@ int run_program(const char *const *argv, Error **reterr) _must_check_;
 /* Returns systemctl's answer to a question such as "is-enabled". */
 bool unit_is(const char *question, const char *unit);
 
-/* Returns the name under which known_hosts has a host. Caller frees; NULL on OOM. */
+/* Returns the name under which known_hosts has a host. Caller frees. */
 char *pinned_name(const Config *c, const char *address);
 
 int action_survey(Action *a, Error **reterr) _must_check_;

@@ -113,8 +113,6 @@ static bool are_all_peers(const Action *a, char *const *addresses) {
 static int note_accepted(Action *a, char *const *addresses) {
         _cleanup_free_ char *words = strv_join(addresses, ", ");
 
-        if (!words)
-                return -ENOMEM;
         if (are_all_peers(a, addresses))
                 return action_change(a, SETUP_CHANGE_ACCEPT, a->request.account);
         return action_change(a, "authorize the key of %s for the user %s", words, a->request.account);
@@ -139,8 +137,7 @@ static int authorize_peers(Action *a, Error **reterr) {
         FOREACH_ITEM (peer, &a->request, peers) {
                 if (peer->absent || is_authorized(login_keys_find(&present, peer->address), peer, &history))
                         continue;
-                if (strv_append(&due, peer->address) < 0)
-                        return -ENOMEM;
+                strv_append(&due, peer->address);
 
                 r = a->request.dry_run ? 0 : authorize_peer(&file, peer, reterr);
                 if (r < 0)
@@ -156,12 +153,13 @@ static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, Error 
         bool replaced;
         int r;
 
-        if (strv_length(peer->host_keys) == 0)
-                return a->request.dry_run ? strv_append(first_pins, peer->address) : 0;
+        if (strv_length(peer->host_keys) == 0) {
+                if (a->request.dry_run)
+                        strv_append(first_pins, peer->address);
+                return 0;
+        }
 
         name = pinned_name(config, peer->address);
-        if (!name)
-                return -ENOMEM;
 
         r = read_or_empty(config->ssh_known_hosts_file, &text, reterr);
         if (r < 0)
@@ -179,8 +177,10 @@ static int pin_peer(Action *a, const SetupPeer *peer, char ***first_pins, Error 
 
         if (replaced)
                 r = action_change(a, "REPLACE the pinned host key of %s", peer->address);
-        else
-                r = strv_append(first_pins, peer->address);
+        else {
+                strv_append(first_pins, peer->address);
+                r = 0;
+        }
         if (r < 0 || a->request.dry_run)
                 return r;
 
@@ -208,7 +208,7 @@ static int pin_peers(Action *a, Error **reterr) {
                 return action_change(a, SETUP_CHANGE_PIN);
 
         words = strv_join(first_pins, ", ");
-        return words ? action_change(a, "pin the host key of %s", words) : -ENOMEM;
+        return action_change(a, "pin the host key of %s", words);
 }
 
 int action_authorize(Action *a, Error **reterr) {

@@ -21,8 +21,6 @@ static int uses_new_key(Action *a, const char *dropin, Error **reterr) {
         _cleanup_free_ char *login = format("\nUser=%s\nIdentityFile=" LOGIN_IDENTITY_FILE "\n", a->request.account);
         int r;
 
-        if (!login)
-                return -ENOMEM;
         if (strstr(dropin, login))
                 return 1;
 
@@ -53,9 +51,7 @@ static int store_settings(Action *a, Error **reterr) {
         if (!login && strstr(present, LOGIN_IDENTITY_FILE)) /* that earlier login has another account */
                 return 0;
 
-        r = site_dropin(&a->request, a->own, login, &text);
-        if (r < 0)
-                return r;
+        text = site_dropin(&a->request, a->own, login);
         if (streq(text, present))
                 return 0;
 
@@ -71,25 +67,23 @@ static int store_settings(Action *a, Error **reterr) {
         return 0;
 }
 
-static int warn_of_installer_dir(Action *a, const char *dir) {
+static void warn_of_installer_dir(Action *a, const char *dir) {
         static const char *const temporary[] = { "/tmp", "/var/tmp", "/run", "/dev/shm", NULL };
         _cleanup_free_ char *real = realpath(dir, NULL);
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (strv_covers((char *const *) temporary, dir) || (real && strv_covers((char *const *) temporary, real))) {
-                r = action_note(a,
-                                "%s is in a temporary directory, which systemd may clean. Move the installer to a "
-                                "permanent one, and run this command again",
-                                dir);
-                if (r < 0)
-                        return r;
-        }
+        if (strv_covers((char *const *) temporary, dir) || (real && strv_covers((char *const *) temporary, real)))
+                action_note(a,
+                            "%s is in a temporary directory, which systemd may clean. Move the installer to a "
+                            "permanent one, and run this command again",
+                            dir);
 
         r = downgrade_check_dir(dir, &why);
-        if (r < 0)
-                return action_note(a, "dhetcd-add@ will be refused, because %s", error_text(why, r));
-        return 0;
+        if (r < 0) {
+                action_note(a, "dhetcd-add@ will be refused, because %s", error_text(why, r));
+                return;
+        }
 }
 
 static int store_installer_dir(Action *a, Error **reterr) {
@@ -103,20 +97,18 @@ static int store_installer_dir(Action *a, Error **reterr) {
                 return 0;
 
         r = installer_check_dir(dir, &why);
-        if (r == -EACCES)
-                r = action_note(a, "Root cannot enter %s, so only a rehearsal can check that directory", dir);
+        if (r == -EACCES) {
+                action_note(a, "Root cannot enter %s, so only a rehearsal can check that directory", dir);
+                r = 0;
+        }
         if (r < 0)
                 return fail(reterr, r, "the installer's directory cannot be used: %s", CAUSE(why, r));
 
-        r = warn_of_installer_dir(a, dir);
-        if (r < 0)
-                return r;
+        warn_of_installer_dir(a, dir);
         if (streq(a->own->install_directory, dir))
                 return 0;
 
         text = format("# Written by \"dhetcd setup --installer-dir=\".\n[install]\nDirectory=%s\n", dir);
-        if (!text)
-                return -ENOMEM;
 
         r = config_load_with(NULL, INSTALLER_DROPIN, text, &future, reterr);
         if (r < 0)
@@ -150,21 +142,15 @@ static int store_recipients(Action *a, Error **reterr) {
         if (!mail && !a->request.notify)
                 return 0;
 
-        if (mail && !has_sendmail()) {
-                r = action_note(a,
-                                "It has no sendmail, so its mail stays queued until a mail server is installed there");
-                if (r < 0)
-                        return r;
-        }
+        if (mail && !has_sendmail())
+                action_note(a, "It has no sendmail, so its mail stays queued until a mail server is installed there");
 
         r = read_or_empty(NOTIFY_CONF, &present, reterr);
         if (r < 0)
                 return r;
 
         base = *present || !a->request.notify ? present : a->request.notify;
-        text = mail ? notify_with_mail(base, mail) : strdup(base);
-        if (!text)
-                return -ENOMEM;
+        text = mail ? notify_with_mail(base, mail) : xstrdup(base);
         if (streq(text, present))
                 return 0;
 

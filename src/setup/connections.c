@@ -52,7 +52,7 @@ static bool has_socket(const char *folder, char *const *sockets) {
         glob_t found = {};
         bool has = false;
 
-        if (!pattern || glob(pattern, GLOB_NOSORT, NULL, &found) != 0)
+        if (glob(pattern, GLOB_NOSORT, NULL, &found) != 0)
                 return false;
 
         STRV_FOREACH (link, found.gl_pathv) {

@@ -61,9 +61,7 @@ static int load_settings(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = site_dropin(&a->request, a->own, /* login= */ true, &dropin);
-        if (r < 0)
-                return r;
+        dropin = site_dropin(&a->request, a->own, /* login= */ true);
 
         r = config_load_with(NULL, SETUP_DROPIN, dropin, &a->future, reterr);
         if (r < 0)
@@ -123,7 +121,7 @@ static int answer_request(void) {
         a.answer.notes = pool_texts(&a.answer.pool, a.notes);
 
         json = setup_answer_write(&a.answer);
-        text = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
         if (!text || (r < 0 && !a.answer.error))
                 return EXIT_FAILURE;
 

@@ -30,7 +30,7 @@ static bool has_key(const Config *c, const char *address) {
 static bool may_log_in(const Config *c, const char *address) {
         _cleanup_free_ char *name = pinned_name(c, address);
 
-        if (!name || !has_key(c, address))
+        if (!has_key(c, address))
                 return false;
         return is_pinned(name, c->ssh_known_hosts_file) || is_pinned(name, GLOBAL_KNOWN_HOSTS);
 }
@@ -38,38 +38,32 @@ static bool may_log_in(const Config *c, const char *address) {
 /* ---- hosts outside the setup ---- */
 
 /* Appends the address with which the text starts, as in "ADDRESS", "[ADDRESS]:PORT" and "ADDRESS NAME". */
-static int append_address(char ***list, const char *text) {
+static void append_address(char ***list, const char *text) {
         const char *start = text + (*text == '[');
-        _cleanup_free_ char *word = strndup(start, strcspn(start, "] "));
+        _cleanup_free_ char *word = xstrndup(start, strcspn(start, "] "));
         char address[ADDRESS_MAX];
 
-        if (!word)
-                return -ENOMEM;
         if (!address_canonical(word, address) || address_check(address) < 0)
-                return 0;
-        return strv_append_once(list, address);
+                return;
+        strv_append_once(list, address);
 }
 
-static int append_addresses(char ***list, char *const *texts) {
+static void append_addresses(char ***list, char *const *texts) {
         STRV_FOREACH (text, texts)
-                if (append_address(list, *text) < 0)
-                        return -ENOMEM;
-        return 0;
+                append_address(list, *text);
 }
 
 /* Only dhetcd's own file is read. Any other one may list many hosts that have nothing to do with the cluster. */
-static int list_trusted_hosts(char ***list) {
+static void list_trusted_hosts(char ***list) {
         _cleanup_(known_keys_done) KnownKeys known = {};
         _cleanup_free_ char *text = NULL;
 
         if (read_or_empty(CONFIG_KNOWN_HOSTS_FILE, &text, NULL) < 0 || known_keys_read(text, &known) < 0)
-                return 0;
+                return;
 
         for (size_t i = 0; i < known.n; i++)
                 for (char *rest = known.items[i].hosts; rest;)
-                        if (append_address(list, strsep(&rest, ",")) < 0)
-                                return -ENOMEM;
-        return 0;
+                        append_address(list, strsep(&rest, ","));
 }
 
 static int list_cnf_nodes(char ***list) {
@@ -85,21 +79,18 @@ static int list_cnf_nodes(char ***list) {
                 return r;
 
         for (size_t i = 0; i < nodes->n; i++)
-                if (append_addresses(list, nodes->items[i].addresses) < 0)
-                        return -ENOMEM;
+                append_addresses(list, nodes->items[i].addresses);
         return 0;
 }
 
-static int list_scheduled_nodes(char ***list) {
+static void list_scheduled_nodes(char ***list) {
         _cleanup_(schedule_list_done) ScheduleList all = {};
 
         if (add_timers_read(ADD_TIMERS_DIR, &all) < 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (entry, &all, items)
-                if (append_addresses(list, entry->schedule.nodes) < 0)
-                        return -ENOMEM;
-        return 0;
+                append_addresses(list, entry->schedule.nodes);
 }
 
 static bool is_in_setup(const SetupRequest *request, char *const *addresses) {
@@ -116,29 +107,25 @@ static int find_dependent_hosts(const SetupRequest *request, const Config *curre
         const SshOptions ssh = login_options(current);
         int r = 0;
 
-        RET_GATHER(r, list_trusted_hosts(&known));
+        list_trusted_hosts(&known);
         RET_GATHER(r, list_cnf_nodes(&known));
-        RET_GATHER(r, list_scheduled_nodes(&known));
-        RET_GATHER(r, append_addresses(&known, current->ssh_host_names));
+        list_scheduled_nodes(&known);
+        append_addresses(&known, current->ssh_host_names);
         if (r < 0)
                 return r;
 
         STRV_FOREACH (address, known) {
                 if (is_in_setup(request, (char *[]){ *address, NULL }) || !may_log_in(current, *address))
                         continue;
-                if (strv_append(&outside, *address) < 0)
-                        return -ENOMEM;
+                strv_append(&outside, *address);
         }
 
-        r = logins_try(&ssh, outside, &trials);
-        if (r < 0)
-                return r;
+        logins_try(&ssh, outside, &trials);
 
         /* The address may be a second one of a host in the setup. */
         FOREACH_ITEM (trial, &trials, items)
-                if (trial->error >= 0 && !is_in_setup(request, trial->facts.addresses) &&
-                    strv_append(ret, trial->address) < 0)
-                        return -ENOMEM;
+                if (trial->error >= 0 && !is_in_setup(request, trial->facts.addresses))
+                        strv_append(ret, trial->address);
         return 0;
 }
 
@@ -148,13 +135,10 @@ static int find_dependent_hosts(const SetupRequest *request, const Config *curre
 static int reaches_all_peers(const Action *a, const Config *current) {
         _cleanup_(login_trials_done) LoginTrials trials = {};
         SshOptions ssh = login_options(a->future);
-        int r;
 
         ssh.user = current->ssh_user;
         ssh.identity_file = current->ssh_identity_file;
-        r = logins_try_peers(&ssh, &a->request, &trials);
-        if (r < 0)
-                return r;
+        logins_try_peers(&ssh, &a->request, &trials);
 
         FOREACH_ITEM (trial, &trials, items)
                 if (trial->error < 0)
@@ -174,12 +158,8 @@ static const char *find_absent_member(const Action *a) {
 static int keep_for_dependent_hosts(Action *a, char *const *dependent, bool reaches_peers, Error **reterr) {
         _cleanup_free_ char *hosts = strv_join_and(dependent);
 
-        if (!hosts)
-                return -ENOMEM;
-
         if (reaches_peers) {
-                if (action_note(a, "It keeps its earlier login until you name %s in a setup too", hosts) < 0)
-                        return -ENOMEM;
+                action_note(a, "It keeps its earlier login until you name %s in a setup too", hosts);
                 return 1;
         }
 
@@ -197,10 +177,7 @@ int earlier_login_is_needed(Action *a, Error **reterr) {
         int r;
 
         if (absent) {
-                r = action_note(a, "It keeps its earlier login until %s is set up too, or is no longer a member",
-                                absent);
-                if (r < 0)
-                        return r;
+                action_note(a, "It keeps its earlier login until %s is set up too, or is no longer a member", absent);
                 return 1;
         }
 
@@ -225,8 +202,6 @@ int earlier_login_is_needed(Action *a, Error **reterr) {
                 return 0;
 
         /* The operator has named no hosts, so future members that setup cannot know about may depend on the login. */
-        r = action_note(a, "It keeps its earlier login. To switch to the key of setup, name the hosts in the command");
-        if (r < 0)
-                return r;
+        action_note(a, "It keeps its earlier login. To switch to the key of setup, name the hosts in the command");
         return 1;
 }

@@ -82,9 +82,6 @@ static int find_key(Action *a, Error **reterr) {
         const char *comment = pool_format(&a->answer.pool, LOGIN_COMMENT "%s", a->request.address);
         int r;
 
-        if (!comment)
-                return -ENOMEM;
-
         if (path_exists(LOGIN_IDENTITY_FILE) > 0)
                 a->answer.key = pool_take(&a->answer.pool, read_public_key(PUBLIC_FILE, comment));
         if (a->answer.key)
@@ -106,12 +103,11 @@ static int find_key(Action *a, Error **reterr) {
 
 /* ---- the addresses ---- */
 
-static int add_sources(const char *destination, char ***list) {
+static void add_sources(const char *destination, char ***list) {
         struct addrinfo *found;
-        int r = 0;
 
         if (getaddrinfo(destination, NULL, &(struct addrinfo){ .ai_socktype = SOCK_STREAM }, &found) != 0)
-                return 0; /* the test of the login reports a name that does not resolve */
+                return; /* the test of the login reports a name that does not resolve */
 
         for (const struct addrinfo *i = found; i; i = i->ai_next) {
                 char to[ADDRESS_MAX], own[ADDRESS_MAX];
@@ -119,89 +115,71 @@ static int add_sources(const char *destination, char ***list) {
                 if (getnameinfo(i->ai_addr, i->ai_addrlen, to, sizeof(to), NULL, 0, NI_NUMERICHOST) != 0)
                         continue;
                 if (address_seen_by(to, own) >= 0 && address_check(own) >= 0 && !strv_contains(*list, own))
-                        RET_GATHER(r, strv_append(list, own));
+                        strv_append(list, own);
         }
         freeaddrinfo(found);
-        return r;
 }
 
 /* Connections may leave from a second address: by a route, or because sshd listens on another network than etcd. */
-static int find_sources(Action *a) {
+static void find_sources(Action *a) {
         _cleanup_strv_ char **sources = NULL;
-        int r;
 
-        r = strv_append(&sources, a->request.address);
-        if (r < 0)
-                return r;
+        strv_append(&sources, a->request.address);
 
-        FOREACH_ITEM (peer, &a->request, peers) {
-                r = add_sources(host_names_find(a->future->ssh_host_names, peer->address), &sources);
-                if (r < 0)
-                        return r;
-        }
+        FOREACH_ITEM (peer, &a->request, peers)
+                add_sources(host_names_find(a->future->ssh_host_names, peer->address), &sources);
 
         strv_sort(sources);
         a->answer.from = pool_take(&a->answer.pool, strv_join(sources, ","));
-        return a->answer.from ? 0 : -ENOMEM;
 }
 
 /* ---- the host keys ---- */
 
-static int add_host_key(const char *public_file, char ***list) {
+static void add_host_key(const char *public_file, char ***list) {
         _cleanup_free_ char *key = read_public_key(public_file, NULL);
 
         if (!key || strv_contains(*list, key))
-                return 0;
-        return strv_append(list, key);
+                return;
+        strv_append(list, key);
 }
 
-static int add_configured_host_keys(const SetupRequest *request, char ***list) {
+static void add_configured_host_keys(const SetupRequest *request, char ***list) {
         _cleanup_(sshd_done) Sshd sshd = {};
 
         if (sshd_ask(request->account, request->address, request->address, &sshd, NULL) < 0)
-                return 0;
+                return;
 
         STRV_FOREACH (file, sshd.host_key_files) {
                 _cleanup_free_ char *path = format("%s.pub", *file);
 
-                if (!path || add_host_key(path, list) < 0)
-                        return -ENOMEM;
+                add_host_key(path, list);
         }
-        return 0;
 }
 
-static int add_usual_host_keys(char ***list) {
+static void add_usual_host_keys(char ***list) {
         glob_t found = {};
-        int r = 0;
 
         if (glob("/etc/ssh/ssh_host_*_key.pub", 0, NULL, &found) != 0)
-                return 0;
+                return;
 
         STRV_FOREACH (path, found.gl_pathv)
-                RET_GATHER(r, add_host_key(*path, list));
+                add_host_key(*path, list);
         globfree(&found);
-        return r;
 }
 
 static int find_host_keys(Action *a, Error **reterr) {
         _cleanup_strv_ char **keys = NULL;
-        int r;
 
-        r = add_configured_host_keys(&a->request, &keys);
-        if (r < 0)
-                return r;
+        add_configured_host_keys(&a->request, &keys);
 
-        if (!keys) {
-                r = add_usual_host_keys(&keys);
-                if (r < 0)
-                        return r;
-        }
+        if (!keys)
+                add_usual_host_keys(&keys);
         if (!keys)
                 return fail(reterr, -ENOKEY, "sshd has no public host key in /etc/ssh",
                             advise_text("Install and start OpenSSH's server"));
 
         a->answer.host_keys = pool_take_strv(&a->answer.pool, TAKE_PTR(keys));
-        return a->answer.host_keys ? 0 : -ENOMEM;
+        return 0;
 }
 
 int action_identify(Action *a, Error **reterr) {
@@ -211,9 +189,7 @@ int action_identify(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = find_sources(a);
-        if (r < 0)
-                return r;
+        find_sources(a);
 
         a->answer.has_deephaven = access(DH_CONFIG_PACKAGER, F_OK) >= 0;
         return find_key(a, reterr);

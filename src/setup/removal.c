@@ -16,33 +16,28 @@
 #define SELF "self"
 
 /* A former member gets no later entries, so its own history cannot tell who is still awaited. */
-static int find_awaited(char ***ret) {
+static void find_awaited(char ***ret) {
         _cleanup_(history_status_done) HistoryStatus status = {};
         _cleanup_(history_done) History history = {};
         const EntryHost *self;
-        int r;
 
-        r = history_read_own(&history, &status);
-        if (r < 0)
-                return r;
+        history_read_own(&history, &status);
 
         self = entry_own_host(&history.last);
-        if (self && self->left_out && status.state.behind > 0 && strv_append(ret, SELF) < 0)
-                return -ENOMEM;
+        if (self && self->left_out && status.state.behind > 0)
+                strv_append(ret, SELF);
         if (!self || !self->member)
-                return 0;
+                return;
 
         FOREACH_ITEM (host, &history.last, hosts)
-                if (host != self && host_is_awaited(&status.state, host) && strv_append(ret, host->address) < 0)
-                        return -ENOMEM;
-        return 0;
+                if (host != self && host_is_awaited(&status.state, host))
+                        strv_append(ret, host->address);
 }
 
 int removal_list_awaited(void) {
         _cleanup_strv_ char **awaited = NULL;
 
-        if (find_awaited(&awaited) < 0)
-                return EXIT_FAILURE;
+        find_awaited(&awaited);
 
         STRV_FOREACH (address, awaited)
                 puts(*address);
@@ -76,15 +71,12 @@ static int check_no_schedule(Error **reterr) {
 
 int removal_check_idle(Error **reterr) {
         _cleanup_strv_ char **awaited = NULL;
-        int r;
 
         if (has_open_job())
                 return fail(reterr, -EBUSY, "a job is unfinished, and needs the keys",
                             advise("To list the jobs, run", "dhetcd list"));
 
-        r = find_awaited(&awaited);
-        if (r < 0)
-                return fail(reterr, r, "its history cannot be read: %s", strerror(-r));
+        find_awaited(&awaited);
         if (strv_contains(awaited, SELF))
                 return fail(reterr, -EBUSY, "it has missed a job, and needs the keys to catch up",
                             advise("To diagnose the cluster, run", "dhetcd doctor"));
@@ -102,9 +94,7 @@ static int list_backup_directory(void) {
         size_t n = 0;
         int r;
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
         if (!config->backup_directory)
                 return 0;
 

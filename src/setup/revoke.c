@@ -36,9 +36,7 @@ static int remove_line(Action *a, Revoked *v, LoginFile *file, Error **reterr) {
         const LoginKey *key;
         int r;
 
-        r = strv_append(&v->files, file->path);
-        if (r < 0)
-                return r;
+        strv_append(&v->files, file->path);
 
         r = login_keys_parse(file->text, &present);
         if (r < 0)
@@ -49,10 +47,8 @@ static int remove_line(Action *a, Revoked *v, LoginFile *file, Error **reterr) {
                 return 0;
 
         if (!v->key) {
-                v->key = strdup(key->key);
+                v->key = xstrdup(key->key);
                 v->from = format("%s,%s", v->address, key->from);
-                if (!v->key || !v->from)
-                        return -ENOMEM;
         }
 
         r = action_change(a, "remove the key of %s from %s", v->address, file->path);
@@ -170,20 +166,15 @@ static int revoke_hosts(Action *a, char *const *addresses, Error **reterr) {
         return first;
 }
 
-static int list_peers(const Action *a, char ***ret) {
+static void list_peers(const Action *a, char ***ret) {
         FOREACH_ITEM (peer, &a->request, peers)
-                if (strv_append(ret, peer->address) < 0)
-                        return -ENOMEM;
-        return 0;
+                strv_append(ret, peer->address);
 }
 
 int action_revoke(Action *a, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
-        int r;
 
-        r = list_peers(a, &addresses);
-        if (r < 0)
-                return r;
+        list_peers(a, &addresses);
 
         return revoke_hosts(a, addresses, reterr);
 }
@@ -191,18 +182,16 @@ int action_revoke(Action *a, Error **reterr) {
 /* ---- all keys ---- */
 
 /* A former member is no peer, and may still have a line. */
-static int add_accepted(const char *account, char ***addresses) {
+static void add_accepted(const char *account, char ***addresses) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys keys = {};
 
         /* The revocation reports a file that cannot be read. */
         if (login_file_open(account, /* create= */ false, &file, NULL) < 0 || login_keys_parse(file.text, &keys) < 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (key, &keys, items)
-                if (strv_append_once(addresses, key->address) < 0)
-                        return -ENOMEM;
-        return 0;
+                strv_append_once(addresses, key->address);
 }
 
 static int forget_login(Action *a, Error **reterr) {
@@ -214,8 +203,6 @@ static int forget_login(Action *a, Error **reterr) {
                 return r;
 
         text = dropin_without_login(present);
-        if (!text)
-                return -ENOMEM;
         if (streq(text, present))
                 return 0;
 
@@ -279,9 +266,9 @@ int action_revoke_all(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (list_peers(a, &addresses) < 0 || add_accepted(LOGIN_ACCOUNT, &addresses) < 0 ||
-            add_accepted(a->request.account, &addresses) < 0)
-                return -ENOMEM;
+        list_peers(a, &addresses);
+        add_accepted(LOGIN_ACCOUNT, &addresses);
+        add_accepted(a->request.account, &addresses);
 
         STRV_FOREACH (timer, setup_timers) {
                 r = disable_timer(a, *timer, reterr);

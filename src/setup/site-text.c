@@ -61,15 +61,10 @@ static void print_setting(FILE *f, const SetupSetting *s, const char **section) 
         fputc('\n', f);
 }
 
-int site_dropin(const SetupRequest *request, const Config *own, bool login, char **ret) {
-        _cleanup_free_ char *text = NULL;
+char *site_dropin(const SetupRequest *request, const Config *own, bool login) {
         const char *section = NULL;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&text, &size);
-        if (!f)
-                return -ENOMEM;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         fputs(HEADING, f);
         if (login) {
@@ -79,17 +74,13 @@ int site_dropin(const SetupRequest *request, const Config *own, bool login, char
         FOREACH_ITEM (s, request, settings)
                 if (is_copied(s, own))
                         print_setting(f, s, &section);
-        if (fclose(f) != 0)
-                return -ENOMEM;
-
-        *ret = TAKE_PTR(text);
-        return 0;
+        return memstream_finish(&stream);
 }
 
 char *dropin_without_login(const char *text) {
-        char *edited = calloc(1, strlen(text) + 1), *out = edited;
+        char *edited = xcalloc(1, strlen(text) + 1), *out = edited;
 
-        while (edited && *text) {
+        while (*text) {
                 size_t n = strcspn(text, "\n");
 
                 n += text[n] == '\n';
@@ -110,14 +101,9 @@ static bool sets_mail(const char *line) {
 }
 
 char *notify_with_mail(const char *text, const char *mail) {
-        _cleanup_free_ char *edited = NULL;
         bool written = false;
-        size_t size;
-        FILE *f;
-
-        f = open_memstream(&edited, &size);
-        if (!f)
-                return NULL;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         if (strncmp(text, "\xef\xbb\xbf", 3) == 0) /* systemd takes a byte order mark for part of a name */
                 text += 3;
@@ -136,10 +122,7 @@ char *notify_with_mail(const char *text, const char *mail) {
         }
         if (!written)
                 fprintf(f, "MAIL_TO=%s\n", mail);
-        if (fclose(f) != 0)
-                return NULL;
-
-        return TAKE_PTR(edited);
+        return memstream_finish(&stream);
 }
 
 /* ---- known_hosts ---- */
@@ -156,38 +139,29 @@ static int list_pinned(const char *text, const char *name, char ***ret) {
                 _cleanup_free_ char *key = format("%s %s", k->type, k->blob);
                 char *rest = k->hosts;
 
-                if (!key)
-                        return -ENOMEM;
                 while (rest)
-                        if (streq(strsep(&rest, ","), name) && !k->revoked && !k->authority &&
-                            strv_append(ret, key) < 0)
-                                return -ENOMEM;
+                        if (streq(strsep(&rest, ","), name) && !k->revoked && !k->authority)
+                                strv_append(ret, key);
         }
         return 0;
 }
 
 /* A line with @revoked or @cert-authority is somebody's decision, and stays. */
-static int copy_without_pins(FILE *f, const char *text, const char *name) {
+static void copy_without_pins(FILE *f, const char *text, const char *name) {
         while (*text) {
-                _cleanup_free_ char *line = strndup(text, strcspn(text, "\n")), *rest = NULL;
+                _cleanup_free_ char *line = xstrndup(text, strcspn(text, "\n")), *rest = NULL;
                 size_t removed = 0;
 
-                if (!line)
-                        return -ENOMEM;
-
                 if (line[strspn(line, " \t")] == '@')
-                        rest = strdup(line);
+                        rest = xstrdup(line);
                 else
                         rest = known_hosts_without(line, name, &removed);
-                if (!rest)
-                        return -ENOMEM;
 
                 if (*rest || removed == 0)
                         fprintf(f, "%s\n", rest);
                 text += strlen(line);
                 text += *text == '\n';
         }
-        return 0;
 }
 
 static bool has_all(char *const *list, char *const *wanted) {
@@ -200,7 +174,7 @@ static bool has_all(char *const *list, char *const *wanted) {
 int known_hosts_with(const char *text, const char *name, char *const *keys, char **ret, bool *ret_replaced) {
         _cleanup_strv_ char **pinned = NULL;
         _cleanup_free_ char *edited = NULL;
-        size_t size;
+        MemStream stream;
         FILE *f;
         int r;
 
@@ -214,19 +188,16 @@ int known_hosts_with(const char *text, const char *name, char *const *keys, char
 
         *ret_replaced = !has_all(keys, pinned);
         if (!*ret_replaced && has_all(pinned, keys)) {
-                *ret = strdup(text);
-                return *ret ? 0 : -ENOMEM;
+                *ret = xstrdup(text);
+                return 0;
         }
 
-        f = open_memstream(&edited, &size);
-        if (!f)
-                return -ENOMEM;
+        f = memstream_open(&stream);
 
-        r = copy_without_pins(f, text, name);
+        copy_without_pins(f, text, name);
         STRV_FOREACH (key, keys)
                 fprintf(f, "%s %s\n", name, *key);
-        if (fclose(f) != 0 || r < 0)
-                return -ENOMEM;
+        edited = memstream_finish(&stream);
 
         *ret = TAKE_PTR(edited);
         return 0;

@@ -7,12 +7,12 @@
 #include "protocol/setup.h"
 
 /* Returns the drop-in: the site's settings that the host does not set itself, and with `login` its account and key. */
-int site_dropin(const SetupRequest *request, const Config *own, bool login, char **ret) _must_check_;
+char *site_dropin(const SetupRequest *request, const Config *own, bool login);
 
-/* Returns the drop-in without the account and the key; NULL on OOM. */
+/* Returns the drop-in without the account and the key. */
 char *dropin_without_login(const char *text);
 
-/* Returns notify.conf with this recipient in place of the earlier ones; NULL on OOM. */
+/* Returns notify.conf with this recipient in place of the earlier ones. */
 char *notify_with_mail(const char *text, const char *mail);
 
 /* Returns known_hosts with these keys, and no others, for the host of that name. A text that has exactly them is

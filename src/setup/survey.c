@@ -34,7 +34,7 @@ static int add_setting(void *userdata, const char *section, const char *name, co
 
         *s = (SetupSetting){ section, name, pool_strdup(&answer->pool, value) };
         answer->survey->n_settings++;
-        return s->value ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int find_settings(Action *a, Error **reterr) {
@@ -60,8 +60,6 @@ static int find_settings(Action *a, Error **reterr) {
         s->own_host_names = a->own->ssh_host_names;
         s->own_host_ports = a->own->ssh_host_ports;
         s->settings = pool_calloc(&a->answer.pool, SETTINGS_MAX, sizeof(SetupSetting));
-        if (!s->settings)
-                return -ENOMEM;
 
         return config_each(config, add_setting, &a->answer);
 }
@@ -77,8 +75,7 @@ static int find_recipients(SetupAnswer *answer, Error **reterr) {
         if (r < 0)
                 return fail_to_read(reterr, r, NOTIFY_CONF, NOTIFY_SIZE_MAX);
 
-        if (!pool_take(&answer->pool, notify))
-                return -ENOMEM;
+        pool_take(&answer->pool, notify);
 
         as_text = json_string(notify);
         if (!as_text)
@@ -88,15 +85,14 @@ static int find_recipients(SetupAnswer *answer, Error **reterr) {
         return 0;
 }
 
-static int find_timers(SetupAnswer *answer) {
+static void find_timers(SetupAnswer *answer) {
         _cleanup_strv_ char **enabled = NULL;
 
         STRV_FOREACH (timer, setup_timers)
-                if (unit_is("is-enabled", *timer) && strv_append(&enabled, *timer) < 0)
-                        return -ENOMEM;
+                if (unit_is("is-enabled", *timer))
+                        strv_append(&enabled, *timer);
 
         answer->survey->timers = pool_texts(&answer->pool, enabled);
-        return answer->survey->timers ? 0 : -ENOMEM;
 }
 
 /* ---- the hosts ---- */
@@ -111,8 +107,6 @@ static int find_members(Action *a, sd_bus *bus, Error **reterr) {
                 return r;
 
         s->members = pool_calloc(&a->answer.pool, answer.cluster->n_members, sizeof(SetupPeer));
-        if (!s->members)
-                return -ENOMEM;
 
         FOREACH_ITEM (member, answer.cluster, members) {
                 if (member->address && address_check(member->address) >= 0)
@@ -120,14 +114,13 @@ static int find_members(Action *a, sd_bus *bus, Error **reterr) {
                                 .address = pool_strdup(&a->answer.pool, member->address),
                                 .dead = !member->answers,
                         };
-                else if (action_note(a, "The member %s has no address, and is left out.", SHORT(member->name ?: "?")) <
-                         0)
-                        return -ENOMEM;
+                else
+                        action_note(a, "The member %s has no address, and is left out.", SHORT(member->name ?: "?"));
         }
         return 0;
 }
 
-static int find_waiting_nodes(SetupAnswer *answer) {
+static void find_waiting_nodes(SetupAnswer *answer) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys keys = {};
         _cleanup_(history_done) History history = {};
@@ -138,11 +131,9 @@ static int find_waiting_nodes(SetupAnswer *answer) {
 
         /* A file that cannot be read is reported when this host is asked for its changes. */
         if (login_file_open(s->account, /* create= */ false, &file, NULL) < 0 || login_keys_parse(file.text, &keys) < 0)
-                return 0;
+                return;
 
         s->waiting = pool_calloc(&answer->pool, keys.n_items, sizeof(SetupPeer));
-        if (!s->waiting)
-                return -ENOMEM;
 
         FOREACH_ITEM (key, &keys, items)
                 if (login_key_waits(key, &history))
@@ -150,7 +141,6 @@ static int find_waiting_nodes(SetupAnswer *answer) {
                                 .address = pool_strdup(&answer->pool, key->address),
                                 .new_after = key->new_after,
                         };
-        return 0;
 }
 
 static int resolve_names(Action *a, sd_bus *bus, Error **reterr) {
@@ -164,13 +154,11 @@ static int resolve_names(Action *a, sd_bus *bus, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                r = strv_append(&addresses, resolved.address ?: "");
-                if (r < 0)
-                        return r;
+                strv_append(&addresses, resolved.address ?: "");
         }
 
         a->answer.survey->resolved = pool_texts(&a->answer.pool, addresses);
-        return a->answer.survey->resolved ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int survey(Action *a, Error **reterr) {
@@ -185,9 +173,7 @@ static int survey(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = find_timers(&a->answer);
-        if (r < 0)
-                return r;
+        find_timers(&a->answer);
 
         r = sd_bus_open_system(&bus);
         if (r < 0)
@@ -201,7 +187,8 @@ static int survey(Action *a, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return find_waiting_nodes(&a->answer);
+        find_waiting_nodes(&a->answer);
+        return 0;
 }
 
 int action_survey(Action *a, Error **reterr) {
@@ -209,8 +196,6 @@ int action_survey(Action *a, Error **reterr) {
         int r;
 
         a->answer.survey = pool_calloc(&a->answer.pool, 1, sizeof(SetupSurvey));
-        if (!a->answer.survey)
-                return -ENOMEM;
 
         a->answer.survey->address = pool_strdup(&a->answer.pool, host_own_address(address));
         r = survey(a, reterr);

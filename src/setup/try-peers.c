@@ -43,43 +43,32 @@ static void try_login(void *item) {
         t->connect_failed = host_client_connect_failed(client);
 }
 
-int logins_try(const SshOptions *ssh, char *const *addresses, LoginTrials *ret) {
-        *ret = (LoginTrials){ .items = calloc(strv_length(addresses) + 1, sizeof(LoginTrial)) };
-        if (!ret->items)
-                return -ENOMEM;
+void logins_try(const SshOptions *ssh, char *const *addresses, LoginTrials *ret) {
+        *ret = (LoginTrials){ .items = xcalloc(strv_length(addresses) + 1, sizeof(LoginTrial)) };
 
         STRV_FOREACH (address, addresses)
                 ret->items[ret->n_items++] = (LoginTrial){ ssh, *address };
         run_in_parallel(try_login, ret->items, ret->n_items, sizeof(LoginTrial));
-        return 0;
 }
 
-int logins_try_peers(const SshOptions *ssh, const SetupRequest *request, LoginTrials *ret) {
-        _cleanup_free_ char **addresses = calloc(request->n_peers + 1, sizeof(char *));
+void logins_try_peers(const SshOptions *ssh, const SetupRequest *request, LoginTrials *ret) {
+        _cleanup_free_ char **addresses = xcalloc(request->n_peers + 1, sizeof(char *));
         size_t n = 0;
-
-        if (!addresses)
-                return -ENOMEM;
 
         FOREACH_ITEM (peer, request, peers)
                 if (!peer->absent)
                         addresses[n++] = (char *) peer->address;
-        return logins_try(ssh, addresses, ret);
+        logins_try(ssh, addresses, ret);
 }
 
 int action_try(Action *a, Error **reterr) {
         _cleanup_(login_trials_done) LoginTrials trials = {};
         const SshOptions ssh = login_options(a->future);
         SetupAnswer *answer = &a->answer;
-        int r;
 
         answer->refusals = pool_calloc(&answer->pool, a->request.n_peers, sizeof(SetupRefusal));
-        if (!answer->refusals)
-                return -ENOMEM;
 
-        r = logins_try_peers(&ssh, &a->request, &trials);
-        if (r < 0)
-                return r;
+        logins_try_peers(&ssh, &a->request, &trials);
 
         FOREACH_ITEM (t, &trials, items)
                 if (t->error < 0)
@@ -124,5 +113,6 @@ int action_explain(Action *a, Error **reterr) {
 
         if (previous && strncmp(previous, "pam_", strlen("pam_")) == 0 && strstr(last, "by PAM"))
                 last = previous;
-        return action_note(a, "%s", last);
+        action_note(a, "%s", last);
+        return 0;
 }

@@ -26,5 +26,5 @@ void login_trials_done(LoginTrials *trials);
 SshOptions login_options(const Config *c);
 
 /* These try all hosts at once. A failed login is not an error. The result borrows the addresses. */
-int logins_try(const SshOptions *ssh, char *const *addresses, LoginTrials *ret) _must_check_;
-int logins_try_peers(const SshOptions *ssh, const SetupRequest *request, LoginTrials *ret) _must_check_;
+void logins_try(const SshOptions *ssh, char *const *addresses, LoginTrials *ret);
+void logins_try_peers(const SshOptions *ssh, const SetupRequest *request, LoginTrials *ret);

@@ -69,8 +69,6 @@ static int read_present(const char *dir, const char *name, char **ret, Error **r
         _cleanup_free_ char *path = format("%s/%s", dir, name);
         int r;
 
-        if (!path)
-                return -ENOMEM;
         if (path_exists(path) == 0)
                 return 0;
 
@@ -98,8 +96,8 @@ static int read_optional(const char *dir, const char *name, const json_t *future
         if (r < 0)
                 return r;
 
-        *ret = strdup(content);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(content);
+        return 0;
 }
 
 static int read_line(const char *dir, const char *name, char **ret, Error **reterr) {
@@ -118,9 +116,6 @@ static int read_line(const char *dir, const char *name, char **ret, Error **rete
 static int read_pem(const char *dir, const char *name, const json_t *future, PemFile *ret, Error **reterr) {
         _cleanup_free_ char *other = format("%s.pem", name);
         int r;
-
-        if (!other)
-                return -ENOMEM;
 
         r = read_optional(dir, name, future, &ret->text, reterr);
         if (r < 0)
@@ -183,13 +178,11 @@ static int read_authority(const char *dir, ClientFolder *folder, Error **reterr)
 
         with_port = format("https://%s", word);
         without_port = format("https://%s:1", word);
-        if (!with_port || !without_port)
-                return -ENOMEM;
         if (host_from_url(with_port, host, &port) < 0 && host_from_url(without_port, host, &port) < 0)
                 return fail(reterr, -EBADMSG, "the file authority does not contain a host name");
 
-        folder->authority = strdup(host);
-        return folder->authority ? 0 : -ENOMEM;
+        folder->authority = xstrdup(host);
+        return 0;
 }
 
 static int read_tls(const char *dir, const json_t *future, ClientFolder *folder, Error **reterr) {
@@ -242,11 +235,9 @@ static int read_login(const char *dir, ClientFolder *folder, Error **reterr) {
 }
 
 int client_folder_read(const char *dir, const json_t *future, ClientFolder **ret, Error **reterr) {
-        _cleanup_(client_folder_freep) ClientFolder *folder = malloc(sizeof(ClientFolder));
+        _cleanup_(client_folder_freep) ClientFolder *folder = xmalloc(sizeof(ClientFolder));
         int r;
 
-        if (!folder)
-                return -ENOMEM;
         *folder = (ClientFolder){ .cacert.fd = -EBADF, .cert.fd = -EBADF, .key.fd = -EBADF };
 
         r = read_endpoints(dir, future, folder, reterr);

@@ -31,9 +31,6 @@ static int find_owner(const char *folder, Account *ret) {
         Account of_endpoints;
         int r;
 
-        if (!endpoints)
-                return -ENOMEM;
-
         r = account_of_path(folder, ret);
         if (r < 0)
                 return r;
@@ -62,18 +59,18 @@ static void owners_done(Owners *owners) {
                 strv_free(owners->items[i].folders);
 }
 
-static int add_folder(Owners *owners, Account account, const char *name) {
+static void add_folder(Owners *owners, Account account, const char *name) {
         _cleanup_json_ json_t *text = json_string(name);
         size_t i = 0;
 
         if (!text) /* no etcd user has a name that is not UTF-8 */
-                return 0;
+                return;
 
         while (i < owners->n && owners->items[i].account.uid != account.uid)
                 i++;
         if (i == owners->n)
                 owners->items[owners->n++].account = account;
-        return strv_append(&owners->items[i].folders, name);
+        strv_append(&owners->items[i].folders, name);
 }
 
 /* Sorts the client folders by owner. */
@@ -93,8 +90,6 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, Error **re
                 _cleanup_free_ char *path = format("%s/%s", DH_CLIENT_DIR, *name);
                 Account owner;
 
-                if (!path)
-                        return -ENOMEM;
                 if (json_is_null(json_object_get(clients->future, *name)) || find_owner(path, &owner) < 0)
                         continue;
                 if (owners->n_folders == SURVEY_FOLDERS_MAX)
@@ -102,9 +97,7 @@ static int list_folders(const SurveyFolders *clients, Owners *owners, Error **re
                                     SURVEY_FOLDERS_MAX);
 
                 owners->n_folders++;
-                r = add_folder(owners, owner, *name);
-                if (r < 0)
-                        return r;
+                add_folder(owners, owner, *name);
         }
         return 0;
 }
@@ -116,7 +109,7 @@ static int start_clients(Tasks *tasks, const SurveyRequest *request, json_t *ans
 
         r = list_folders(request->clients, &owners, &why);
         if (r < 0 && answer_add_failure(answer, "the client directories", r, why) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         tasks->deadline = now_boot() + SURVEY_USEC_FOR(owners.n_folders);
         r = login_turn_prepare(tasks->deadline);
@@ -242,7 +235,7 @@ static int answer_request(FILE *in, FILE *out) {
         }
 
         answer = survey_answer_write(&(SurveyAnswer){});
-        r = answer ? survey(&request, answer) : -ENOMEM;
+        r = survey(&request, answer);
         if (r < 0) {
                 fprintf(stderr, "The survey failed: %s\n", strerror(-r));
                 return r;
@@ -270,7 +263,7 @@ static int survey_trial_etcd(const TrialInput *input, TrialAnswer *answer) {
         };
 
         if (!found)
-                return -ENOMEM;
+                return -EILSEQ;
 
         answer->survey = found;
         return survey(&request, found);

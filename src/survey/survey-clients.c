@@ -139,17 +139,16 @@ static bool is_skipped(const SurveyFolders *input, const char *url) {
         return strv_contains(input->skip, address) || (input->only && !strv_contains(input->only, address));
 }
 
-static int find_scratch_url(const SurveyFolders *input, Try *try) {
+static void find_scratch_url(const SurveyFolders *input, Try *try) {
         uint16_t port, scratch_port = (uint16_t) (input->scratch.port ?: DH_ETCD_CLIENT_PORT);
         char host[HOST_MAX], address[ADDRESS_MAX];
 
         if (!input->scratch.addresses || host_from_url(try->url, host, &port) < 0 ||
             !name_has_one_address(host, address) || !strv_contains(input->scratch.addresses, address))
-                return 0;
+                return;
 
         try->may_be_closed = scratch_port != DH_ETCD_CLIENT_PORT && address_is_local(address) == 0;
-        try->scratch_url = scratch_port == DH_ETCD_CLIENT_PORT ? strdup(try->url) : address_url(host, scratch_port);
-        return try->scratch_url ? 0 : -ENOMEM;
+        try->scratch_url = scratch_port == DH_ETCD_CLIENT_PORT ? xstrdup(try->url) : address_url(host, scratch_port);
 }
 
 static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *input, Error **reterr) {
@@ -168,9 +167,7 @@ static int plan_tries(Folders *folders, Folder *folder, const SurveyFolders *inp
                 if (is_skipped(input, *url))
                         continue;
 
-                r = find_scratch_url(input, try);
-                if (r < 0)
-                        return r;
+                find_scratch_url(input, try);
 
                 r = client_folder_open(folder->files, /* login= */ false, &try->client, reterr);
                 if (r < 0)
@@ -186,7 +183,7 @@ static char *login_stamp(const char *dir) {
         _cleanup_free_ char *user_path = format("%s/user", dir), *password_path = format("%s/password", dir);
         struct stat user, password;
 
-        if (!user_path || !password_path || stat(user_path, &user) < 0 || stat(password_path, &password) < 0)
+        if (stat(user_path, &user) < 0 || stat(password_path, &password) < 0)
                 return NULL;
 
         return format("%ju %jd.%ld %ju %jd.%ld", (uintmax_t) user.st_ino, (intmax_t) user.st_ctim.tv_sec,
@@ -254,27 +251,25 @@ static int try_logins(Folders *folders, Error **reterr) {
 
 /* ---- the answer ---- */
 
-static int verify_certificate(const Folder *folder, const SurveyFolders *input, Pool **pool, ClientResult *result) {
+static void verify_certificate(const Folder *folder, const SurveyFolders *input, Pool **pool, ClientResult *result) {
         _cleanup_certificates_ Certificates chain = {};
         _cleanup_strv_ char **refused_by = NULL;
 
         if (!folder->files || certificates_parse(folder->files->cert.text, &chain, NULL) < 0 || chain.n == 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (verifier, input, verifiers) {
                 _cleanup_certificates_ Certificates trust = {};
 
                 if (certificates_parse(verifier->trust, &trust, NULL) >= 0 && certificates_find_anchor(&trust, &chain))
                         continue;
-                if (strv_append(&refused_by, verifier->address) < 0)
-                        return -ENOMEM;
+                strv_append(&refused_by, verifier->address);
         }
 
         result->refused_by = pool_texts(pool, refused_by);
-        return result->refused_by ? 0 : -ENOMEM;
 }
 
-static int describe_folder(const Folder *folder, const SurveyFolders *input, SurveyAnswer *answer, ClientResult *ret) {
+static void describe_folder(const Folder *folder, const SurveyFolders *input, SurveyAnswer *answer, ClientResult *ret) {
         const Folder *login = folder->login ?: folder;
         size_t n = folder->files ? strv_length(folder->files->endpoints) : 0;
 
@@ -288,8 +283,6 @@ static int describe_folder(const Folder *folder, const SurveyFolders *input, Sur
                 .endpoints = pool_calloc(&answer->pool, n, sizeof(EndpointResult)),
                 .n_endpoints = n,
         };
-        if (!ret->endpoints)
-                return -ENOMEM;
 
         for (size_t i = 0; i < n; i++) {
                 const Try *try = folder->tries + i;
@@ -304,7 +297,7 @@ static int describe_folder(const Folder *folder, const SurveyFolders *input, Sur
                         .identity_error = error_line(answer, try->identity_error, try->why),
                 };
         }
-        return verify_certificate(folder, input, &answer->pool, ret);
+        verify_certificate(folder, input, &answer->pool, ret);
 }
 
 static int read_folders(Folders *folders, const SurveyFolders *input, Error **reterr) {
@@ -313,9 +306,6 @@ static int read_folders(Folders *folders, const SurveyFolders *input, Error **re
                 _cleanup_free_ char *dir = format("%s/%s", DH_CLIENT_DIR, name);
                 Folder *folder = folders->items + folders->n++;
                 int r;
-
-                if (!dir)
-                        return -ENOMEM;
 
                 folder->name = name;
                 folder->stamp = login_stamp(dir);
@@ -334,13 +324,11 @@ static int read_folders(Folders *folders, const SurveyFolders *input, Error **re
 }
 
 int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
-        _cleanup_(folders_freep) Folders *folders = calloc(1, sizeof(Folders));
+        _cleanup_(folders_freep) Folders *folders = xcalloc(1, sizeof(Folders));
         const SurveyFolders *input = request->clients;
         int r;
 
         answer->clients = pool_calloc(&answer->pool, SURVEY_FOLDERS_MAX, sizeof(ClientResult));
-        if (!folders || !answer->clients)
-                return -ENOMEM;
 
         r = read_folders(folders, input, reterr);
         if (r < 0)
@@ -354,10 +342,7 @@ int survey_clients(const SurveyRequest *request, SurveyAnswer *answer, Error **r
                         return r;
         }
 
-        for (size_t i = 0; i < folders->n; i++) {
-                r = describe_folder(folders->items + i, input, answer, answer->clients + answer->n_clients++);
-                if (r < 0)
-                        return r;
-        }
+        for (size_t i = 0; i < folders->n; i++)
+                describe_folder(folders->items + i, input, answer, answer->clients + answer->n_clients++);
         return 0;
 }

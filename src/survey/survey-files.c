@@ -35,7 +35,7 @@ static int read_etcd_version(const char *program, SurveyAnswer *answer, Error **
                 return fail(reterr, -EBADMSG, "\"%s --version\" prints no version", SHORT(program));
 
         answer->etcd.version = pool_strdup(&answer->pool, version);
-        return answer->etcd.version ? 0 : -ENOMEM;
+        return 0;
 }
 
 int survey_etcd_version(const SurveyRequest *request, SurveyAnswer *answer, Error **reterr) {
@@ -64,8 +64,7 @@ static int add_endpoints(char ***list, const char *text) {
                 return r;
 
         STRV_FOREACH (url, urls)
-                if (strv_append_once(list, *url) < 0)
-                        return -ENOMEM;
+                strv_append_once(list, *url);
         return 0;
 }
 
@@ -105,7 +104,7 @@ int survey_package(const SurveyRequest *request, SurveyAnswer *answer, Error **r
                 return 0;
 
         answer->package.endpoints = pool_texts(&answer->pool, endpoints);
-        return answer->package.endpoints ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int read_cnf(SurveyAnswer *answer, Error **reterr) {
@@ -122,8 +121,6 @@ static int read_cnf(SurveyAnswer *answer, Error **reterr) {
                 return r;
 
         answer->cnf_nodes = pool_calloc(&answer->pool, nodes->n, sizeof(CnfEtcdNode));
-        if (!answer->cnf_nodes)
-                return -ENOMEM;
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
                 const char *host = node->host && cnf_host_is_valid(node->host) ? node->host : NULL;

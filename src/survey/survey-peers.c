@@ -61,10 +61,8 @@ static void select_peers(const SurveyRequest *request, bool tls, Peers *ret) {
                         };
 }
 
-static int try_peers(Peers *peers, void (*try)(void *peer), SurveyAnswer *answer) {
+static void try_peers(Peers *peers, void (*try)(void *peer), SurveyAnswer *answer) {
         answer->peers = pool_calloc(&answer->pool, peers->n, sizeof(PeerResult));
-        if (!answer->peers)
-                return -ENOMEM;
 
         run_in_parallel(try, peers->items, peers->n, sizeof(Peer));
 
@@ -77,7 +75,6 @@ static int try_peers(Peers *peers, void (*try)(void *peer), SurveyAnswer *answer
                                   peer->error == -ENETUNREACH,
                         .rate = peer->rate,
                 };
-        return 0;
 }
 
 /* ---- as this member ---- */
@@ -98,8 +95,6 @@ static int open_future_trust(Peer *peer, const char *ca_file, char ret_path[stat
                 return fail_to_read(reterr, r, ca_file, PEM_SIZE_MAX);
 
         both = format("%s\n%s", present, peer->trust);
-        if (!both)
-                return -ENOMEM;
 
         peer->ca_fd = memfd_create("trust", MFD_CLOEXEC);
         if (peer->ca_fd < 0)
@@ -141,7 +136,8 @@ int survey_peers_by_tls(const SurveyRequest *request, SurveyAnswer *answer, Erro
                 if (r < 0)
                         return r;
         }
-        return try_peers(&peers, ping, answer);
+        try_peers(&peers, ping, answer);
+        return 0;
 }
 
 /* ---- without TLS ---- */
@@ -295,7 +291,8 @@ int survey_peers_by_tcp(const SurveyRequest *request, SurveyAnswer *answer, Erro
         _cleanup_(peers_done) Peers peers = {};
 
         select_peers(request, /* tls= */ false, &peers);
-        return try_peers(&peers, send_packets, answer);
+        try_peers(&peers, send_packets, answer);
+        return 0;
 }
 
 /* ---- the listener ---- */

@@ -23,8 +23,7 @@ const char *error_line(SurveyAnswer *answer, int error, const Error *why) {
         if (error >= 0)
                 return NULL;
 
-        return pool_take(&answer->pool, text_limit(error_text(why, error), ERROR_SIZE_MAX, /* printable= */ true))
-                       ?: strerror(-error);
+        return pool_take(&answer->pool, text_limit(error_text(why, error), ERROR_SIZE_MAX, /* printable= */ true));
 }
 
 static json_t *failure_write(const char *what, int error, const Error *why) {
@@ -105,7 +104,7 @@ static int run_child(const Tasks *tasks, const Task *task, Account account, Task
 
         r = run_as(account, run, request, &answer, &why);
         result = r < 0 ? failure_write(task->what, r, why) : survey_answer_write(&answer);
-        text = result ? json_to_text(result, JSON_COMPACT) : NULL;
+        text = result ? json_dumps(result, JSON_COMPACT) : NULL;
         return text && write_all(STDOUT_FILENO, text, strlen(text)) >= 0 ? EXIT_SUCCESS : EXIT_FAILURE;
 }
 
@@ -116,9 +115,7 @@ int tasks_start(Tasks *tasks, const char *what, Account account, TaskFunction ru
         assert(what);
         assert(run);
 
-        grown = reallocarray(tasks->items, tasks->n + 1, sizeof(Task));
-        if (!grown)
-                return -ENOMEM;
+        grown = xreallocarray(tasks->items, tasks->n + 1, sizeof(Task));
         tasks->items = grown;
 
         task = tasks->items + tasks->n;
@@ -174,7 +171,7 @@ int answer_add_failure(json_t *answer, const char *what, int error, const Error 
         _cleanup_json_ json_t *part = failure_write(what, error, why);
 
         if (!part)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return merge(answer, part);
 }

@@ -140,18 +140,15 @@ int trial_etcd_start(const TrialInput *input, TrialEtcd *etcd, TrialAnswer *answ
 }
 
 int trial_etcd_explain(const TrialEtcd *etcd, TrialAnswer *answer) {
-        _cleanup_free_ char *text = calloc(1, LOG_SIZE_MAX + 1), *failure = NULL, *rejection = NULL;
+        _cleanup_free_ char *text = xcalloc(1, LOG_SIZE_MAX + 1), *failure = NULL, *rejection = NULL;
         _cleanup_strv_ char **lines = NULL;
         char *saved = NULL;
 
-        if (!text)
-                return -ENOMEM;
         if (pread(etcd->log, text, LOG_SIZE_MAX, 0) < 0)
                 return -errno;
 
         for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
-                if (strv_append(&lines, line) < 0)
-                        return -ENOMEM;
+                strv_append(&lines, line);
 
         rejection = etcd_log_rejection(lines);
         answer->rejection = pool_text(&answer->pool, rejection);

@@ -34,21 +34,18 @@ static int list_active(sd_bus *bus, char ***names) {
 
         while ((r = sd_bus_message_read(reply, "(ssssssouso)", &name, NULL, NULL, NULL, NULL, NULL, NULL, NULL, NULL,
                                         NULL)) > 0)
-                if (strv_append(names, name) < 0)
-                        return -ENOMEM;
+                strv_append(names, name);
         return r;
 }
 
-static int list_enabled(char ***names) {
+static void list_enabled(char ***names) {
         _cleanup_(globfree) glob_t found = {};
 
         if (glob(ENABLED_TIMERS, 0, NULL, &found) == GLOB_NOSPACE)
-                return -ENOMEM;
+                out_of_memory();
 
         STRV_FOREACH (path, found.gl_pathv)
-                if (strv_append_once(names, strrchr(*path, '/') + 1) < 0)
-                        return -ENOMEM;
-        return 0;
+                strv_append_once(names, strrchr(*path, '/') + 1);
 }
 
 static bool has_future_time(const TimerSettings *settings) {
@@ -135,8 +132,7 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
                 fault = TIMER_BLOCKED;
 
         FOREACH_ITEM (time, &settings, entries)
-                if (strv_append(&dates, time->text) < 0)
-                        return -ENOMEM;
+                strv_append(&dates, time->text);
 
         *entry = (ScheduleEntry){
                 .schedule.nodes = pool_texts(&list->pool, (char *[]){ node, NULL }),
@@ -147,8 +143,6 @@ static int append_timer(sd_bus *bus, const char *timer, ScheduleList *list) {
                 .persistent = settings.persistent,
                 .next_usec = state.next_usec,
         };
-        if (!entry->schedule.nodes || !entry->schedule.on || !entry->timer)
-                return -ENOMEM;
 
         find_delayed_start(bus, timer, &list->pool, entry);
         list->n_items++;
@@ -182,7 +176,7 @@ static void inspect_stored(sd_bus *bus, Pool **pool, ScheduleEntry *entry) {
         _cleanup_free_ char *timer = add_timer_of(entry);
         TimerState state;
 
-        if (!timer || timer_read_state(bus, timer, &state) < 0)
+        if (timer_read_state(bus, timer, &state) < 0)
                 return;
 
         entry->next_usec = state.next_usec;
@@ -222,13 +216,11 @@ int admin_timers_append(sd_bus *bus, ScheduleList *schedules) {
         if (r < 0)
                 return r;
 
-        r = list_enabled(&timers);
-        if (r < 0 || !timers)
-                return r;
+        list_enabled(&timers);
+        if (!timers)
+                return 0;
 
         items = pool_calloc(&schedules->pool, schedules->n_items + strv_length(timers), sizeof(ScheduleEntry));
-        if (!items)
-                return -ENOMEM;
         for (size_t i = 0; i < schedules->n_items; i++)
                 items[i] = schedules->items[i];
         schedules->items = items;
@@ -264,8 +256,8 @@ int admin_timer_find_running(sd_bus *bus, const char *instance, char **ret_name,
                 if (!ret_state->running)
                         continue;
 
-                *ret_name = strdup(*timer);
-                return *ret_name ? 1 : -ENOMEM;
+                *ret_name = xstrdup(*timer);
+                return 1;
         }
         return 0;
 }

@@ -25,11 +25,10 @@ static int append_message(sd_journal *j, char ***lines) {
         if (size < strlen("MESSAGE="))
                 return 0;
         size -= strlen("MESSAGE=");
-        line = strndup((const char *) data + strlen("MESSAGE="), size < LINE_SIZE_MAX ? size : LINE_SIZE_MAX);
-        if (!line)
-                return -ENOMEM;
+        line = xstrndup((const char *) data + strlen("MESSAGE="), size < LINE_SIZE_MAX ? size : LINE_SIZE_MAX);
         text_make_printable(line);
-        return strv_append(lines, line);
+        strv_append(lines, line);
+        return 0;
 }
 
 /* How many were dropped. */
@@ -94,7 +93,7 @@ static int read_newest(sd_journal *j, uint64_t since, size_t max, char ***ret, s
 static int add_journal_match(sd_journal *j, const char *field, const char *value) {
         _cleanup_free_ char *m = format("%s=%s", field, value);
 
-        return m ? sd_journal_add_match(j, m, 0) : -ENOMEM;
+        return sd_journal_add_match(j, m, 0);
 }
 
 /* Selects what the unit's processes have written. journald keeps the lines of an account with a UID of 1000 or more in
@@ -177,7 +176,7 @@ static int journal_exists(const char *dir, sd_id128_t machine) {
         _cleanup_free_ char *path =
                 format("%s/" SD_ID128_FORMAT_STR "/system.journal", dir, SD_ID128_FORMAT_VAL(machine));
 
-        return path ? path_exists(path) : -ENOMEM;
+        return path_exists(path);
 }
 
 /* journald removes its files in /run when it begins to write to /var. */

@@ -54,14 +54,11 @@ static void question_free(Question *q) {
 }
 DEFINE_CLEANUP(Question *, question_free)
 
-int polkit_new(sd_bus *bus, Polkit **ret) {
-        Polkit *p = calloc(1, sizeof(Polkit));
+Polkit *polkit_new(sd_bus *bus) {
+        Polkit *p = xcalloc(1, sizeof(Polkit));
 
-        if (!p)
-                return -ENOMEM;
         p->bus = sd_bus_ref(bus);
-        *ret = p;
-        return 0;
+        return p;
 }
 
 Polkit *polkit_free(Polkit *p) {
@@ -202,11 +199,9 @@ static int send_question(Question *q, const char *const *details) {
 
 static int question_new(Polkit *p, sd_bus_message *m, uid_t uid, const char *action, const char *const *details,
                         bool optional, sd_bus_message_handler_t handler, void *userdata) {
-        _cleanup_(question_freep) Question *q = calloc(1, sizeof(Question));
+        _cleanup_(question_freep) Question *q = xcalloc(1, sizeof(Question));
         int r;
 
-        if (!q)
-                return -ENOMEM;
         *q = (Question){
                 .polkit = p,
                 .message = sd_bus_message_ref(m),
@@ -214,21 +209,17 @@ static int question_new(Polkit *p, sd_bus_message *m, uid_t uid, const char *act
                 .userdata = userdata,
                 .uid = uid,
                 .optional = optional,
-                .action = strdup(action),
+                .action = xstrdup(action),
                 .next = p->questions,
         };
         p->questions = q;
         p->n++;
-        if (!q->action)
-                return -ENOMEM;
 
         /* A method may need two actions. The question about the first one is freed before this one is answered. */
         for (const Question *earlier = q->next; earlier && !q->granted; earlier = earlier->next) {
                 if (earlier->message != m || !earlier->authorized)
                         continue;
-                q->granted = strdup(earlier->action);
-                if (!q->granted)
-                        return -ENOMEM;
+                q->granted = xstrdup(earlier->action);
         }
 
         r = send_question(q, details);

@@ -26,7 +26,7 @@
 
 typedef struct Polkit Polkit;
 
-int polkit_new(sd_bus *bus, Polkit **ret) _must_check_;
+Polkit *polkit_new(sd_bus *bus);
 Polkit *polkit_free(Polkit *p); /* questions that are open are dropped without an answer */
 DEFINE_CLEANUP(Polkit *, polkit_free)
 

@@ -36,9 +36,6 @@ static int find_note(const char *job, BlockNote *ret, Error **reterr) {
         _cleanup_free_ char *path = format(NOTES "/job.block", job);
         int r;
 
-        if (!path)
-                return -ENOMEM;
-
         r = block_note_load(path, ret, reterr);
         if (r == -ENOENT)
                 return 0;
@@ -51,8 +48,6 @@ static int make_note(const char *job, Error **reterr) {
         _cleanup_free_ char *folder = format(NOTES, job), *path = format(NOTES "/job.block", job), *text = NULL;
         int r;
 
-        if (!folder || !path)
-                return -ENOMEM;
         if (path_exists(path) > 0)
                 return 0;
 
@@ -102,8 +97,6 @@ int start_block_set(const char *job, BlockScope scope, Error **reterr) {
         text = format("# dhetcd's job %s works on etcd's data, and removes this file when etcd may start again.\n"
                       "[Unit]\nAssertPathExists=!%s\n",
                       job, path);
-        if (!text)
-                return -ENOMEM;
         if (scope == BLOCK_UNTIL_BOOT)
                 return write_drop_in(RUNTIME_FOLDER, path, text, reterr);
 
@@ -202,12 +195,9 @@ int stopped_units_add(char *const *units, Error **reterr) {
                 return r;
 
         all = strv_copy(units);
-        if (!all)
-                return -ENOMEM;
 
         STRV_FOREACH (unit, earlier.units)
-                if (strv_append_once(&all, *unit) < 0)
-                        return -ENOMEM;
+                strv_append_once(&all, *unit);
         return stopped_units_save(UNITS_PATH, &(StoppedUnits){ .units = all }, reterr);
 }
 

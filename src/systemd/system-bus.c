@@ -43,12 +43,9 @@ static int connect_to_bus(sd_event *event, sd_bus **ret) {
 }
 
 int bus_open_with_event(sd_bus **ret, Error **reterr) {
-        _cleanup_free_ BusHandle *handle = malloc(sizeof(BusHandle));
+        _cleanup_free_ BusHandle *handle = xmalloc(sizeof(BusHandle));
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
         int r;
-
-        if (!handle)
-                return -ENOMEM;
 
         r = sd_event_new(&event);
         if (r < 0)

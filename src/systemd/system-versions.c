@@ -24,7 +24,7 @@ static char *read_distribution(void) {
                         continue;
 
                 value += strspn(value, "\"'");
-                return strndup(value, strcspn(value, "\"'"));
+                return xstrndup(value, strcspn(value, "\"'"));
         }
         return NULL;
 }
@@ -41,5 +41,5 @@ char *system_versions(sd_bus *bus) {
         line = format("%s, Linux %s %s, systemd %s, Deephaven %s", distribution ?: "unknown distribution",
                       kernel.release, kernel.machine, systemd ?: "unknown",
                       deephaven ? strrchr(deephaven, '/') + 1 : "not found");
-        return line ? text_limit(line, LINE_SIZE_MAX, /* printable= */ true) : NULL;
+        return text_limit(line, LINE_SIZE_MAX, /* printable= */ true);
 }

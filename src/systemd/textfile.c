@@ -51,8 +51,8 @@ static int write_textfile(const char *directory, const char *name, const char *t
         _cleanup_free_ char *path = format("%s/%s", directory, name);
         int r;
 
-        if (!path || !text)
-                return -ENOMEM;
+        if (!text)
+                return -EINVAL;
 
         r = write_file_durable(path, text, strlen(text), 0644, (uid_t) -1, (gid_t) -1);
         if (r == -ENOSPC)
@@ -69,8 +69,6 @@ int textfile_install_staged(const char *directory, const char *name) {
         if (lock < 0 || flock(lock, LOCK_EX) < 0)
                 return -errno;
         staged = format(STAGED_DIR "/%s", name);
-        if (!staged)
-                return -ENOMEM;
 
         r = read_file(staged, TEXT_SIZE_MAX, /* follow= */ false, &text, NULL);
         if (r < 0)
@@ -84,8 +82,6 @@ static int publish_by_unit(sd_bus *bus, const char *directory, const char *name,
         _cleanup_free_ char *unit = format("dhetcd-metrics-%" PRIu64 ".service", now_boot());
         int r;
 
-        if (!unit)
-                return -ENOMEM;
         r = mkdir_durable(STAGED_DIR, 0700);
         if (r < 0)
                 return r;

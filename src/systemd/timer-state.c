@@ -105,7 +105,7 @@ static int read_timer_entry(sd_bus_message *reply, Pool **pool, TimerEntry *entr
 
                 entry->text = pool_strdup(pool, text);
         }
-        return entry->text ? 1 : -ENOMEM;
+        return 1;
 }
 
 static int read_timer_entries(sd_bus *bus, const char *path, bool relative, TimerSettings *settings) {
@@ -123,16 +123,10 @@ static int read_timer_entries(sd_bus *bus, const char *path, bool relative, Time
                 return r;
 
         while ((r = read_timer_entry(reply, &settings->pool, &entry)) > 0) {
-                TimerEntry *grown;
-
                 if (streq(entry.text, PLACEHOLDER_DATE))
                         continue;
 
-                grown = reallocarray(settings->entries, settings->n_entries + 1, sizeof(TimerEntry));
-                if (!grown)
-                        return -ENOMEM;
-
-                settings->entries = grown;
+                settings->entries = xreallocarray(settings->entries, settings->n_entries + 1, sizeof(TimerEntry));
                 settings->entries[settings->n_entries++] = entry;
         }
         return r;

@@ -43,13 +43,8 @@ static void add(Properties *p, const char *name, const char *type, ...) {
 
 /* systemd expands variables in arguments, so each dollar sign is doubled. */
 static void add_argument(Properties *p, const char *argument) {
-        _cleanup_free_ char *escaped = malloc(2 * strlen(argument) + 1);
+        _cleanup_free_ char *escaped = xmalloc(2 * strlen(argument) + 1);
         char *end = escaped;
-
-        if (!escaped) {
-                RET_GATHER(p->error, -ENOMEM);
-                return;
-        }
 
         for (const char *c = argument; *c; c++) {
                 if (*c == '$')
@@ -156,8 +151,6 @@ static char *path_for_systemd(Properties *p, const char *path, bool optional) {
                 path = real;
 
         text = format("%s%s", optional ? "-" : "", path);
-        if (!text)
-                RET_GATHER(p->error, -ENOMEM);
         return text;
 }
 
@@ -193,8 +186,6 @@ static int append_log_field(sd_bus_message *m, const char *name, const char *val
                 return 0;
 
         field = format("%s=%s", name, value);
-        if (!field)
-                return -ENOMEM;
         return sd_bus_message_append_array(m, 'y', field, strlen(field));
 }
 

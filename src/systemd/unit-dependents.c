@@ -24,9 +24,7 @@ int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, Error **ret
         assert(unit);
         assert(ret);
 
-        r = strv_append(&seen, unit);
-        if (r < 0)
-                return r;
+        strv_append(&seen, unit);
 
         /* A stop also passes through units that are not running. */
         for (size_t i = 0; seen[i]; i++) {
@@ -39,12 +37,11 @@ int unit_list_dependents(sd_bus *bus, const char *unit, char ***ret, Error **ret
                 if (r < 0)
                         return r;
 
-                if (i > 0 && is_meant_to_run(&state) && strv_append(&running, seen[i]) < 0)
-                        return -ENOMEM;
+                if (i > 0 && is_meant_to_run(&state))
+                        strv_append(&running, seen[i]);
 
                 STRV_FOREACH (next, state.stops)
-                        if (strv_append_once(&seen, *next) < 0)
-                                return -ENOMEM;
+                        strv_append_once(&seen, *next);
         }
 
         strv_sort(running);

@@ -71,21 +71,18 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
         return ret;
 }
 
-int unit_state_heed_failure(UnitState *state) {
+void unit_state_heed_failure(UnitState *state) {
         char *result;
 
         assert(state);
 
         if (!streq(state->result, "success") || state->exec_main_status == 0)
-                return 0;
+                return;
 
-        result = strdup(state->exec_main_code == CLD_EXITED ? "exit-code" : "signal");
-        if (!result)
-                return -ENOMEM;
+        result = xstrdup(state->exec_main_code == CLD_EXITED ? "exit-code" : "signal");
 
         free(state->result);
         state->result = result;
-        return 0;
 }
 
 bool unit_failed_in_setup(const UnitState *state) {
@@ -123,7 +120,7 @@ static char *read_entry_field(sd_journal *j, const char *name) {
 
         if (sd_journal_get_data(j, name, &data, &size) < 0 || size < skipped)
                 return NULL;
-        return strndup((const char *) data + skipped, size - skipped);
+        return xstrndup((const char *) data + skipped, size - skipped);
 }
 
 static Rank rank_entry(sd_journal *j, const char *unit) {
@@ -147,9 +144,6 @@ static int open_unit_journal(const char *unit, sd_journal **ret) {
         _cleanup_free_ char *from = format("_SYSTEMD_UNIT=%s", unit), *about = format("UNIT=%s", unit);
         _cleanup_(sd_journal_closep) sd_journal *j = NULL;
         int r;
-
-        if (!from || !about)
-                return -ENOMEM;
 
         r = sd_journal_open(&j, SD_JOURNAL_LOCAL_ONLY);
         if (r < 0)

@@ -17,12 +17,12 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
 const char *unit_kill_cause(const char *result, bool by_sigkill);
 
 /* Gives a unit with TransientUnit.may_fail the result that it would have had without. */
-int unit_state_heed_failure(UnitState *state) _must_check_;
+void unit_state_heed_failure(UnitState *state);
 
 /* Returns whether systemd failed to set up the service's process, so that its program never ran. */
 bool unit_failed_in_setup(const UnitState *state);
 
 /* Returns "UNIT failed (STATUS): LINE", where LINE is the unit's last line in this host's journal. What a vendor's
  * program prints may be secret, so of such a unit only systemd's own lines are quoted. Waits up to a second for the
- * journal. The caller frees the text; NULL on OOM. */
+ * journal. The caller frees the text. */
 char *unit_failure_text(const char *unit, const UnitState *state);

@@ -27,8 +27,6 @@ static int open_unit_io(const char *unit, const char *suffix, mode_t type, UnitI
         assert(io && !io->path);
 
         io->path = format(UNIT_IO_DIR "/%s.%s", unit, suffix);
-        if (!io->path)
-                return -ENOMEM;
 
         (void) unlink(io->path); /* left by a process that was killed */
         if (type == S_IFIFO && mkfifo(io->path, 0600) < 0)

@@ -44,9 +44,6 @@ static int start_scope(sd_bus *bus, const char *unit, const Pids *pids, Error **
         _cleanup_free_ char *scope = format("deephaven-%" PRIu64 ".scope", now_boot()),
                             *description = format("Processes that %s has started", unit);
 
-        if (!scope || !description)
-                return -ENOMEM;
-
         return transient_scope_run(bus, scope, description, pids->items, pids->n, SCOPE_TIMEOUT, reterr);
 }
 

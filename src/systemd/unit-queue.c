@@ -29,8 +29,8 @@ static int append_awaited(sd_bus *bus, const char *unit, char ***list) {
                 return r;
 
         while ((r = sd_bus_message_read(reply, "(usssoo)", NULL, &name, NULL, NULL, NULL, NULL)) > 0)
-                if (strv_length(*list) < AWAITED_MAX && strv_append_once(list, name) < 0)
-                        return -ENOMEM;
+                if (strv_length(*list) < AWAITED_MAX)
+                        strv_append_once(list, name);
         return r;
 }
 
@@ -44,8 +44,7 @@ int unit_list_awaited(sd_bus *bus, const char *unit, char ***ret) {
 
         /* The list grows during this loop. A query fails if its job has just finished, which is harmless. */
         for (size_t i = 0; i < strv_length(awaited); i++)
-                if (append_awaited(bus, awaited[i], &awaited) == -ENOMEM)
-                        return -ENOMEM;
+                append_awaited(bus, awaited[i], &awaited);
 
         *ret = TAKE_PTR(awaited);
         return 0;

@@ -118,7 +118,7 @@ static int on_job_removed(sd_bus_message *m, void *userdata, sd_bus_error *reter
                 return 0;
 
         if (!w->result && sd_bus_message_read(m, "uoss", &id, &path, &unit, &result) >= 0 && streq(path, w->path))
-                w->result = strdup(result);
+                w->result = xstrdup(result);
         return 0;
 }
 
@@ -154,7 +154,7 @@ static int explain_job_result(sd_bus *bus, const char *unit, const char *result,
                 state.started = begun;
 
         text = unit_failure_text(unit, &state);
-        return fail(reterr, r, "%s", text ?: strerror(-r));
+        return fail(reterr, r, "%s", text);
 }
 
 /* The match is there before the call: a job that has ended before its path is known has its signal in the queue of the

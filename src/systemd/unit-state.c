@@ -75,7 +75,7 @@ static int read_program(sd_bus_message *m, UnitState *s) {
                         return r;
 
                 if (!s->program) {
-                        s->program = strdup(path);
+                        s->program = xstrdup(path);
                         s->arguments = TAKE_PTR(arguments);
                 }
 
@@ -123,8 +123,7 @@ static int append_strings(sd_bus_message *m, char ***list) {
                 return r;
 
         STRV_FOREACH (s, strings)
-                if (strv_append(list, *s) < 0)
-                        return -ENOMEM;
+                strv_append(list, *s);
         return sd_bus_message_exit_container(m);
 }
 
@@ -245,8 +244,8 @@ static int read_property(sd_bus_message *m, const char *name, UnitState *s) {
                         if (r < 0)
                                 return r;
                         free(*strings[i].value);
-                        *strings[i].value = strdup(text);
-                        return *strings[i].value ? 0 : -ENOMEM;
+                        *strings[i].value = xstrdup(text);
+                        return 0;
                 }
         if (prepares_start(name)) {
                 r = read_is_set(m);
@@ -340,9 +339,9 @@ static int read_all_properties(sd_bus_message *m, UnitState *s) {
         if (!s->load_state || !s->active_state || !s->sub_state)
                 return -EBADMSG;
 
-        s->result = s->result ?: strdup("");
-        s->status_text = s->status_text ?: strdup("");
-        return s->result && s->status_text ? 0 : -ENOMEM;
+        s->result = s->result ?: xstrdup("");
+        s->status_text = s->status_text ?: xstrdup("");
+        return 0;
 }
 
 int unit_read_changes(sd_bus_message *signal, UnitState *ret) {
@@ -397,9 +396,7 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reter
                 return fail(reterr, r, "systemd cannot be queried about %s: %s", unit, e.message ?: strerror(-r));
         if (query_systemd(bus, SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitFileState", unit, &file, NULL) >= 0)
                 (void) (sd_bus_message_read(file, "s", &state) < 0);
-        s.unit_file_state = strdup(state);
-        if (!s.unit_file_state)
-                return -ENOMEM;
+        s.unit_file_state = xstrdup(state);
         *ret = s;
         s = (UnitState){};
         return 0;

@@ -77,17 +77,14 @@ static bool is_same(const TreeEntry *a, const TreeEntry *b) {
 }
 
 /* `roots`: what NAME.made is of, which may be less than the snapshot. */
-static int find_differences(Change *c, char *const *roots) {
+static void find_differences(Change *c, char *const *roots) {
         size_t at[2] = { 0, 0 };
         Difference d = {};
 
-        c->items = calloc(c->from->n + c->to->n + 1, sizeof(Difference));
-        if (!c->items)
-                return -ENOMEM;
+        c->items = xcalloc(c->from->n + c->to->n + 1, sizeof(Difference));
         while (tree_next(c->from, c->to, at, &d.from, &d.to))
                 if (!is_same(d.from, d.to) && strv_covers(roots, (d.from ?: d.to)->path))
                         c->items[c->n++] = d;
-        return 0;
 }
 
 /* ---- one path ---- */
@@ -107,11 +104,9 @@ static int leave_directory(Change *c) {
 
 /* Opens the directory that holds the path; with `make`, one that is not there is made. 0: it is the one worked in. */
 static int enter_directory(Change *c, const char *path, bool make) {
-        _cleanup_free_ char *dir = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        _cleanup_free_ char *dir = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         int r;
 
-        if (!dir)
-                return -ENOMEM;
         if (streq(dir, c->dir))
                 return 0;
         r = leave_directory(c);
@@ -179,8 +174,9 @@ static int make_it(Change *c, const char *name, const TreeEntry *now, const Tree
 }
 
 /* Somebody else has changed it, or put something into it. */
-static int keep_path(Change *c, const char *path) {
-        return c->kept && !strv_contains(*c->kept, path) ? strv_append(c->kept, path) : 0;
+static void keep_path(Change *c, const char *path) {
+        if (c->kept && !strv_contains(*c->kept, path))
+                strv_append(c->kept, path);
 }
 
 static bool is_earlier(const struct timespec *a, const struct timespec *b) {
@@ -224,11 +220,8 @@ static bool is_foreign(const Change *c, const Difference *d, const TreeEntry *no
  * to a folder of another account. */
 static int keep_displaced(const Change *c, const char *path) {
         _cleanup_free_ char *from = format("%s%s", c->from_at, path), *to = format("%s%s", c->in_place.displaced, path);
-        _cleanup_free_ char *folder = to ? strndup(to, (size_t) (strrchr(to, '/') - to)) : NULL;
+        _cleanup_free_ char *folder = xstrndup(to, (size_t) (strrchr(to, '/') - to));
         int r;
-
-        if (!from || !folder)
-                return -ENOMEM;
 
         r = mkdir_durable(folder, 0700);
         if (r < 0)
@@ -260,10 +253,17 @@ static int change_path(Change *c, const Difference *d, Error **reterr) {
                 return fail(reterr, r, "%s cannot be changed: %s", path, strerror(-r));
         if (is_same(&now, d->to))
                 return 0;
-        if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to))
-                return c->undo || c->kept ? keep_path(c, path) : fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
-        if (is_foreign(c, d, &now))
-                return keep_path(c, path);
+        if (!has_same_content(&now, d->from) && !has_same_content(&now, d->to)) {
+                if (!(c->undo || c->kept))
+                        return fail(reterr, -EAGAIN, CHANGED_MEANWHILE, path);
+
+                keep_path(c, path);
+                return 0;
+        }
+        if (is_foreign(c, d, &now)) {
+                keep_path(c, path);
+                return 0;
+        }
         if (c->in_place.displaced && loses_content(&now, d->to)) {
                 r = keep_displaced(c, path);
                 if (r < 0)
@@ -272,8 +272,13 @@ static int change_path(Change *c, const Difference *d, Error **reterr) {
         }
 
         r = make_it(c, name, &now, d->to);
-        if (r == -ENOTEMPTY)
-                return tree_is_there(d->to) ? 1 : keep_path(c, path);
+        if (r == -ENOTEMPTY) {
+                if (tree_is_there(d->to))
+                        return 1;
+
+                keep_path(c, path);
+                return 0;
+        }
         if (r == -EBADMSG)
                 return fail(reterr, r, "%s: its saved content is damaged; restore it from a backup of this host", path);
         if (r < 0)
@@ -288,11 +293,10 @@ static int change_path(Change *c, const Difference *d, Error **reterr) {
 static void note_times(Change *c) {
         for (size_t i = 0; i < c->n; i++) {
                 const char *path = (c->items[i].to ?: c->items[i].from)->path;
-                _cleanup_free_ char *dir = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+                _cleanup_free_ char *dir = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
                 struct stat st;
 
-                c->items[i].directory_time =
-                        dir && lstat(dir, &st) == 0 ? st.st_mtim : (struct timespec){ INT64_MAX, 0 };
+                c->items[i].directory_time = lstat(dir, &st) == 0 ? st.st_mtim : (struct timespec){ INT64_MAX, 0 };
         }
 }
 
@@ -302,13 +306,11 @@ static void note_times(Change *c) {
 static int restore_times(const Change *c) {
         for (size_t i = c->n; i > 0; i--) {
                 const char *path = (c->items[i - 1].to ?: c->items[i - 1].from)->path;
-                _cleanup_free_ char *dir = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
-                const TreeEntry *e = dir ? tree_find(c->to, dir) : NULL;
+                _cleanup_free_ char *dir = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+                const TreeEntry *e = tree_find(c->to, dir);
                 struct timespec times[2] = { { .tv_nsec = UTIME_OMIT } };
                 _cleanup_close_ int fd = -EBADF;
 
-                if (!dir)
-                        return -ENOMEM;
                 if (!e || !S_ISDIR(e->st.st_mode) || (!c->undo && tree_find(c->from, dir)))
                         continue;
                 times[1] = e->st.st_mtim;
@@ -342,7 +344,9 @@ static int change_all(Change *c, Error **reterr) {
         for (size_t i = 0; i < c->n && waits; i++)
                 if (tree_is_there(c->items[i].to)) {
                         r = change_path(c, c->items + i, result < 0 ? NULL : reterr);
-                        RET_GATHER(result, r > 0 ? keep_path(c, c->items[i].to->path) : r);
+                        if (r > 0)
+                                keep_path(c, c->items[i].to->path);
+                        RET_GATHER(result, r);
                 }
         r = leave_directory(c);
         if (r >= 0)
@@ -393,22 +397,22 @@ static int load_change(Change *c, const char *path, Error **reterr) {
         if (getrandom(&number, sizeof(number), 0) != sizeof(number))
                 return -EIO;
         (void) snprintf(c->unfinished, sizeof(c->unfinished), UNFINISHED "%016" PRIx64, number);
-        if (!made)
-                return -ENOMEM;
         c->from_at = format("%s/" SNAPSHOT_FILES, c->undo ? made : path);
         c->to_at = format("%s/" SNAPSHOT_FILES, c->undo ? path : made);
-        if (!c->from_at || !c->to_at)
-                return -ENOMEM;
         r = snapshot_load(path, c->undo ? &c->to : &c->from, NULL, reterr);
         if (r >= 0)
                 r = snapshot_load(made, c->undo ? &c->from : &c->to, &roots, reterr);
-        return r < 0 ? r : find_differences(c, roots);
+        if (r < 0)
+                return r;
+
+        find_differences(c, roots);
+        return 0;
 }
 
 int snapshot_change(const char *path, char ***kept, Error **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        int r = made ? load_change(&c, path, reterr) : -ENOMEM;
+        int r = load_change(&c, path, reterr);
 
         if (r >= 0)
                 r = check_all(&c, reterr);
@@ -432,8 +436,10 @@ int snapshot_rehearse(char *const *roots, const char *at, SnapshotWork work, voi
                 r = work(userdata, reterr);
         if (r >= 0)
                 r = tree_read(at, roots, /* copy= */ NULL, &c.to, reterr);
-        if (r >= 0)
-                r = find_differences(&c, roots);
+        if (r >= 0) {
+                find_differences(&c, roots);
+                r = 0;
+        }
         return r < 0 ? r : check_all(&c, reterr);
 }
 
@@ -463,7 +469,7 @@ static int load_note(Change *c, const char *made, Error **reterr) {
 int snapshot_undo(const char *path, char ***kept, Error **reterr) {
         _cleanup_(change_done) Change c = { .dir_fd = -EBADF, .undo = true, .kept = kept };
         _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
-        int r = made ? load_change(&c, path, reterr) : -ENOMEM, changed;
+        int r = load_change(&c, path, reterr), changed;
 
         if (r < 0)
                 return r == -ENOENT ? 0 : r;

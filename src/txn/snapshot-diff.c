@@ -44,7 +44,7 @@ static char *read_content(const char *snapshot, const TreeEntry *e) {
         _cleanup_free_ char *path = format("%s/" SNAPSHOT_FILES "%s", snapshot, e->path), *text = NULL;
         size_t size;
 
-        if (!path || read_file(path, CONTENT_SIZE_MAX, /* follow= */ false, &text, &size) < 0 || strlen(text) != size)
+        if (read_file(path, CONTENT_SIZE_MAX, /* follow= */ false, &text, &size) < 0 || strlen(text) != size)
                 return NULL;
         return TAKE_PTR(text);
 }
@@ -90,7 +90,7 @@ static const char *what_differs(const TreeEntry *a, const TreeEntry *b) {
 }
 
 static int append_change(json_t *list, const FileChange *change) {
-        return json_array_append_new(list, record_write(file_change_type(), change)) < 0 ? -ENOMEM : 0;
+        return json_array_append_new(list, record_write(file_change_type(), change)) < 0 ? -EILSEQ : 0;
 }
 
 /* Paths that differ alike are one entry of the list. */
@@ -100,12 +100,11 @@ static int add_diff_entry(Diff *d, const char *path, const char *what, const cha
         json_t *entry;
         size_t i;
 
-        if (!name)
-                return -ENOMEM;
-
         json_array_foreach (d->list, i, entry)
-                if (streq(json_get_string(entry, "what"), what) && streq(json_get_string(entry, "diff"), diff))
-                        return json_array_append(json_object_get(entry, "paths"), name) < 0 ? -ENOMEM : 0;
+                if (streq(json_get_string(entry, "what"), what) && streq(json_get_string(entry, "diff"), diff)) {
+                        json_array_append(json_object_get(entry, "paths"), name);
+                        return 0;
+                }
         d->size += diff ? strlen(diff) : 0;
         return append_change(d->list, &(FileChange){ .what = what, .paths = paths, .diff = diff });
 }
@@ -122,7 +121,7 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
         _cleanup_json_ json_t *list = json_array();
         Diff d = { .before = before, .after = after, .shown = shown, .list = list };
-        int r = list ? snapshot_load(before, &then, NULL, reterr) : -ENOMEM;
+        int r = snapshot_load(before, &then, NULL, reterr);
         size_t at[2] = { 0, 0 };
         const TreeEntry *a, *b;
 
@@ -136,8 +135,8 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
         if (d.paths > PATHS_MAX) {
                 _cleanup_free_ char *more = format("%zu more files", d.paths - PATHS_MAX);
 
-                if (!more || append_change(list, &(FileChange){ .what = more }) < 0)
-                        return -ENOMEM;
+                if (append_change(list, &(FileChange){ .what = more }) < 0)
+                        return -EILSEQ;
         }
         *ret = TAKE_PTR(list);
         return 0;
@@ -146,9 +145,9 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
 /* ---- now ---- */
 
 int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) {
-        _cleanup_strv_ char **differences = calloc(1, sizeof(char *)), **roots = NULL;
+        _cleanup_strv_ char **differences = xcalloc(1, sizeof(char *)), **roots = NULL;
         _cleanup_(tree_freep) Tree *then = NULL, *now = NULL;
-        int r = differences ? snapshot_load(path, &then, &roots, reterr) : -ENOMEM, count = 0;
+        int r = snapshot_load(path, &then, &roots, reterr), count = 0;
         size_t at[2] = { 0, 0 };
         const TreeEntry *a, *b;
 
@@ -167,7 +166,8 @@ int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) 
                               : tree_is_there(a) ? "no longer exists"
                                                  : "is new",
                               what ?: "");
-                r = text ? strv_append(&differences, text) : -ENOMEM;
+                strv_append(&differences, text);
+                r = 0;
         }
         if (r < 0)
                 return r;
@@ -197,8 +197,7 @@ int snapshot_add_changed(const char *path, char ***paths, Error **reterr) {
                         continue;
 
                 shown = text_limit((a ?: b)->path, PATH_MAX, /* printable= */ true);
-                if (!shown || strv_append(paths, shown) < 0)
-                        return -ENOMEM;
+                strv_append(paths, shown);
         }
         return 0;
 }

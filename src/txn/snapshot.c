@@ -51,9 +51,6 @@ static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {
         _cleanup_json_ json_t *json = NULL;
         int r;
 
-        if (!file)
-                return -ENOMEM;
-
         r = read_file(file, INFO_SIZE_MAX, /* follow= */ false, &text, NULL);
         if (r == -ENOENT)
                 return fail(reterr, r, "the snapshot %s does not exist", path);
@@ -66,8 +63,6 @@ static int read_info(const char *path, SnapshotInfo *ret, Error **reterr) {
                 return r;
 
         r = snapshot_info_read(json, ret, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0 || strlen(ret->digest) != DIGEST_HEX_SIZE - 1 || !json_is_array(ret->contents))
                 return fail(reterr, -EBADMSG, "%s is damaged; nothing is restored from it", file);
         return 0;
@@ -81,18 +76,14 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
 
         if (!list)
                 return fail(reterr, -EINVAL, "a path of %s is not UTF-8", path);
-        if (!file || !contents)
-                return -ENOMEM;
 
-        r = tree_digest(t, ret_digest);
-        if (r < 0)
-                return r;
+        tree_digest(t, ret_digest);
 
         for (size_t i = 0; i < t->n; i++) {
                 const TreeEntry *e = t->entries + i;
 
                 if (json_array_append_new(contents, tree_is_there(e) ? json_string(e->content) : json_null()) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
 
         if (t->n_omitted > 1)
@@ -105,9 +96,9 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
                                                     .roots = roots,
                                                     .contents = contents });
         stored = json ? record_with_format(json) : NULL;
-        text = stored ? json_to_text(stored, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
+        text = stored ? json_dumps(stored, JSON_INDENT(1) | JSON_SORT_KEYS) : NULL;
         if (!text)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = write_file_durable(file, text, strlen(text), 0600, (uid_t) -1, (gid_t) -1);
         if (r < 0)
@@ -115,16 +106,12 @@ static int write_info(const char *path, const Tree *t, char *const *roots, const
         return 0;
 }
 
-static int copy_roots(const SnapshotInfo *info, char ***ret) {
-        _cleanup_strv_ char **roots = calloc(1, sizeof(char *));
+static char **copy_roots(const SnapshotInfo *info) {
+        _cleanup_strv_ char **roots = xcalloc(1, sizeof(char *));
 
-        if (!roots)
-                return -ENOMEM;
         STRV_FOREACH (root, info->roots)
-                if (strv_append(&roots, *root) < 0)
-                        return -ENOMEM;
-        *ret = TAKE_PTR(roots);
-        return 0;
+                strv_append(&roots, *root);
+        return TAKE_PTR(roots);
 }
 
 /* ---- taking ---- */
@@ -136,9 +123,6 @@ static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret
         _cleanup_(tree_freep) Tree *t = NULL;
         _cleanup_(snapshot_info_done) SnapshotInfo info = {};
         int r;
-
-        if (!files)
-                return -ENOMEM;
 
         r = read_info(path, &info, reterr);
         if (r < 0)
@@ -163,8 +147,8 @@ static int load_snapshot_tree(const char *path, const TreeCopy *copy, Tree **ret
                         return fail(reterr, -EBADMSG, "%s%s is damaged", files, e->path);
                 (void) snprintf(e->content, sizeof(e->content), "%s", content);
         }
-        if (ret_roots && copy_roots(&info, ret_roots) < 0)
-                return -ENOMEM;
+        if (ret_roots)
+                *ret_roots = copy_roots(&info);
 
         *ret = TAKE_PTR(t);
         return 0;
@@ -191,7 +175,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, Error **
                 _cleanup_(snapshot_info_done) SnapshotInfo info = {};
                 uint64_t sequence;
 
-                r = path ? read_info(path, &info, reterr) : -ENOMEM;
+                r = read_info(path, &info, reterr);
                 if (r == -ENOENT)
                         continue;
                 if (r < 0)
@@ -200,8 +184,7 @@ static int list_all(const char *dir, char ***ret, uint64_t *ret_newest, Error **
                 if (*ret_newest < sequence)
                         *ret_newest = sequence;
                 item = format("%020" PRIu64 "%s", UINT64_MAX - sequence, path); /* so that they sort as they should */
-                if (!item || strv_append(&list, item) < 0)
-                        return -ENOMEM;
+                strv_append(&list, item);
         }
         strv_sort(list);
         STRV_FOREACH (item, list)
@@ -222,7 +205,8 @@ int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) {
                         continue;
                 if (suffix)
                         *suffix = '\0';
-                r = strv_append(&list, *path);
+                strv_append(&list, *path);
+                r = 0;
         }
         if (r >= 0)
                 *ret = TAKE_PTR(list);
@@ -232,12 +216,12 @@ int snapshot_list(const char *dir, bool made, char ***ret, Error **reterr) {
 static int store_snapshot(const char *path, const char *at, char *const *roots, const char *note,
                           char ret_digest[static DIGEST_HEX_SIZE], Error **reterr) {
         _cleanup_free_ char *files = format("%s/" SNAPSHOT_FILES, path), *like_at = NULL,
-                            *dir = strndup(path, (size_t) (strrchr(path, '/') - path));
+                            *dir = xstrndup(path, (size_t) (strrchr(path, '/') - path));
         _cleanup_(tree_freep) Tree *t = NULL, *like = NULL;
         TreeCopy copy = { .to = files, .sync = true };
         _cleanup_strv_ char **before = NULL;
         uint64_t newest;
-        int r = files && dir ? snapshot_describe(path, ret_digest, NULL, reterr) : -ENOMEM;
+        int r = snapshot_describe(path, ret_digest, NULL, reterr);
 
         if (r >= 0) {
                 r = fsync_parent(files); /* who wrote its info may have died between the rename and this */
@@ -254,7 +238,7 @@ static int store_snapshot(const char *path, const char *at, char *const *roots, 
                 return fail(reterr, r, "%s cannot be created: %s", path, strerror(-r));
         if (before && snapshot_load(before[0], &like, NULL, NULL) >= 0) {
                 like_at = format("%s/" SNAPSHOT_FILES, before[0]);
-                copy.like = like_at ? like : NULL;
+                copy.like = like;
                 copy.like_at = like_at;
         }
         r = tree_read(at, roots, &copy, &t, reterr);
@@ -274,9 +258,6 @@ static int store_made(const char *path, const char *at, char *const *roots, cons
         char digest[DIGEST_HEX_SIZE];
         int r;
 
-        if (!made)
-                return -ENOMEM;
-
         r = read_info(path, &info, reterr);
         if (r < 0)
                 return r;
@@ -295,9 +276,9 @@ int snapshot_take_in_place(const char *path, char *const *roots, const InPlace *
         assert(in_place && in_place->displaced);
 
         json = in_place_write(in_place);
-        note = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        note = json ? json_dumps(json, JSON_COMPACT) : NULL;
         if (!note)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return store_made(path, "", roots, note, reterr);
 }
@@ -318,8 +299,6 @@ int snapshot_copy_part(const char *path, const char *part, const char *to, Error
 
         files = format("%s/" SNAPSHOT_FILES, real);
         folder = format("%s/" SNAPSHOT_FILES "%.*s", real, (int) (strrchr(part, '/') - part), part);
-        if (!files || !folder)
-                return -ENOMEM;
 
         fd = untrusted_path_open(folder);
         if (fd < 0)
@@ -340,7 +319,11 @@ int snapshot_digest_now(char *const *roots, char ret_digest[static DIGEST_HEX_SI
         _cleanup_(tree_freep) Tree *t = NULL;
         int r = tree_read("", roots, NULL, &t, reterr);
 
-        return r < 0 ? r : tree_digest(t, ret_digest);
+        if (r < 0)
+                return r;
+
+        tree_digest(t, ret_digest);
+        return 0;
 }
 
 int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE], char **ret_note, Error **reterr) {
@@ -352,7 +335,7 @@ int snapshot_describe(const char *path, char ret_digest[static DIGEST_HEX_SIZE],
         strcpy(ret_digest, info.digest);
         if (ret_note) {
                 *ret_note = copy_or_null(info.note);
-                return info.note && !*ret_note ? -ENOMEM : 0;
+                return 0;
         }
         return 0;
 }
@@ -375,8 +358,8 @@ int snapshot_list_displaced(const char *dir, char ***ret, Error **reterr) {
                 return r;
 
         for (const TreeEntry *e = t->entries; e < t->entries + t->n; e++)
-                if (tree_is_there(e) && !S_ISDIR(e->st.st_mode) && strv_append(&list, e->path) < 0)
-                        return -ENOMEM;
+                if (tree_is_there(e) && !S_ISDIR(e->st.st_mode))
+                        strv_append(&list, e->path);
 
         *ret = TAKE_PTR(list);
         return 0;
@@ -390,10 +373,9 @@ int snapshot_directories(const char *path, char ***ret, Error **reterr) {
         STRV_FOREACH (root, roots) {
                 const TreeEntry *e = tree_find(t, *root);
                 size_t n = e && S_ISDIR(e->st.st_mode) ? strlen(*root) : (size_t) (strrchr(*root, '/') - *root);
-                _cleanup_free_ char *dir = strndup(*root, n ?: 1);
+                _cleanup_free_ char *dir = xstrndup(*root, n ?: 1);
 
-                if (!dir || strv_append_once(&list, dir) < 0)
-                        return -ENOMEM;
+                strv_append_once(&list, dir);
         }
         if (r >= 0)
                 *ret = TAKE_PTR(list);
@@ -404,7 +386,7 @@ int snapshot_directories(const char *path, char ***ret, Error **reterr) {
 
 int snapshot_remove(const char *path, Error **reterr) {
         _cleanup_free_ char *info = format("%s/" INFO, path);
-        int r = info ? unlink_durable(info) : -ENOMEM;
+        int r = unlink_durable(info);
 
         if (r >= 0)
                 r = remove_tree(path);
@@ -419,7 +401,7 @@ int snapshot_remove_unfinished(const char *dir, Error **reterr) {
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *path = format("%s/%s", dir, *name), *info = format("%s/" INFO, path);
 
-                r = path && info ? path_exists(info) : -ENOMEM;
+                r = path_exists(info);
                 if (r == 0)
                         r = remove_tree(path);
                 if (r < 0)

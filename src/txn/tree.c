@@ -37,18 +37,14 @@ Tree *tree_free(Tree *t) {
         return NULL;
 }
 
-static int append_tree_entry(Tree *t, const char *path) {
+static void append_tree_entry(Tree *t, const char *path) {
         if (t->n == t->room) {
                 size_t room = 2 * t->room + 64;
-                TreeEntry *grown = reallocarray(t->entries, room, sizeof(TreeEntry));
 
-                if (!grown)
-                        return -ENOMEM;
-                t->entries = grown;
+                t->entries = xreallocarray(t->entries, room, sizeof(TreeEntry));
                 t->room = room;
         }
-        t->entries[t->n] = (TreeEntry){ .path = strdup(path) };
-        return t->entries[t->n++].path ? 0 : -ENOMEM;
+        t->entries[t->n++] = (TreeEntry){ .path = xstrdup(path) };
 }
 
 static int rank(char c) {
@@ -101,13 +97,11 @@ const char *tree_difference(const TreeEntry *a, const TreeEntry *b) {
         return NULL;
 }
 
-int tree_digest(const Tree *t, char ret[static DIGEST_HEX_SIZE]) {
+void tree_digest(const Tree *t, char ret[static DIGEST_HEX_SIZE]) {
         _cleanup_free_ char *text = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
-        if (!f)
-                return -ENOMEM;
         for (size_t i = 0; i < t->n; i++) {
                 const TreeEntry *e = t->entries + i;
 
@@ -115,7 +109,8 @@ int tree_digest(const Tree *t, char ret[static DIGEST_HEX_SIZE]) {
                         e->st.st_uid, e->st.st_gid, (long long) e->st.st_mtim.tv_sec, e->st.st_mtim.tv_nsec, e->content,
                         e->xattrs);
         }
-        return fclose(f) != 0 ? -ENOMEM : digest_bytes(text, size, ret);
+        text = memstream_finish(&stream);
+        digest_bytes(text, stream.size, ret);
 }
 
 /* ---- one file, directory or link ---- */
@@ -131,7 +126,11 @@ static int digest_content(int fd, mode_t mode, size_t size, char ret[static DIGE
                 return 0;
         if (S_ISLNK(mode)) {
                 n = readlinkat(fd, "", target, sizeof(target));
-                return n < 0 ? -errno : digest_bytes(target, (size_t) n, ret);
+                if (n < 0)
+                        return -errno;
+
+                digest_bytes(target, (size_t) n, ret);
+                return 0;
         }
         fd_path(fd, path);
         file = open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
@@ -258,9 +257,9 @@ static int copy_leaf(int from, const TreeEntry *e, int dir_fd, const char *name,
 /* Copies are in folders of root's alone. */
 static int open_copy(const char *at, const TreeEntry *e) {
         _cleanup_free_ char *path = format("%s%s", at, e->path);
-        int fd = path ? open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC) : -1;
+        int fd = open(path, O_PATH | O_NOFOLLOW | O_CLOEXEC);
 
-        return fd >= 0 ? fd : path ? -errno : -ENOMEM;
+        return fd >= 0 ? fd : -errno;
 }
 
 int tree_put_leaf(const char *at, const TreeEntry *e, int dir_fd, const char *name) {
@@ -285,12 +284,11 @@ typedef struct Walk {
         Error **reterr;
 } Walk;
 
-static int note_omission(Tree *t, const char *path, const char *reason) {
+static void note_omission(Tree *t, const char *path, const char *reason) {
         if (t->n_omitted++ > 0)
-                return 0;
+                return;
 
         t->first_omitted = format("%s (%s)", SHORT(path), reason);
-        return t->first_omitted ? 0 : -ENOMEM;
 }
 
 /* A file that another copy has as well: 1. Not where that is damaged by now: each copy after it would be, too. */
@@ -307,7 +305,7 @@ static int link_same(const Walk *w, const TreeEntry *e, int to, const char *name
             !streq(content, e->content))
                 return 0;
         path = format("%s%s", w->copy->like_at, e->path);
-        return path ? linkat(AT_FDCWD, path, to, name, 0) >= 0 : -ENOMEM;
+        return linkat(AT_FDCWD, path, to, name, 0) >= 0;
 }
 
 /* Inspects the last entry and copies it, without the contents of a directory. */
@@ -351,11 +349,11 @@ static int walk_directory(Walk *w, int from, int to, const char *name, const cha
         if (depth < DEPTH_MAX) /* nobody has configuration below that */
                 r = list_directory(from, ENTRIES_MAX, &names);
         else
-                r = note_omission(w->tree, path, "nested too deeply");
+                note_omission(w->tree, path, "nested too deeply");
         STRV_FOREACH (child, names) {
                 _cleanup_free_ char *child_path = format("%s/%s", path, *child);
 
-                r = child_path ? walk_tree(w, from, made, *child, child_path, depth + 1) : -ENOMEM;
+                r = walk_tree(w, from, made, *child, child_path, depth + 1);
                 if (r < 0)
                         return r;
         }
@@ -369,16 +367,18 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
         const TreeEntry *e;
         int r;
 
-        if (w->tree->n >= ENTRIES_MAX && depth > 0)
-                return note_omission(w->tree, path, "too many files");
-        r = append_tree_entry(w->tree, path);
-        if (r < 0)
-                return r;
+        if (w->tree->n >= ENTRIES_MAX && depth > 0) {
+                note_omission(w->tree, path, "too many files");
+                return 0;
+        }
+        append_tree_entry(w->tree, path);
         r = inspect_and_copy(w, from, to, name, &fd);
         if (depth > 0 && (r == 0 || r == -EAGAIN || r == -EBADFD || r == -EFBIG)) {
                 drop_last(w->tree);
-                if (r == -EAGAIN || r == -EFBIG)
-                        return note_omission(w->tree, path, r == -EAGAIN ? "it keeps changing" : "too large");
+                if (r == -EAGAIN || r == -EFBIG) {
+                        note_omission(w->tree, path, r == -EAGAIN ? "it keeps changing" : "too large");
+                        return 0;
+                }
                 return 0;
         }
         e = w->tree->entries + w->tree->n - 1;
@@ -397,15 +397,19 @@ static int walk_tree(Walk *w, int from, int to, const char *name, const char *pa
 static int walk_root(Walk *w, const char *at, const char *root) {
         size_t n = (size_t) (strrchr(root, '/') - root);
         _cleanup_free_ char *from_path = format("%s%.*s/", at, (int) n, root), *to_path = NULL;
-        _cleanup_close_ int from = from_path ? open(from_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC) : -1, to = -EBADF;
-        int r = from_path ? 0 : -ENOMEM;
+        _cleanup_close_ int from = open(from_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC), to = -EBADF;
+        int r = 0;
 
-        if (r >= 0 && from < 0)
-                return errno == ENOENT ? append_tree_entry(w->tree, root)
-                                       : fail(w->reterr, -errno, "%s cannot be accessed: %s", root, strerror(errno));
-        if (r >= 0 && w->copy) {
+        if (from < 0) {
+                if (errno != ENOENT)
+                        return fail(w->reterr, -errno, "%s cannot be accessed: %s", root, strerror(errno));
+
+                append_tree_entry(w->tree, root);
+                return 0;
+        }
+        if (w->copy) {
                 to_path = format("%s%.*s", w->copy->to, (int) n, root);
-                r = to_path ? mkdir_durable(to_path, 0755) : -ENOMEM;
+                r = mkdir_durable(to_path, 0755);
                 to = r < 0 ? r : open(to_path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
                 if (to < 0)
                         return fail(w->reterr, r < 0 ? r : -errno, "%s cannot be created: %s", to_path,
@@ -435,14 +439,12 @@ static int order_strings(const void *a, const void *b) {
 
 static int read_tree(const char *at, char *const *roots, const TreeCopy *copy, bool contents, Tree **ret,
                      Error **reterr) {
-        _cleanup_(tree_freep) Tree *t = calloc(1, sizeof(Tree));
+        _cleanup_(tree_freep) Tree *t = xcalloc(1, sizeof(Tree));
         _cleanup_strv_ char **sorted = strv_copy(roots);
         _cleanup_free_ Error *why = NULL;
         Walk w = { .tree = t, .copy = copy, .contents = contents, .reterr = &why };
         int r = 0;
 
-        if (!t || !sorted)
-                return -ENOMEM;
         qsort(sorted, strv_length(sorted), sizeof(char *), order_strings);
         STRV_FOREACH (root, sorted) {
                 if (!is_clean_path(*root))

@@ -55,7 +55,7 @@ int tree_inspect(int dir_fd, const char *name, const char *path, TreeEntry *ret,
 int tree_put_leaf(const char *at, const TreeEntry *e, int dir_fd, const char *name) _must_check_;
 int tree_set_metadata(const char *at, const TreeEntry *e, int fd) _must_check_;
 
-int tree_digest(const Tree *t, char ret[static DIGEST_HEX_SIZE]) _must_check_;
+void tree_digest(const Tree *t, char ret[static DIGEST_HEX_SIZE]);
 const TreeEntry *tree_find(const Tree *t, const char *path); /* borrowed; NULL where none */
 
 /* Goes through two trees side by side: the entries of the next path, one of them NULL where the other tree alone has

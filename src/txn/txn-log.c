@@ -25,7 +25,6 @@
         for (const TxnRecord *record = (records) && (records)->n_items > 0 ? (records)->items + (records)->n_items - 1 \
                                                                            : NULL;                                     \
              record; record = record > (records)->items ? record - 1 : NULL)
-
 struct TxnLog {
         int fd;
         char *path;
@@ -79,7 +78,7 @@ static const Error *stored_problem(const TxnRecord *record, const char *text) {
         return NULL;
 }
 
-static int restore_errors(TxnRecord *record, Pool **pool) {
+static void restore_errors(TxnRecord *record, Pool **pool) {
         const char *texts[] = { record->texts.why, record->texts.cause, record->texts.advice };
         const Error **errors[] = { &record->why, &record->cause, &record->advice };
 
@@ -88,22 +87,16 @@ static int restore_errors(TxnRecord *record, Pool **pool) {
                         continue;
 
                 *errors[i] = pool_take(pool, error_copy(stored_problem(record, texts[i]) ?: PLAIN(texts[i])));
-                if (!*errors[i])
-                        return -ENOMEM;
         }
-        return 0;
 }
 
 int txn_records_add(TxnRecords *records, json_t *json) {
         TxnRecord *items, *record;
         int r;
 
-        items = reallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
-        if (!items)
-                return -ENOMEM;
+        items = xreallocarray(records->items, records->n_items + 1, sizeof(TxnRecord));
         records->items = items;
-        if (!pool_take_json(&records->pool, json_incref(json)))
-                return -ENOMEM;
+        pool_take_json(&records->pool, json_incref(json));
 
         record = items + records->n_items;
         r = record_read(txn_record_type(), json, &records->pool, record, NULL);
@@ -114,9 +107,7 @@ int txn_records_add(TxnRecords *records, json_t *json) {
                 if (streq(record->texts.type, type_names[i]))
                         record->type = (TxnRecordType) i;
 
-        r = restore_errors(record, &records->pool);
-        if (r < 0)
-                return r;
+        restore_errors(record, &records->pool);
 
         records->n_items++;
         return 0;
@@ -127,22 +118,16 @@ static char *log_path(const char *dir) {
 }
 
 /* The sum that a record's bytes (without the sum) must carry after a record with `previous`. */
-static int chain_sum(const char *previous, const char *body, size_t size, char ret[static SUM_DIGITS + 1]) {
-        _cleanup_free_ char *chained = malloc(SUM_DIGITS + size);
+static void chain_sum(const char *previous, const char *body, size_t size, char ret[static SUM_DIGITS + 1]) {
+        _cleanup_free_ char *chained = xmalloc(SUM_DIGITS + size);
         char hex[DIGEST_HEX_SIZE];
         size_t n = strlen(previous);
-        int r;
 
-        if (!chained)
-                return -ENOMEM;
         memcpy(chained, previous, n);
         memcpy(chained + n, body, size);
-        r = digest_bytes(chained, n + size, hex);
-        if (r < 0)
-                return r;
+        digest_bytes(chained, n + size, hex);
         memcpy(ret, hex, SUM_DIGITS);
         ret[SUM_DIGITS] = '\0';
-        return 0;
 }
 
 /* One line without its newline. -EBADMSG when it is not the record `seq` that follows a record with sum `previous`; the
@@ -153,7 +138,6 @@ static int parse_line(const char *line, size_t size, const char *previous, json_
         char sum[SUM_DIGITS + 1];
         json_error_t error;
         size_t body;
-        int r;
 
         if (size <= SUM_SUFFIX_SIZE)
                 return -EBADMSG;
@@ -161,15 +145,13 @@ static int parse_line(const char *line, size_t size, const char *previous, json_
         if (memcmp(line + body, ",\"sum\":\"", strlen(",\"sum\":\"")) != 0 || memcmp(line + size - 2, "\"}", 2) != 0)
                 return -EBADMSG;
 
-        r = chain_sum(previous, line, body, sum);
-        if (r < 0)
-                return r;
+        chain_sum(previous, line, body, sum);
         if (memcmp(line + size - 2 - SUM_DIGITS, sum, SUM_DIGITS) != 0)
                 return -EBADMSG;
 
         record = json_loadb(line, size, JSON_REJECT_DUPLICATES, &error);
-        if (!record && json_error_code(&error) == json_error_out_of_memory)
-                return -ENOMEM;
+        if (!record)
+                json_error_code(&error);
         if (!record || json_integer_value(json_object_get(record, "seq")) != seq ||
             !json_is_string(json_object_get(record, "type")))
                 return -EBADMSG;
@@ -200,7 +182,7 @@ static int is_torn(const char *line, size_t size, const char *previous, json_int
                 return 0;
         /* All of it but its newline, which is another byte now: no write does that. */
         r = parse_line(line, size - 1, previous, seq, &record, sum);
-        return r == -ENOMEM ? r : r < 0;
+        return r < 0;
 }
 
 static int fail_damaged_log(const char *path, json_int_t seq, Error **reterr) {
@@ -216,13 +198,10 @@ static int fail_damaged_log(const char *path, json_int_t seq, Error **reterr) {
 /* Reads the whole text. *ret_good is the number of bytes that hold good records; fewer than `size` means a torn end. */
 static int parse_log(const char *path, const char *text, size_t size, TxnRecords **ret, size_t *ret_good,
                      char ret_sum[static SUM_DIGITS + 1], Error **reterr) {
-        _cleanup_(txn_records_freep) TxnRecords *records = calloc(1, sizeof(TxnRecords));
+        _cleanup_(txn_records_freep) TxnRecords *records = xcalloc(1, sizeof(TxnRecords));
         char sum[SUM_DIGITS + 1] = "";
         size_t good = 0;
         int r;
-
-        if (!records)
-                return -ENOMEM;
 
         while (good < size) {
                 const char *line = text + good, *end = memchr(line, '\n', size - good);
@@ -231,8 +210,6 @@ static int parse_log(const char *path, const char *text, size_t size, TxnRecords
                 char next[SUM_DIGITS + 1];
 
                 r = end ? parse_line(line, (size_t) (end - line), sum, seq, &record, next) : -EBADMSG;
-                if (r == -ENOMEM)
-                        return r;
                 if (r < 0) {
                         r = begins_another(line, size - good) ? 0 : is_torn(line, size - good, sum, seq);
                         if (r > 0)
@@ -262,9 +239,6 @@ int txn_log_read(const char *dir, TxnRecords **ret, bool *ret_torn, Error **rete
         char sum[SUM_DIGITS + 1];
         size_t size = 0, good = 0;
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = read_file(path, TXN_LOG_SIZE_MAX, false, &text, &size);
         if (r == -ENOENT)
@@ -296,17 +270,13 @@ static int reserve(TxnLog *l) {
 }
 
 int txn_log_open(const char *dir, bool create, TxnLog **ret, Error **reterr) {
-        _cleanup_(txn_log_freep) TxnLog *l = calloc(1, sizeof(TxnLog));
+        _cleanup_(txn_log_freep) TxnLog *l = xcalloc(1, sizeof(TxnLog));
         _cleanup_free_ char *text = NULL;
         size_t size;
         int r;
 
-        if (!l)
-                return -ENOMEM;
         l->fd = -EBADF;
         l->path = log_path(dir);
-        if (!l->path)
-                return -ENOMEM;
 
         l->fd = open(l->path, O_RDWR | O_APPEND | O_CLOEXEC | O_NOFOLLOW | (create ? O_CREAT : 0), 0600);
         if (l->fd < 0)
@@ -356,13 +326,11 @@ const TxnRecords *txn_log_records(const TxnLog *l) {
 }
 
 /* Sentences are cut, because the file is read with a limit. */
-static int store_errors(TxnRecord *record, Pool **pool) {
+static void store_errors(TxnRecord *record, Pool **pool) {
         const Error *errors[] = { record->why, record->cause, record->advice, record->of_note };
         const char *note, **texts[] = { &record->texts.why, &record->texts.cause, &record->texts.advice, &note };
 
         record->problems = pool_calloc(pool, ELEMENTSOF(errors), sizeof(Error));
-        if (!record->problems)
-                return -ENOMEM;
 
         for (size_t i = 0; i < ELEMENTSOF(errors); i++) {
                 const Error *stored = errors[i];
@@ -372,8 +340,6 @@ static int store_errors(TxnRecord *record, Pool **pool) {
 
                 if (stored != record->of_note)
                         stored = pool_take(pool, error_limit(stored, TXN_TEXT_MAX));
-                if (!stored)
-                        return -ENOMEM;
 
                 *texts[i] = stored->text;
                 if (!error_is_plain(stored))
@@ -381,7 +347,6 @@ static int store_errors(TxnRecord *record, Pool **pool) {
         }
         if (record->n_problems == 0)
                 record->problems = NULL;
-        return 0;
 }
 
 /* Whether an error, as it would be written, is the recorded one; both may be NULL. */
@@ -401,7 +366,6 @@ static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fie
         char *body;
         char boot_text[SD_ID128_STRING_MAX];
         sd_id128_t boot;
-        int r;
 
         next.seq = (int64_t) l->records->n_items + 1;
         next.texts.type = type_names[type];
@@ -410,17 +374,15 @@ static int format_body(const TxnLog *l, TxnRecordType type, const TxnRecord *fie
                 next.format = RECORD_FORMAT;
         if ((type == TXN_RECORD_INTENT || type == TXN_RECORD_REVERT) && sd_id128_get_boot(&boot) >= 0)
                 next.boot = sd_id128_to_string(boot, boot_text);
-        r = store_errors(&next, &pool);
-        if (r < 0)
-                return r;
+        store_errors(&next, &pool);
 
         record = record_write(txn_record_type(), &next);
         if (!record)
-                return -ENOMEM;
-        body = json_to_text(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER);
+                return -EILSEQ;
+        body = json_dumps(record, JSON_COMPACT | JSON_ENSURE_ASCII | JSON_PRESERVE_ORDER);
         (void) json_object_del(record, "format");
         if (!body)
-                return -ENOMEM;
+                return -EILSEQ;
 
         body[strlen(body) - 1] = '\0';
         *ret_body = body;
@@ -440,12 +402,8 @@ int txn_log_append(TxnLog *l, TxnRecordType type, const TxnRecord *fields, Error
         r = format_body(l, type, fields, &record, &body);
         if (r < 0)
                 return r;
-        r = chain_sum(l->sum, body, strlen(body), sum);
-        if (r < 0)
-                return r;
+        chain_sum(l->sum, body, strlen(body), sum);
         line = format("%s,\"sum\":\"%s\"}\n", body, sum);
-        if (!line)
-                return -ENOMEM;
         r = txn_records_add(l->records, record);
         if (r < 0)
                 return r;

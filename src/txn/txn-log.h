@@ -124,7 +124,7 @@ bool txn_is_checking_revert(const TxnRecords *records); /* txn_begin_revert_chec
 
 /* The newest note of that key, borrowed; NULL where there is none, or `records` is NULL. */
 const json_t *txn_noted(const TxnRecords *records, const char *key);
-/* Returns a sentence of a note with the data that was noted with it. Caller frees; NULL for NULL, and on OOM. */
+/* Returns a sentence of a note with the data that was noted with it. Caller frees; NULL for NULL. */
 Error *txn_noted_error(const TxnRecords *records, const char *text);
 /* The error of the newest "failed", "adopted", "revert", "revert-refused" or "end" record; borrowed, NULL where
  * none. */

@@ -54,11 +54,8 @@ static void load_progress(Txn *t) {
         }
 }
 
-int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
-        StepProgress *progress = calloc(n, sizeof(StepProgress));
-
-        if (!progress)
-                return -ENOMEM;
+void txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
+        StepProgress *progress = xcalloc(n, sizeof(StepProgress));
 
         free(t->progress);
         t->progress = progress;
@@ -67,25 +64,20 @@ int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) {
         t->at = 0;
         load_progress(t);
         skip_newer_steps(t);
-        return 0;
 }
 
 int txn_new(const char *dir, const Step *const *steps, size_t n, const TxnOps *ops, const TxnLimits *limits,
             void *world, Txn **ret, Error **reterr) {
-        _cleanup_(txn_freep) Txn *t = calloc(1, sizeof(Txn));
+        _cleanup_(txn_freep) Txn *t = xcalloc(1, sizeof(Txn));
         int r;
 
-        if (!t)
-                return -ENOMEM;
         *t = (Txn){ .ops = ops, .limits = *limits, .world = world };
 
         r = txn_log_open(dir, /* create= */ true, &t->log, reterr);
         if (r < 0)
                 return r;
 
-        r = txn_replace_steps(t, steps, n);
-        if (r < 0)
-                return r;
+        txn_replace_steps(t, steps, n);
 
         *ret = TAKE_PTR(t);
         return 0;
@@ -104,7 +96,7 @@ int txn_remember(Txn *t, const char *key, json_t *value, const Error *error, Err
         _cleanup_json_ json_t *owned = value;
 
         if (!key || !owned)
-                return -ENOMEM;
+                return -EILSEQ;
         return txn_log_append(t->log, TXN_RECORD_NOTE, &(TxnRecord){ .key = key, .value = owned, .of_note = error },
                               reterr);
 }

@@ -156,8 +156,6 @@ static int take_snapshot(Txn *t, size_t i, Error **reterr) {
         _cleanup_json_ json_t *digests = json_object();
         int r;
 
-        if (!digests)
-                return -ENOMEM;
         r = t->ops->snapshot(t->world, t->steps[i], digests, reterr);
         if (r < 0)
                 return r;
@@ -313,7 +311,7 @@ static int go_back(Txn *t, TxnState wanted, const Error *why, Error **reterr) {
                         continue;
                 if (r == -ESTALE || now_boot() >= deadline) {
                         text = error_new("%s; the rollback is incomplete: %s", why, CAUSE(failure, r));
-                        return end_for(t, TXN_STUCK, text ?: why, why, reterr);
+                        return end_for(t, TXN_STUCK, text, why, reterr);
                 }
                 r = wait_for_retry(t, reterr);
                 if (r < 0)
@@ -334,7 +332,7 @@ static int step_failed(Txn *t, size_t i, int error, const Error *why, Error **re
         if (r < 0)
                 return r;
         report_phase(t, TXN_PHASE_FAILED, i, error, CAUSE(why, error), false);
-        return go_back(t, txn_end_in(t, i), text ?: PLAIN(t->steps[i]->name), reterr);
+        return go_back(t, txn_end_in(t, i), text, reterr);
 }
 
 /* ---- after the commit ---- */
@@ -358,8 +356,6 @@ static int insist(Txn *t, size_t i, uint64_t deadline, Error **reported, Error *
                 text = error_new("the job has passed its point of no return and must be completed, but the step \"%s\" "
                                  "keeps failing: %s",
                                  t->steps[i]->title, CAUSE(why, r));
-                if (!text)
-                        return -ENOMEM;
                 report_failure(t, TXN_PHASE_RETRY, i, r, CAUSE(why, r), is_repeated(text, *reported));
                 free(*reported);
                 *reported = TAKE_PTR(text);
@@ -421,8 +417,6 @@ static int happened(Txn *t, Error **reterr) {
                         return r;
                 text = error_new("it is unknown whether the step \"%s\" took effect: %s", t->steps[i]->title,
                                  CAUSE(why, r));
-                if (!text)
-                        return -ENOMEM;
                 report_failure(t, TXN_PHASE_RETRY, i, r, CAUSE(why, r), is_repeated(text, reported));
                 free(reported);
                 reported = TAKE_PTR(text);
@@ -451,8 +445,6 @@ static int go_forward_if_happened(Txn *t, const Error *cause, Error **reterr) {
 
 /* One record with a sentence. */
 static int note_why(Txn *t, TxnRecordType type, const Error *why, Error **reterr) {
-        if (!why)
-                return -ENOMEM;
         return txn_log_append(t->log, type, &(TxnRecord){ .why = why }, reterr);
 }
 
@@ -499,7 +491,7 @@ static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         _cleanup_free_ Error *text = error_new(
                 "%s" STEP_NAME_SEPARATOR "it was interrupted, because its worker or its host went down", s->name);
         const Error *why = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_FAILED, s->name, NULL) ? cause : text;
-        int r = why ? s->abandon(t->world, reterr) : -ENOMEM;
+        int r = s->abandon(t->world, reterr);
 
         return r < 0 ? r : t->committed ? txn_end(t, TXN_FAILED, why, reterr) : go_back(t, TXN_FAILED, why, reterr);
 }
@@ -520,8 +512,6 @@ int txn_recover(Txn *t, Error **reterr) {
         _cleanup_free_ Error *why = reason ? error_copy(reason) : describe_interruption(t);
         int r;
 
-        if (!why)
-                return -ENOMEM;
         if (txn_state_is_final(state))
                 return state;
         FAILPOINT("recover", NULL, "begin");

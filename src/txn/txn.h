@@ -105,7 +105,7 @@ Txn *txn_free(Txn *t);
 DEFINE_CLEANUP(Txn *, txn_free)
 
 /* Replaces the steps. The new list may only lack steps that were not begun. */
-int txn_replace_steps(Txn *t, const Step *const *steps, size_t n) _must_check_;
+void txn_replace_steps(Txn *t, const Step *const *steps, size_t n);
 
 /* Runs the plan from its beginning: the log must be empty (-EEXIST: recover it instead). Returns the state it ended in,
  * a final one or TXN_STUCK, or a negative errno where even the log could not be written: the transaction is then open

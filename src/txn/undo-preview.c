@@ -32,25 +32,17 @@ UndoPreview *undo_preview_free(UndoPreview *p) {
 }
 
 int undo_preview_open(const char *dir, UndoPreview **ret, Error **reterr) {
-        _cleanup_(undo_preview_freep) UndoPreview *p = calloc(1, sizeof(UndoPreview));
+        _cleanup_(undo_preview_freep) UndoPreview *p = xcalloc(1, sizeof(UndoPreview));
         int r;
-
-        if (!p)
-                return -ENOMEM;
 
         r = snapshot_list(dir, /* made= */ true, &p->snapshots, reterr);
         if (r < 0)
                 return r;
 
-        p->trees = calloc(strv_length(p->snapshots) + 1, sizeof(StepTrees));
-        if (!p->trees)
-                return -ENOMEM;
+        p->trees = xcalloc(strv_length(p->snapshots) + 1, sizeof(StepTrees));
 
         for (size_t i = 0; i < strv_length(p->snapshots); i++) {
                 _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, p->snapshots[i]);
-
-                if (!made)
-                        return -ENOMEM;
 
                 r = snapshot_load(p->snapshots[i], &p->trees[i].before, NULL, reterr);
                 if (r < 0)
@@ -81,9 +73,7 @@ int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char *
         if (!real || untrusted_path_read(path, max, &text, &size, NULL) < 0)
                 return 0;
 
-        r = digest_bytes(text, size, present);
-        if (r < 0)
-                return r;
+        digest_bytes(text, size, present);
 
         for (size_t i = 0; i < strv_length(p->snapshots); i++) {
                 const TreeEntry *before = tree_find(p->trees[i].before, real);
@@ -104,8 +94,6 @@ int undo_preview_file(const UndoPreview *p, const char *path, size_t max, char *
                 return 0;
 
         copy = format("%s/" SNAPSHOT_FILES "%s", source, real);
-        if (!copy)
-                return -ENOMEM;
 
         r = read_file(copy, max, /* follow= */ false, ret, NULL);
         if (r < 0)

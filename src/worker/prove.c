@@ -81,8 +81,6 @@ static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
         }
 
         p->scratch = format("%s/.proof", parent);
-        if (!p->scratch)
-                return -ENOMEM;
         r = remove_tree(p->scratch);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be removed: %s", p->scratch, strerror(-r));
@@ -101,18 +99,14 @@ static int enter_scratch(Proof *p, uint64_t needed, Error **reterr) {
 
 /* systemd's own environment may have settings for some other etcd. etcd and its tools would either obey them, or refuse
  * to start because an argument has the same meaning. */
-static int drop_etcd_variables(void) {
+static void drop_etcd_variables(void) {
         _cleanup_strv_ char **all = strv_copy(environ);
-
-        if (!all)
-                return -ENOMEM;
 
         STRV_FOREACH (assignment, all) {
                 *strchrnul(*assignment, '=') = '\0';
                 if (strncmp(*assignment, "ETCD", strlen("ETCD")) == 0 && !streq(*assignment, "ETCD_UNSUPPORTED_ARCH"))
                         (void) unsetenv(*assignment);
         }
-        return 0;
 }
 
 static int spawn(Proof *p, char *const *command, Error **reterr) {
@@ -136,17 +130,14 @@ static bool has_ended(Proof *p, int *ret_status) {
 
 static int read_output(char ***ret) {
         _cleanup_close_ int fd = open(OUTPUT, O_RDONLY | O_CLOEXEC);
-        _cleanup_free_ char *text = calloc(1, OUTPUT_SIZE_MAX + 1);
+        _cleanup_free_ char *text = xcalloc(1, OUTPUT_SIZE_MAX + 1);
         char *saved = NULL;
 
-        if (!text)
-                return -ENOMEM;
         if (fd < 0 || read(fd, text, OUTPUT_SIZE_MAX) < 0)
                 return -errno;
 
         for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
-                if (strv_append(ret, line) < 0)
-                        return -ENOMEM;
+                strv_append(ret, line);
         return 0;
 }
 
@@ -184,7 +175,7 @@ static int fail_with_output(const char *program, int status, Error **reterr) {
 static int explain_failed_request(Proof *p, int error, Error **reterr) {
         int status;
 
-        if (error == -ECANCELED || error == -ENOMEM || p->child == 0)
+        if (error == -ECANCELED || p->child == 0)
                 return error;
 
         for (unsigned i = 0; i < CRASH_PAUSES; i++) {
@@ -204,17 +195,15 @@ static int restore_data(Proof *p, const char *snapshot, Error **reterr) {
         r = restore_program_find(NULL, &program, reterr);
         if (r < 0)
                 return r;
-        r = restore_program_command(&(RestoreCommand){ .program = program,
-                                                       .snapshot = snapshot,
-                                                       .name = "proof",
-                                                       .peer_url = PEER_URL,
-                                                       .cluster = "proof=" PEER_URL,
-                                                       .token = "proof" },
-                                    &command);
-        if (r < 0)
-                return r;
-        if (strv_append(&command, "--data-dir=data") < 0 || setenv("ETCDCTL_API", "3", 1) < 0)
-                return -ENOMEM;
+        command = restore_program_command(&(RestoreCommand){ .program = program,
+                                                             .snapshot = snapshot,
+                                                             .name = "proof",
+                                                             .peer_url = PEER_URL,
+                                                             .cluster = "proof=" PEER_URL,
+                                                             .token = "proof" });
+        strv_append(&command, "--data-dir=data");
+        if (setenv("ETCDCTL_API", "3", 1) < 0)
+                return -errno;
 
         r = spawn(p, command, reterr);
         if (r < 0)
@@ -302,8 +291,6 @@ static int read_data(EtcdClient *c, ProofResult *result, Error **reterr) {
 
         result->revision = status.revision;
         result->alarms = etcd_alarms_to_string(&alarms, &result->pool);
-        if (alarms.n_items > 0 && !result->alarms)
-                return -ENOMEM;
         return 0;
 }
 
@@ -344,7 +331,7 @@ static int mend_data(EtcdClient *c, const Mending *mending, ProofResult *result,
                 return r;
 
         result->mended_sha256 = pool_strdup(&result->pool, saved.sha256);
-        return result->mended_sha256 ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int try_logins(Proof *p, ProofResult *result, Error **reterr) {
@@ -358,8 +345,7 @@ static int try_logins(Proof *p, ProofResult *result, Error **reterr) {
                 r = log_in(p, login, &c, reterr);
                 if (r < 0)
                         return r;
-                if (json_array_append_new(works, json_boolean(r > 0)) < 0)
-                        return -ENOMEM;
+                json_array_append_new(works, json_boolean(r > 0));
                 if (r == 0 || !login->reads || result->revision > 0)
                         continue;
 
@@ -399,12 +385,8 @@ static int prove(Proof *p, ProofResult *result, Error **reterr) {
         if (r < 0)
                 return r;
         result->sha256 = pool_strdup(&result->pool, b->sha256);
-        if (!result->sha256)
-                return -ENOMEM;
 
-        r = drop_etcd_variables();
-        if (r < 0)
-                return r;
+        drop_etcd_variables();
         r = restore_data(p, p->request.file, reterr);
         if (r < 0)
                 return r;
@@ -428,8 +410,6 @@ int prove_run(const char *dir, int cancel_fd, Error **reterr) {
         _cleanup_(proof_result_done) ProofResult result = {};
         int r;
 
-        if (!request)
-                return -ENOMEM;
         r = proof_request_load(request, &p.request, reterr);
         if (r < 0)
                 return r;

@@ -20,8 +20,9 @@ bool snapshot_is_whole(const char *name, const char *digest) {
                 return complain("snapshot %s is not whole: %s", name, error_text(why, 0));
         if (digest && !streq(digest, expected))
                 return complain("snapshot %s is another", name);
-        if (tree_read(files, world_roots(), NULL, &t, &why) < 0 || tree_digest(t, actual) < 0)
+        if (tree_read(files, world_roots(), NULL, &t, &why) < 0)
                 return complain("snapshot %s cannot be read: %s", name, error_text(why, 0));
+        tree_digest(t, actual);
         return streq(actual, expected) || complain("the files of snapshot %s are not what was taken", name);
 }
 

@@ -87,8 +87,8 @@ static void check_adoption(const char *member, size_t member_size, const char *n
         int r;
 
         MUST(config_settings_read(member, member_size, "dh1", &settings, NULL) == 0);
-        MUST(config_settings_files(settings, &files) == 0);
-        MUST(config_settings_summarize(settings, &summary) == 0);
+        files = config_settings_files(settings);
+        summary = config_settings_summarize(settings);
         r = config_settings_apply(node, node_size, "dh2", settings, &edited, &edited_size, &why);
         MUST_EXPLAIN(r, why);
         if (r >= 0)

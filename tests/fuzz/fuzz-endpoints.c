@@ -20,12 +20,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         size_t n = strv_length(before), kept = 0;
 
         MUST(invalid >= 0);
-        MUST(endpoints_append(&text, ADDED, ",") >= 0);
+        endpoints_append(&text, ADDED, ",");
         MUST(endpoints_split(text, &grown) == invalid);
         MUST(strv_length(grown) == n + 1 && streq(grown[n], ADDED));
 
         /* Only the entries of that URL go, and the others keep their order. */
-        MUST(endpoints_remove(text, is_url, grown[0]) >= 0);
+        endpoints_remove(text, is_url, grown[0]);
         MUST(endpoints_split(text, &shrunk) == invalid);
         STRV_FOREACH (url, grown) {
                 if (streq(*url, grown[0]))

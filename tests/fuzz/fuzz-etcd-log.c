@@ -21,7 +21,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         char *saved = NULL;
 
         for (char *line = strtok_r(text, "\n", &saved); line; line = strtok_r(NULL, "\n", &saved))
-                MUST(strv_append(&lines, line) >= 0);
+                strv_append(&lines, line);
 
         check_words(etcd_log_failure(lines));
         check_words(etcd_log_rejection(lines));

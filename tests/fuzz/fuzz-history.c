@@ -21,7 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
                 return 0;
 
         MUST(history_splice(&copy, 0, history_lines(&h, 0), NULL) >= 0);
-        MUST(entry_begin(&next, &h, &(HistoryState){}) >= 0 && entry_end(&next, &h) >= 0);
+        entry_begin(&next, &h, &(HistoryState){});
+        entry_end(&next, &h);
         MUST(history_append(&h, &next, NULL) >= 0);
         MUST(history_compare(&h, &copy, &kinship) >= 0 && kinship == KIN_AHEAD);
         MUST(history_is_from_within(&copy, &h, NULL, NULL));

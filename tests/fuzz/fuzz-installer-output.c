@@ -28,7 +28,7 @@ static void mask_line(Secrets *secrets, const char *text, size_t size) {
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_(secrets_done) Secrets secrets = {};
 
-        MUST(secrets_add(&secrets, PASSWORD) >= 0);
+        secrets_add(&secrets, PASSWORD);
         for (const char *p = (const char *) data, *end = p + size; p < end;) {
                 const char *newline = memchr(p, '\n', (size_t) (end - p)) ?: end;
 

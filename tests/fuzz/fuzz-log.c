@@ -34,7 +34,7 @@ static void write_record(FILE *f, const char *line, size_t size, unsigned seq, c
         } else
                 body = format("%.*s", (int) size, line);
         chained = format("%.*s%s", SUM_DIGITS, sum, body);
-        MUST(digest_bytes(chained, strlen(chained), sum) >= 0);
+        digest_bytes(chained, strlen(chained), sum);
         fprintf(f, "%s" SUM "%.*s\"}\n", body, SUM_DIGITS, sum);
 }
 
@@ -62,7 +62,8 @@ static void ask_records(const TxnRecords *records) {
 
         MUST(state >= 0 && state < _TXN_STATE_MAX && (state == TXN_EMPTY) == (records->n_items == 0));
         MUST(!txn_is_at_end(records) || state >= TXN_SUCCEEDED);
-        MUST(job_view_add_steps(&view, NULL, records) >= 0 && view.n_steps <= records->n_items);
+        job_view_add_steps(&view, NULL, records);
+        MUST(view.n_steps <= records->n_items);
         MUST(!why == !txn_cause_of(records));
         MUST(!txn_last_words_of(records) || why);
         MUST(!txn_advice_of(records) || state == TXN_STUCK);

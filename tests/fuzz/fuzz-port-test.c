@@ -17,7 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         ClientServer server = {};
 
         MUST(text);
-        MUST(port_test_judge(targets, ELEMENTSOF(targets), text, &pool, &server) == 0);
+        port_test_judge(targets, ELEMENTSOF(targets), text, &pool, &server);
         MUST(server_endpoints_judge(targets, ELEMENTSOF(targets), &(CnfNodes){}, text, &pool, &server) == 0);
         MUST(scheduled_shutdown_parse(text) <= INT64_MAX);
         STRV_FOREACH (directory, server.directories)

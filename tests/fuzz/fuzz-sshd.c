@@ -13,7 +13,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_strv_ char **files = NULL;
         SshdListener chosen;
 
-        MUST(sshd_parse(text, &sshd) >= 0 && sshd_key_files(&sshd, &user, &files) >= 0);
+        sshd_parse(text, &sshd);
+        sshd_key_files(&sshd, &user, &files);
         STRV_FOREACH (path, files)
                 MUST(**path == '/');
 

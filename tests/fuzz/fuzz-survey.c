@@ -10,7 +10,7 @@ static void check_findings(const View *v, Moment moment) {
         _cleanup_(findings_done) Findings findings = {};
         _cleanup_(pool_freep) Pool *pool = NULL;
 
-        MUST(checks_run(v, moment, NULL, &findings) >= 0);
+        checks_run(v, moment, NULL, &findings);
         for (const Finding *f = findings.first; f; f = f->next) {
                 _cleanup_json_ json_t *json = NULL;
                 FindingRecord record;
@@ -19,7 +19,7 @@ static void check_findings(const View *v, Moment moment) {
                 /* Nothing of the answer becomes a part of a command that a shell would expand. */
                 MUST(!f->command || !strpbrk(f->command->text, "$`"));
 
-                MUST(finding_to_record(f, &pool, &record) >= 0);
+                record = finding_to_record(f, &pool);
                 json = finding_record_write(&record);
                 MUST(json);
         }

@@ -22,7 +22,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
                         abort();                                                                                       \
                 }                                                                                                      \
         } while (false)
-
 /* Every failure has a text, and only a failure has one. */
 #define MUST_EXPLAIN(r, why) MUST(!(why) == ((r) >= 0))
 

@@ -19,7 +19,6 @@
                         exit(EXIT_FAILURE);                                                                            \
                 }                                                                                                      \
         } while (false)
-
 typedef struct Node {
         const char *name;
         uint16_t port; /* the peer's is the next */

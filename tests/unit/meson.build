@@ -69,7 +69,7 @@ else
     'polkit' : [[], systemd],
     'program-call' : [[], basic],
     'program-end' : [['../../src/kinds/install/program-end.c'], remote],
-    'processes' : [['../../src/dhetcdd/account-deephaven.c'], engine],
+    'processes' : [['../../src/dhetcdd/account-deephaven.c', '../../src/dhetcdd/old-formats/old-job.c'], engine],
     'queue' : [['../../src/dhetcdd/job.c', '../../src/dhetcdd/job-queue.c'], [traits, txn]],
     'report' : [['../../src/cli/job-text.c', '../../src/cli/report/report.c', '../../src/cli/report/report-gaps.c',
       '../../src/cli/report/report-svg.c', '../../src/cli/report/report-tolerance.c', '../../src/cli/table.c',

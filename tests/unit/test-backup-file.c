@@ -30,7 +30,7 @@ static int setup(void **state) {
         memset(snapshot, 'x', DATABASE);
         memcpy(snapshot + 16, meta, sizeof(meta));
         memcpy(snapshot + 56, &pages, sizeof(pages));
-        assert_int_equal(digest_bytes(snapshot, DATABASE, sha256), 0);
+        digest_bytes(snapshot, DATABASE, sha256);
         for (size_t i = 0; i < DIGEST_SIZE; i++)
                 assert_int_equal(sscanf(sha256 + 2 * i, "%2hhx", snapshot + DATABASE + i), 1);
 
@@ -247,7 +247,7 @@ static void test_each_compression(void **state) {
 
         for (size_t i = PAGE; i < DATABASE; i++)
                 snapshot[i] = (uint8_t) random();
-        assert_int_equal(digest_bytes(snapshot, DATABASE, sha256), 0);
+        digest_bytes(snapshot, DATABASE, sha256);
         save("./db", snapshot, DATABASE);
 
         for (size_t i = 0; i < ELEMENTSOF(programs); i++) {

@@ -40,7 +40,7 @@ static void run(json_t *facts, Moment moment, const json_t *baseline, Findings *
         _cleanup_(view_done) View v = {};
 
         fixture_view(facts, &v);
-        assert_int_equal(checks_run(&v, moment, baseline, ret), 0);
+        checks_run(&v, moment, baseline, ret);
         assert_true(n_checks <= ELEMENTSOF(row_has_failed));
         for (const Finding *f = ret->first; f; f = f->next)
                 row_has_failed[f->check - checks] = true;
@@ -55,7 +55,7 @@ static json_t *examine(json_t *facts) {
         for (const Finding *f = findings.first; f; f = f->next) {
                 FindingRecord record;
 
-                assert_int_equal(finding_to_record(f, &pool, &record), 0);
+                record = finding_to_record(f, &pool);
                 assert_int_equal(json_array_append_new(list, finding_record_write(&record)), 0);
         }
         return list;
@@ -71,7 +71,7 @@ static char *refusals(json_t *facts, Moment moment, const json_t *baseline, json
                 _cleanup_free_ Error *message = finding_to_message(f);
 
                 if (finding_refuses(f, moment))
-                        assert_int_equal(strv_append(&messages, message->text), 0);
+                        strv_append(&messages, message->text);
         }
         if (ret_baseline)
                 *ret_baseline = TAKE_PTR(findings.baseline);
@@ -1190,7 +1190,7 @@ static char *messages_of(const char *id, Moment moment, const Change set[static 
                         format("%s: %s", finding_refuses(f, moment) ? "refused" : "warned", message->text);
 
                 if (streq(f->check->id, id))
-                        assert_int_equal(strv_append(&messages, line), 0);
+                        strv_append(&messages, line);
         }
         return strv_join(messages, "; ");
 }
@@ -1954,7 +1954,7 @@ static void test_quorum_without_list(void **state) {
 
         assert_false(view_quorum_is_lost(&v));
         for (size_t i = 0; i < ELEMENTSOF(peers); i++)
-                assert_int_equal(view_assume_member(&v, NULL, peers[i], NULL, &m), 0);
+                m = view_assume_member(&v, NULL, peers[i], NULL);
         assert_string_equal(m->endpoint, "https://10.0.0.3:2379");
 
         v.cluster.members[0].sign = SIGN_NO_LEADER;
@@ -1978,7 +1978,7 @@ static const char *commands_of(Pool **pool, Error *fix) {
         FindingRecord record;
 
         finding_take_command(f, "10.0.0.2", fix);
-        assert_int_equal(finding_to_record(f, pool, &record), 0);
+        record = finding_to_record(f, pool);
         FOREACH_ITEM (one, &record.next, items)
                 text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command, one->text);
         return text;

@@ -23,8 +23,10 @@ static const char *const zone[][2] = {
 
 static int zone_addresses_of(const char *name, char ***ret) {
         for (size_t i = 0; i < ELEMENTSOF(zone); i++)
-                if (streq(zone[i][0], name))
-                        return strv_append(ret, zone[i][1]);
+                if (streq(zone[i][0], name)) {
+                        strv_append(ret, zone[i][1]);
+                        return 0;
+                }
         return streq(name, "slow") ? -EAGAIN : -ENOENT;
 }
 
@@ -55,7 +57,7 @@ static char **words(const char *text) {
         char **list = NULL, *save = NULL;
 
         for (char *w = strtok_r(copy, " ", &save); w; w = strtok_r(NULL, " ", &save))
-                assert_int_equal(strv_append(&list, w), 0);
+                strv_append(&list, w);
         return list;
 }
 

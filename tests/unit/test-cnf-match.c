@@ -72,7 +72,7 @@ static char *first_command(const SiteFacts *site) {
         _cleanup_(next_steps_done) NextSteps steps = {};
         const char *command, *at;
 
-        assert_int_equal(next_steps_find(&(Situation){ .site = site }, &steps), 0);
+        next_steps_find(&(Situation){ .site = site }, &steps);
         command = steps.next.items->command + strlen("dhetcd ");
         at = strstr(command, option);
         return at ? format("%.*s%s", (int) (at - command), command, at + strlen(option)) : strdup(command);
@@ -95,7 +95,7 @@ static void test_match(void **state) {
                 for (char ***answer = cases[i].answers; *answer; answer++)
                         assert_int_equal(json_object_set_new(answers, **answer, json_from_strv(*answer + 1)), 0);
 
-                assert_int_equal(cnf_match(&nodes, &(CnfEvidence){ &site, answers }, &pool, &site.edited), 0);
+                cnf_match(&nodes, &(CnfEvidence){ &site, answers }, &pool, &site.edited);
                 step = first_command(&site);
                 to_ask = strv_join(site.edited.to_ask, " ");
                 if (cnf_certainly_differs(&site.edited) != cases[i].differs || !streq(step, cases[i].step) ||

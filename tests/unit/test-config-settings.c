@@ -18,7 +18,7 @@ static json_t *settings_of(const char *text, const char *hostname) {
 }
 
 static void assert_json(const json_t *value, const char *expected) {
-        _cleanup_free_ char *text = json_to_text(value, JSON_COMPACT | JSON_SORT_KEYS);
+        _cleanup_free_ char *text = json_dumps(value, JSON_COMPACT | JSON_SORT_KEYS);
 
         for (char *p = text; (p = strchr(p, '"'));)
                 *p = '\'';
@@ -36,8 +36,8 @@ static void adopts(const char *member, const char *generated, const char *expect
                 fail_msg("%s: %s", generated, text_of(why));
         assert_string_equal(text, expected);
         now = settings_of(text, "dh2");
-        assert_int_equal(config_settings_summarize(settings, &before), 0);
-        assert_int_equal(config_settings_summarize(now, &after), 0);
+        before = config_settings_summarize(settings);
+        after = config_settings_summarize(now);
         assert_true(json_equal(before, after));
         assert_int_equal(config_settings_apply(text, size, "dh2", settings, &again, &size, NULL), 0);
 }
@@ -91,13 +91,13 @@ static void test_files_and_summary(void **state) {
                 "  auto-tls: true\n",
                 NULL);
 
-        assert_int_equal(config_settings_files(settings, &files), 0);
+        files = config_settings_files(settings);
         assert_json(files, "{'auth-token.priv-key':'/k/priv','auth-token.pub-key':'/k/pub','client-crl-file':'/crl',"
                            "'peer-transport-security.trusted-ca-file':'/a/ca.crt'}");
         assert_int_equal(config_settings_set_file(settings, "auth-token.pub-key", "A"), 0);
         assert_int_equal(config_settings_set_file(settings, "auth-token.priv-key", "B"), 0);
         assert_int_equal(config_settings_set_file(settings, "client-crl-file", "C"), 0);
-        assert_int_equal(config_settings_summarize(settings, &summary), 0);
+        summary = config_settings_summarize(settings);
         assert_json(summary, "{'auth-token':'jwt,pub-key=A,priv-key=B,ttl=5m','client-crl-file':'C','peer-crl-file':'',"
                              "'peer-transport-security.trusted-ca-file':'set','some-password':'set',"
                              "'strict-reconfig-check':'false'}");

@@ -32,7 +32,7 @@ static void test_member(void **state) {
                                  .client_urls = table[i].client_urls[0] ? (char **) table[i].client_urls : NULL };
                 _cleanup_free_ char *endpoint = NULL;
 
-                assert_int_equal(etcd_member_endpoint(&m, &endpoint), 0);
+                etcd_member_endpoint(&m, &endpoint);
                 if (!streq(endpoint, table[i].endpoint))
                         fail_msg("row %zu: %s", i, endpoint ?: "none");
         }

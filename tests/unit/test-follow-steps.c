@@ -230,7 +230,7 @@ static void find_steps(const Model *m, bool as_summary, NextSteps *ret) {
         if (as_summary && m->run.unfinished && m->job.state != JOB_SUCCEEDED)
                 site.requested = order.nodes;
 
-        assert_int_equal(next_steps_find(&(Situation){ as_summary ? &job : NULL, &site }, ret), 0);
+        next_steps_find(&(Situation){ as_summary ? &job : NULL, &site }, ret);
 }
 
 static bool paste(Model *m, const char *command) {

@@ -51,7 +51,7 @@ static void append_beside(History *h, const char *word, const History *other) {
                                                    .lost = strchr("ML", word[i + 1]) };
         }
 
-        assert_int_equal(entry_begin(&e, h, &(HistoryState){}), 0);
+        entry_begin(&e, h, &(HistoryState){});
         assert_int_equal(entry_take_roster(&e,
                                            &(RosterRecord){ .examined_cluster_id = 0xc1, .hosts = hosts, .n_hosts = n },
                                            false),
@@ -72,7 +72,7 @@ static void append_beside(History *h, const char *word, const History *other) {
                                 host->seen = pool_strdup(&e.pool, last_seen.id);
                         }
                 }
-        assert_int_equal(entry_end(&e, h), 0);
+        entry_end(&e, h);
         assert_int_equal(history_append(h, &e, NULL), 0);
 }
 
@@ -162,7 +162,7 @@ static void test_state(void **state) {
         assert_int_equal(h.last.changed->number, 2);
         assert_string_equal(h.last.origin->job, "00000002");
 
-        assert_int_equal(entry_begin(&next, &h, &(HistoryState){ .heard = (char *[]){ "10.0.0.3 2", NULL } }), 0);
+        entry_begin(&next, &h, &(HistoryState){ .heard = (char *[]){ "10.0.0.3 2", NULL } });
         assert_int_equal(entry_find_host(&next, addresses[2])->missed, 0);
 
         append(&h, "4mmM");

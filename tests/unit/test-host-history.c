@@ -130,8 +130,7 @@ static void test_the_decision_needs_no_disk(void **state) {
         };
         _cleanup_strv_ char **old = NULL;
 
-        assert_int_equal(choose_old((Entries){ items, ELEMENTSOF(items) }, "open", &(HistoryLimits){ 1, 1 }, 5, &old),
-                         0);
+        old = choose_old((Entries){ items, ELEMENTSOF(items) }, "open", &(HistoryLimits){ 1, 1 }, 5);
         assert_int_equal(strv_length(old), 1);
         assert_string_equal(old[0], "old");
 }

@@ -17,7 +17,7 @@ static void test_done_and_undone(void **state) {
         _cleanup_(job_view_done) JobView view = {};
         const JobStep *unpack;
 
-        assert_int_equal(job_view_add_steps(&view, NULL, records), 0);
+        job_view_add_steps(&view, NULL, records);
         records = txn_records_free(records);
         assert_int_equal(view.n_steps, 2);
         assert_string_equal(view.steps[0].state, "undone");
@@ -38,7 +38,7 @@ static void test_lasting_steps_are_not_undone(void **state) {
                            "{'type':'end','state':'rolled-back','time':50}]");
         _cleanup_(job_view_done) JobView view = {};
 
-        assert_int_equal(job_view_add_steps(&view, &kind, records), 0);
+        job_view_add_steps(&view, &kind, records);
         assert_string_equal(view.steps[0].state, "done");
         assert_int_equal(view.steps[0].undo_usec, 0);
         assert_string_equal(view.steps[1].state, "undone");
@@ -52,7 +52,7 @@ static void test_newest_note_counts(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         JobNotes notes;
 
-        assert_int_equal(job_read_notes(records, &pool, &notes), 0);
+        job_read_notes(records, &pool, &notes);
         records = txn_records_free(records);
         assert_string_equal(notes.summary, "new");
         assert_null(notes.backup);
@@ -65,9 +65,9 @@ static void test_nonsense(void **state) {
                            "{'type':'intent','step':'a','time':'b'},{'type':'intent','step':'b'}]");
         _cleanup_(job_view_done) JobView view = {};
 
-        assert_int_equal(job_view_add_steps(&view, NULL, NULL), 0);
+        job_view_add_steps(&view, NULL, NULL);
         assert_int_equal(view.n_steps, 0);
-        assert_int_equal(job_view_add_steps(&view, NULL, records), 0);
+        job_view_add_steps(&view, NULL, records);
         assert_int_equal(view.n_steps, 1);
 }
 

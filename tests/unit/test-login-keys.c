@@ -133,7 +133,7 @@ static void test_settings(void **state) {
 
         assert_non_null(mkdtemp(dir));
         assert_int_equal(config_load_with(dir, "50-own.conf", "[job]\nKeepJobs=9\n", &own, NULL), 0);
-        assert_int_equal(site_dropin(&request, own, /* login= */ true, &text), 0);
+        text = site_dropin(&request, own, /* login= */ true);
         assert_int_equal(config_load_with(dir, SETUP_DROPIN, text, &future, NULL), 0);
         assert_int_equal(remove_tree(dir), 0);
 

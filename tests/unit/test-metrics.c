@@ -20,7 +20,7 @@ static Job *add(JobQueue *q, char *const *nodes, JobState state, uint64_t queued
         j->state = state;
         j->queued_usec = queued * USEC_PER_SEC;
         j->ended_usec = ended * USEC_PER_SEC;
-        assert_int_equal(job_set_text(j, "x"), 0);
+        job_set_text(j, "x");
         assert_int_equal(job_queue_add(q, j), 0);
         return j;
 }

@@ -296,7 +296,7 @@ static void find(Situation situation, NextSteps *ret) {
                 job.kind = job_kind_from_string(job.order->kind);
                 situation.job = &job;
         }
-        assert_int_equal(next_steps_find(&situation, ret), 0);
+        next_steps_find(&situation, ret);
 }
 
 static void assert_tasks(const char *name, const Tasks *tasks, const char *expected) {

@@ -4,6 +4,7 @@
 
 #include "basic/string-util.h"
 #include "dhetcdd/account-deephaven.h"
+#include "dhetcdd/old-formats/old-job.h"
 #include "engine/processes/compare.h"
 #include "engine/processes/login.h"
 #include "engine/processes/may-start.h"
@@ -35,10 +36,9 @@ static char *account_of_view(JobView *view, const char *headline) {
         _cleanup_(next_steps_done) NextSteps steps = {};
 
         assert_string_equal(warning ?: "", headline);
-        assert_int_equal(account_add_warnings(view), 0);
-        assert_int_equal(account_add_deephaven(view), 0);
-        assert_int_equal(
-                next_steps_find(&(Situation){ .etcd = view->etcd_trouble, .deephaven = view->deephaven }, &steps), 0);
+        account_add_warnings(view);
+        account_add_deephaven(view);
+        next_steps_find(&(Situation){ .etcd = view->etcd_trouble, .deephaven = view->deephaven }, &steps);
         view->next_steps = steps.next.items;
         view->n_next_steps = steps.next.n;
         return job_view_account_text(view);
@@ -48,7 +48,7 @@ static char *account_of(const Comparison *c, const char *state, const char *head
         _cleanup_(job_view_done) JobView view = {};
         DeephavenNote note;
 
-        assert_int_equal(processes_compare(c, &view.pool, &note), 0);
+        processes_compare(c, &view.pool, &note);
         assert_string_equal(note.state, state);
         view.deephaven = &note;
         return account_of_view(&view, headline);
@@ -177,7 +177,7 @@ static void test_restart_by_installer_needs_no_date(void **state) {
                 _cleanup_(pool_freep) Pool *pool = NULL;
                 DeephavenNote note;
 
-                assert_int_equal(processes_compare(cases + i, &pool, &note), 0);
+                processes_compare(cases + i, &pool, &note);
                 assert_int_equal(note.outdated_known, i == 0);
         }
 }
@@ -289,6 +289,8 @@ static void test_note_of_release_1_4(void **state) {
                 .unfinished_installation = &(UnfinishedInstallation){ "it stopped", "finish" },
         };
 
+        old_job_convert(&missing, &(TxnRecords){});
+        old_job_convert(&doubt, &(TxnRecords){});
         free(account_of_view(&missing, "Deephaven: x not running"));
         free(account_of_view(&doubt, "Deephaven may not be running"));
 }
@@ -465,12 +467,12 @@ static void test_outdated(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         DeephavenNote note;
 
-        assert_int_equal(processes_compare(&(Comparison){ &dated, &dated, 1 }, &pool, &note), 0);
+        processes_compare(&(Comparison){ &dated, &dated, 1 }, &pool, &note);
         assert_true(note.outdated_known);
         assert_int_equal(note.n_outdated, 1);
         assert_string_equal(note.outdated[0].name, "y");
 
-        assert_int_equal(processes_compare(&(Comparison){ &undated, &undated, 1 }, &pool, &note), 0);
+        processes_compare(&(Comparison){ &undated, &undated, 1 }, &pool, &note);
         assert_false(note.outdated_known);
 }
 
@@ -635,8 +637,7 @@ static void test_extent_of_an_outage(void **state) {
                 _cleanup_free_ char *warning = NULL;
                 DeephavenNote note;
 
-                assert_int_equal(processes_compare(&(Comparison){ before, cases[i].now, 3, true }, &view.pool, &note),
-                                 0);
+                processes_compare(&(Comparison){ before, cases[i].now, 3, true }, &view.pool, &note);
                 view.deephaven = &note;
                 warning = job_describe_warning(&view);
                 assert_string_equal(note.extent ?: "none", cases[i].extent ?: "none");

@@ -24,7 +24,7 @@ static Job *make(JobQueue *q, JobState state, uint64_t queued) {
         assert_int_equal(job_new(job_kind_from_string("add"), one_node, &options, 0, &j), 0);
         j->state = state;
         j->queued_usec = queued;
-        assert_int_equal(job_set_text(j, "x"), 0);
+        job_set_text(j, "x");
         if (q)
                 assert_int_equal(job_queue_add(q, j), 0);
         return j;
@@ -236,7 +236,7 @@ static void test_on_disk(void **state) {
         _cleanup_free_ Error *error = NULL;
 
         assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, &options, 1000, &a), 0);
-        assert_int_equal(job_set_text(a, "a \"text\" – of it"), 0);
+        job_set_text(a, "a \"text\" – of it");
         a->state = JOB_RUNNING;
         a->cancel = true;
         a->ended_usec = 5;
@@ -264,7 +264,7 @@ static void test_long_text(void **state) {
 
         memset(text, 1, sizeof(text) - 1);
         assert_int_equal(job_new(job_kind_from_string("add"), two_nodes, &options, 0, &a), 0);
-        assert_int_equal(job_set_text(a, text), 0);
+        job_set_text(a, text);
         assert_int_equal(job_save(a, dir, &error), 0);
         assert_int_equal(job_load(dir, a->id, &b, &error), 0);
         assert_int_equal(strlen(b->text), JOB_TEXT_MAX);

@@ -76,7 +76,7 @@ static int read_whole(const char *text, Whole *ret, Error **reterr) {
 /* The order of the keys counts, too. */
 static void assert_written(const Whole *w, const char *text) {
         _cleanup_json_ json_t *json = whole_write(w), *parsed = parse(text);
-        _cleanup_free_ char *actual = json_to_text(json, JSON_COMPACT), *expected = json_to_text(parsed, JSON_COMPACT);
+        _cleanup_free_ char *actual = json_dumps(json, JSON_COMPACT), *expected = json_dumps(parsed, JSON_COMPACT);
 
         assert_string_equal(actual, expected);
 }
@@ -199,29 +199,6 @@ static void test_file(void **state) {
         assert_int_equal(remove_tree(dir), 0);
 }
 
-static size_t allocations_left;
-
-static void *fail_once(size_t size) {
-        return allocations_left-- == 0 ? NULL : malloc(size);
-}
-
-/* A failed allocation never yields a record with a member missing. */
-static void test_out_of_memory(void **state) {
-        _cleanup_json_ json_t *expected = parse(FULL);
-        _cleanup_(whole_done) Whole w = {};
-
-        assert_int_equal(whole_read(expected, &w, NULL), 0);
-        for (size_t n = 0; n < 200; n++) {
-                _cleanup_json_ json_t *json = NULL;
-
-                allocations_left = n;
-                json_set_alloc_funcs(fail_once, free);
-                json = whole_write(&w);
-                json_set_alloc_funcs(malloc, free);
-                assert_true(!json || json_equal(json, expected));
-        }
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_round_trip),
@@ -231,7 +208,6 @@ int main(void) {
                 cmocka_unit_test(test_writer),
                 cmocka_unit_test(test_single_members),
                 cmocka_unit_test(test_file),
-                cmocka_unit_test(test_out_of_memory),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -127,7 +127,7 @@ static void test_gaps(void **state) {
                                  "step", "restart", "started_usec", (json_int_t) 1000, "lines", lines);
                 assert_non_null(data);
                 assert_int_equal(report_read(data, &report, NULL), 0);
-                assert_int_equal(report_find_gaps(&report), 0);
+                report_find_gaps(&report);
                 assert_int_equal(report.n_gaps, expected[members]);
                 if (expected[members] > 0) {
                         assert_int_equal(report.gaps[0].from_usec, 10);
@@ -190,7 +190,7 @@ static void test_tolerance(void **state) {
         _cleanup_free_ char *html = NULL;
 
         assert_int_equal(report_read(data, &report, NULL), 0);
-        assert_int_equal(report_find_tolerance(&report), 0);
+        report_find_tolerance(&report);
         assert_int_equal(report.n_tolerance, ELEMENTSOF(expected));
         for (size_t i = 0; i < ELEMENTSOF(expected); i++) {
                 assert_int_equal(report.tolerance[i].voters, expected[i][0]);

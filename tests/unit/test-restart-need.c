@@ -61,12 +61,11 @@ static void read_history(const Scenario *s, View *v) {
 
         FOREACH_ITEM (host, &history.last, hosts) {
                 _cleanup_free_ char *url = format("https://%s:2380", host->address);
-                ViewMember *m;
 
                 if (host->member)
-                        assert_int_equal(view_assume_member(v, "etcd", url, NULL, &m), 0);
+                        view_assume_member(v, "etcd", url, NULL);
         }
-        assert_int_equal(view_follow_history(v, &history), 0);
+        view_follow_history(v, &history);
 }
 
 static uint64_t local_time(const Scenario *s, unsigned seconds) {
@@ -260,12 +259,12 @@ static char *describe_report(const View *v, bool changed_members) {
         warning = job_describe_warning(&(JobView){
                 .deephaven = &(DeephavenNote){ .needs_restart = report.urgent, .n_needs_restart = report.n_urgent } });
         if (warning)
-                assert_int_equal(strv_append(&lines, warning), 0);
+                strv_append(&lines, warning);
 
         FOREACH_TASK (task, &report.tasks) {
                 _cleanup_free_ char *line = format("%s: %s [%s]", task->id, task->text, task->command ?: "");
 
-                assert_int_equal(strv_append(&lines, line), 0);
+                strv_append(&lines, line);
         }
         return strv_join(lines, "\n");
 }

@@ -28,7 +28,7 @@ static void test_passwords(void **state) {
         _cleanup_(secrets_done) Secrets s = {};
 
         for (size_t i = 0; i < ELEMENTSOF(files); i++)
-                assert_true(secrets_add(&s, files[i]) >= 0);
+                secrets_add(&s, files[i]);
 
         expect(&s, "--user root:" PASSWORD " -p" PASSWORD, "--user root:[masked] -p[masked]");
         expect(&s, PASSWORD "-battery", "[masked]");
@@ -71,7 +71,7 @@ static char *output_of(const char *script) {
         char *text = NULL;
         int status;
 
-        assert_true(secrets_add(&s, PASSWORD) >= 0);
+        secrets_add(&s, PASSWORD);
         assert_true(fflush(stdout) == 0 && dup2(output, STDOUT_FILENO) >= 0);
         status = dialog_run((char *const[]){ (char *) "sh", (char *) "-c", (char *) script, NULL }, NULL, &s);
         assert_true(dup2(saved, STDOUT_FILENO) >= 0 && lseek(output, 0, SEEK_SET) == 0);

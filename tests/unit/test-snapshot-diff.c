@@ -38,7 +38,7 @@ static void test_changed_since(void **state) {
         put("tree/edited", "b\n", 0600, 7);
         put("tree/touched", "a\n", 0600, 7);
 
-        assert_int_equal(strv_append(&paths, lone), 0);
+        strv_append(&paths, lone);
         assert_int_equal(snapshot_add_changed(in_store("job-1.first"), &paths, NULL), 0);
         assert_int_equal(strv_length(paths), 2);
         assert_string_equal(paths[1], at("tree/edited"));

@@ -65,7 +65,7 @@ struct passwd *__wrap_getpwuid(uid_t uid) {
 /* Builds the view as GetJob does, but does not look for snapshots in this machine's /var/lib/dhetcd. */
 static void build_view(const char *id, JobView *ret) {
         if (fixture.job)
-                assert_int_equal(job_view_build(fixture.job, JOBS_DIR, ret), 0);
+                job_view_build(fixture.job, JOBS_DIR, ret);
         else
                 assert_int_equal(v0_job_view(JOBS_DIR, id, ret), 0);
         assert_string_equal(ret->unreadable ?: "", "");

@@ -25,7 +25,7 @@ static char *printed(const char *const *cells, size_t width, bool legend) {
                 assert_int_equal(json_array_append_new(rows, json_pack("{ss ss ss ss}", "id", cells[0], "address",
                                                                        cells[1], "size", cells[2], "health", cells[3])),
                                  0);
-        assert_int_equal(table_print(columns, ELEMENTSOF(columns), rows, f, -1, width, legend), 0);
+        table_print(columns, ELEMENTSOF(columns), rows, f, -1, width, legend);
         fclose(f);
         return text;
 }
@@ -64,7 +64,7 @@ static void test_what_integers_are(void **state) {
         size_t size;
         FILE *f = open_memstream(&text, &size);
 
-        assert_int_equal(table_print(kinds, ELEMENTSOF(kinds), all, f, -1, 0, false), 0);
+        table_print(kinds, ELEMENTSOF(kinds), all, f, -1, 0, false);
         fclose(f);
         assert_string_equal(text, "2000000  1.9M  2.0s  a,b\n"
                                   "-        -     -     -\n");

@@ -153,8 +153,8 @@ static void test_many(void **state) {
         for (unsigned i = 0; i < 100; i++) {
                 _cleanup_free_ char *path = format("dh-etcd/client/acl-ro/%u", i);
 
-                assert_int_equal(strv_append(&files, path), 0);
-                assert_int_equal(strv_append(&files, "content"), 0);
+                strv_append(&files, path);
+                strv_append(&files, "content");
                 put("acl-ro", strrchr(path, '/') + 1, "");
         }
         pack((const char *const *) files);

@@ -18,7 +18,6 @@
                 print_error("ERROR: " message "\n", ##__VA_ARGS__);                                                    \
                 _fail(__FILE__, __LINE__);                                                                             \
         } while (false)
-
 #include "basic/error.h"
 
 /* Returns the sentence of an error; NULL for NULL. */

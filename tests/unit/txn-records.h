@@ -14,8 +14,11 @@ static inline TxnRecords *records_of(const char *text) {
                 *c = *c == '\'' ? '"' : *c;
         json = json_loads(quoted, 0, NULL);
         assert_non_null(json);
-        for (size_t i = 0; i < json_array_size(json); i++)
-                assert_int_not_equal(txn_records_add(records, json_array_get(json, i)), -ENOMEM);
+        for (size_t i = 0; i < json_array_size(json); i++) {
+                int r = txn_records_add(records, json_array_get(json, i));
+
+                assert_true(r >= 0 || r == -EBADMSG);
+        }
         return records;
 }
 

@@ -167,7 +167,7 @@ static void read_host(const json_t *entry, ViewHost *h) {
         h->deephaven.host = h->address;
         h->survey_error = read_error(entry, "survey_error");
         if (json_get_string(entry, "logs"))
-                assert_int_equal(strv_append(&h->journal, json_get_string(entry, "logs")), 0);
+                strv_append(&h->journal, json_get_string(entry, "logs"));
 }
 
 /* Takes an object that maps member IDs to "NOSPACE" or "CORRUPT". */
@@ -222,7 +222,7 @@ void fixture_view(json_t *description, View *ret) {
         c->list->cluster_id = CLUSTER_ID;
         if (json_get_string(description, "side")) {
                 ret->sides[ret->n_sides++] = (ViewSide){ .revision = 7, .keys = -1 };
-                assert_int_equal(strv_append(&ret->sides[0].members, json_get_string(description, "side")), 0);
+                strv_append(&ret->sides[0].members, json_get_string(description, "side"));
         }
         if (json_get_string(description, "schedule")) {
                 ret->schedules = calloc(1, sizeof(ViewSchedule));
@@ -258,7 +258,7 @@ void fixture_view(json_t *description, View *ret) {
                 };
         }
         if (json_get_string(description, "awaited"))
-                assert_int_equal(strv_append(&ret->awaited_running, json_get_string(description, "awaited")), 0);
+                strv_append(&ret->awaited_running, json_get_string(description, "awaited"));
         if (json_get_string(description, "stranger"))
                 c->strangers[c->n_strangers++] =
                         (ViewStranger){ strdup(json_get_string(description, "stranger")), 0xc2, 0xb1 };

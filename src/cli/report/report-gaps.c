@@ -58,15 +58,13 @@ static void gaps_of_lines(Report *report) {
 
 /* ---- from the job's record ---- */
 
-int report_find_gaps(Report *report) {
+void report_find_gaps(Report *report) {
         const JobView *job = &report->job;
         /* A restart whose end the job has not seen counts until the job's end, or until now. */
         uint64_t end = job->record.ended_usec ?: now_real();
 
         report->n_gaps = 0;
         report->gaps = pool_calloc(&report->pool, job->restarts ? job->n_restarts : report->n_lines, sizeof(WriteGap));
-        if (!report->gaps)
-                return -ENOMEM;
 
         if (!job->restarts)
                 gaps_of_lines(report);
@@ -77,5 +75,4 @@ int report_find_gaps(Report *report) {
                                 .from_usec = (int64_t) restart->from_usec,
                                 .until_usec = (int64_t) (restart->until_usec ?: end),
                         };
-        return 0;
 }

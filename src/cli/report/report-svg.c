@@ -117,8 +117,8 @@ static char **find_timeline_hosts(const Report *report) {
         FOREACH_ITEM (line, report, lines) {
                 const char *host = line->host;
 
-                if (host && strv_length(hosts) < HOSTS_MAX && strv_append_once(&hosts, host) < 0)
-                        return NULL;
+                if (host && strv_length(hosts) < HOSTS_MAX)
+                        strv_append_once(&hosts, host);
         }
         return TAKE_PTR(hosts);
 }
@@ -126,7 +126,7 @@ static char **find_timeline_hosts(const Report *report) {
 static void draw_host(Chart *c, const Report *report, const char *host) {
         _cleanup_free_ char *name = job_host(&report->job, host);
 
-        label(c, name ?: host);
+        label(c, name);
         FOREACH_ITEM (line, report, lines) {
                 int64_t when = line->usec, ended = when;
                 bool restart = is_of(line, host) && streq(line->phase, "restarting");
@@ -272,15 +272,14 @@ void report_svg(FILE *f, const Report *report) {
         const JobView *job = &report->job;
         _cleanup_strv_ char **hosts = find_timeline_hosts(report);
         _cleanup_free_ char *body = NULL;
-        size_t size;
+        MemStream stream;
         Chart c = { .y = 24 };
 
         if (job->n_steps == 0)
                 return;
         find_range(&c, job);
-        c.f = open_memstream(&body, &size);
-        if (!c.f)
-                return;
+        c.f = memstream_open(&stream);
+
         FOREACH_ITEM (step, job, steps)
                 draw_step(&c, step);
         STRV_FOREACH (host, hosts)
@@ -289,8 +288,7 @@ void report_svg(FILE *f, const Report *report) {
         draw_gaps(&c, report);
         draw_lag(&c, report);
         draw_axis(&c, 24);
-        if (fclose(c.f) != 0)
-                return;
+        body = memstream_finish(&stream);
         fprintf(f,
                 "<div class=\"wide\"><svg viewBox=\"0 0 %.0f %.0f\" role=\"img\" "
                 "aria-label=\"Timeline\">\n%s</svg></div>\n",

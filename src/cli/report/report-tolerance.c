@@ -31,7 +31,7 @@ static TolerancePeriod period_from(const JobView *job, int64_t from, int64_t end
         return (TolerancePeriod){ from, until, voters, .tolerance = voters - down - (voters / 2 + 1) };
 }
 
-int report_find_tolerance(Report *report) {
+void report_find_tolerance(Report *report) {
         const JobView *job = &report->job;
         int64_t from = job->n_voters > 0 ? (int64_t) job->voters->usec : 0;
         int64_t end = (int64_t) (job->record.ended_usec ?: now_real());
@@ -39,8 +39,6 @@ int report_find_tolerance(Report *report) {
         /* A period begins with a member list, or at either end of a restart. */
         report->n_tolerance = 0;
         report->tolerance = pool_calloc(&report->pool, job->n_voters + 2 * job->n_restarts, sizeof(TolerancePeriod));
-        if (!report->tolerance)
-                return -ENOMEM;
 
         while (from > 0 && from < end) {
                 TolerancePeriod period = period_from(job, from, end);
@@ -48,5 +46,4 @@ int report_find_tolerance(Report *report) {
                 report->tolerance[report->n_tolerance++] = period;
                 from = period.until_usec;
         }
-        return 0;
 }

@@ -72,7 +72,7 @@ static void write_tasks(FILE *f, const char *heading, const LeftTask *tasks, siz
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *text = task_to_string(tasks + i);
 
-                element(f, "li", text ?: "?");
+                element(f, "li", text);
         }
         fputs("</ol></td></tr>\n", f);
 }
@@ -106,7 +106,7 @@ static void write_span(FILE *f, int64_t begun, int64_t ended) {
 static void write_host(FILE *f, const JobView *job, const char *address) {
         _cleanup_free_ char *host = job_host(job, address);
 
-        html_escape(f, host ?: address);
+        html_escape(f, host);
 }
 
 static void write_step(FILE *f, const JobView *job, const JobStep *step) {
@@ -157,7 +157,7 @@ static void write_change(FILE *f, const FileChange *change) {
         _cleanup_free_ char *title = job_change(change);
 
         fputs("<p>", f);
-        html_escape(f, title ?: "?");
+        html_escape(f, title);
         STRV_FOREACH (path, change->paths) {
                 fputs("<br><code>", f);
                 html_escape(f, *path);
@@ -168,9 +168,9 @@ static void write_change(FILE *f, const FileChange *change) {
                 return;
         fputs("<pre>", f);
         for (size_t n; *diff; diff += n + (diff[n] == '\n')) {
-                _cleanup_free_ char *line = strndup(diff, n = strcspn(diff, "\n"));
+                _cleanup_free_ char *line = xstrndup(diff, n = strcspn(diff, "\n"));
 
-                html_escape(f, line ?: "");
+                html_escape(f, line);
                 fputc('\n', f);
         }
         fputs("</pre>\n", f);
@@ -246,12 +246,9 @@ static void write_even_time(FILE *f, const Report *report) {
 
 char *report_html(const Report *report) {
         const JobView *job = &report->job;
-        char *text = NULL;
-        size_t size;
-        FILE *f = open_memstream(&text, &size);
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
-        if (!f)
-                return NULL;
         fputs(head, f);
         fputs("<title>dhetcd job ", f);
         html_escape(f, job->record.order.job ?: "?");
@@ -266,9 +263,5 @@ char *report_html(const Report *report) {
         fputs("<footer><p>Written by dhetcd " DHETCD_VERSION " on ", f);
         html_escape(f, report->system ?: "an unknown system");
         fputs(".</p></footer>\n</body>\n</html>\n", f);
-        if (fclose(f) != 0) {
-                free(text);
-                return NULL;
-        }
-        return text;
+        return memstream_finish(&stream);
 }

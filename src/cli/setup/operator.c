@@ -27,13 +27,12 @@ void operator_done(Operator *o) {
 /* Reads a file of /proc whose strings end with the delimiter. */
 static char **read_process_file(pid_t pid, const char *name, int delimiter) {
         _cleanup_free_ char *path = format("/proc/%d/%s", (int) pid, name), *item = NULL;
-        _cleanup_(fclosep) FILE *f = path ? fopen(path, "re") : NULL;
+        _cleanup_(fclosep) FILE *f = fopen(path, "re");
         _cleanup_strv_ char **list = NULL;
         size_t size = 0;
 
         while (f && getdelim(&item, &size, delimiter, f) > 0)
-                if (strv_append(&list, item) < 0)
-                        return NULL;
+                strv_append(&list, item);
         return TAKE_PTR(list);
 }
 
@@ -64,7 +63,7 @@ static char **environment_before_sudo(void) {
 }
 
 /* The inherited variables are safe to pass on, because ssh opens their paths with the operator's rights. */
-static int make_environment(const struct passwd *user, char ***ret) {
+static void make_environment(const struct passwd *user, char ***ret) {
         static const char *const inherited[] = { "SSH_AUTH_SOCK=", "KRB5CCNAME=", "PATH=", "TERM=" };
         _cleanup_strv_ char **before = environment_before_sudo();
         const char *const own[][2] = {
@@ -77,30 +76,26 @@ static int make_environment(const struct passwd *user, char ***ret) {
         for (size_t i = 0; i < ELEMENTSOF(own); i++) {
                 _cleanup_free_ char *assignment = format("%s=%s", own[i][0], own[i][1]);
 
-                if (!assignment || strv_append(ret, assignment) < 0)
-                        return -ENOMEM;
+                strv_append(ret, assignment);
         }
         for (size_t i = 0; i < ELEMENTSOF(inherited); i++) {
                 const char *found = find_prefixed(before, inherited[i]) ?: find_prefixed(environ, inherited[i]);
 
-                if (found && strv_append(ret, found) < 0)
-                        return -ENOMEM;
+                if (found)
+                        strv_append(ret, found);
         }
-        return 0;
 }
 
-int operator_find(Operator *ret) {
+void operator_find(Operator *ret) {
         const char *name = getenv("SUDO_USER");
         const struct passwd *user = name ? getpwnam(name) : NULL;
 
         if (!user || user->pw_uid == 0 || geteuid() != 0)
-                return 0;
+                return;
 
-        *ret = (Operator){ .name = strdup(user->pw_name), .uid = user->pw_uid, .gid = user->pw_gid };
-        if (!ret->name)
-                return -ENOMEM;
+        *ret = (Operator){ .name = xstrdup(user->pw_name), .uid = user->pw_uid, .gid = user->pw_gid };
 
-        return make_environment(user, &ret->environment);
+        make_environment(user, &ret->environment);
 }
 
 bool operator_is_denied_a_shell(const Operator *o) {
@@ -208,9 +203,8 @@ static char *login_settings(const Operator *o, const char *name) {
                 const char *line = strsep(&rest, "\n");
 
                 for (size_t i = 0; i < ELEMENTSOF(keys); i++)
-                        if (strncmp(line, keys[i], strlen(keys[i])) == 0 && line[strlen(keys[i])] == ' ' &&
-                            strv_append(&lines, line) < 0)
-                                return NULL;
+                        if (strncmp(line, keys[i], strlen(keys[i])) == 0 && line[strlen(keys[i])] == ' ')
+                                strv_append(&lines, line);
         }
         return strv_join(lines, "\n");
 }
@@ -245,19 +239,19 @@ char *operator_destination(const Operator *o, const char *address) {
         const char *const candidates[] = { address, name, short_name };
 
         if (!find_name(address, name))
-                return strdup(address);
+                return xstrdup(address);
 
         strcpy(short_name, name);
         short_name[strcspn(short_name, ".")] = '\0';
 
         for (size_t i = 0; i < ELEMENTSOF(candidates); i++)
                 if (has_own_settings(o, candidates[i]) && is_known_host(o, candidates[i]))
-                        return strdup(candidates[i]);
+                        return xstrdup(candidates[i]);
         for (size_t i = 0; i < ELEMENTSOF(candidates); i++)
                 if (has_own_settings(o, candidates[i]))
-                        return strdup(candidates[i]);
+                        return xstrdup(candidates[i]);
         for (size_t i = 0; i < ELEMENTSOF(candidates); i++)
                 if (is_known_host(o, candidates[i]))
-                        return strdup(candidates[i]);
-        return strdup(address);
+                        return xstrdup(candidates[i]);
+        return xstrdup(address);
 }

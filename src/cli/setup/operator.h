@@ -18,7 +18,7 @@ typedef struct Operator {
 
 void operator_done(Operator *o);
 
-int operator_find(Operator *ret) _must_check_;
+void operator_find(Operator *ret);
 
 /* Setup installs any package as root, so a sudo rule that allows only dhetcd must not be enough for it. */
 bool operator_is_denied_a_shell(const Operator *o);
@@ -31,7 +31,7 @@ bool operator_input_is_logged(const Operator *o);
 int operator_spawn(const Operator *o, const char *const *argv, int fd, int error_fd, pid_t *ret) _must_check_;
 
 /* Returns what to give ssh for a host that nobody has named: its name if the operator's ssh knows it only by that, and
- * else its address. Caller frees; NULL on OOM. */
+ * else its address. Caller frees. */
 char *operator_destination(const Operator *o, const char *address);
 
 /* What the configuration of ssh says about a destination. */

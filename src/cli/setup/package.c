@@ -53,8 +53,8 @@ static int query(const PackageFile *p, char **ret) {
         const char *const rpm[] = { "rpm", "-qp", "--nosignature", "--qf", "%{NAME} %{VERSION}", path, NULL };
         int r;
 
-        if (fd < 0 || !path)
-                return -ENOMEM;
+        if (fd < 0)
+                return -errno;
 
         r = write_all(fd, p->data, p->size);
         if (r < 0)
@@ -88,9 +88,7 @@ int package_file_read(const char *path, PackageFile *ret, Error **reterr) {
         if (strncmp(said, NAME, strlen(NAME)) != 0)
                 return fail(reterr, -EINVAL, "%s is the package \"%s\", not dhetcd", path, SHORT(said));
 
-        ret->version = strndup(said + strlen(NAME), strspn(said + strlen(NAME), "0123456789."));
-        if (!ret->version)
-                return -ENOMEM;
+        ret->version = xstrndup(said + strlen(NAME), strspn(said + strlen(NAME), "0123456789."));
         if (strverscmp(ret->version, DHETCD_VERSION) < 0)
                 return fail(reterr, -EINVAL, "%s has dhetcd %s, but this host has " DHETCD_VERSION, path, ret->version);
         return 0;
@@ -121,7 +119,7 @@ static const char *find_origin(const PackageHost *host, const char *package) {
         return is_in_epel(host, package) ? "in EPEL" : "in BaseOS or AppStream";
 }
 
-int package_name_lacking(const PackageHost *host, char *const *needs, Error **ret) {
+void package_name_lacking(const PackageHost *host, char *const *needs, Error **ret) {
         _cleanup_strv_ char **lacking = NULL;
         _cleanup_free_ char *list = NULL;
         bool epel = false;
@@ -129,24 +127,18 @@ int package_name_lacking(const PackageHost *host, char *const *needs, Error **re
         assert(host);
 
         STRV_FOREACH (line, needs) {
-                _cleanup_free_ char *need = strndup(*line, strcspn(*line, " (")), *entry = NULL;
+                _cleanup_free_ char *need = xstrndup(*line, strcspn(*line, " (")), *entry = NULL;
                 const char *package;
-
-                if (!need)
-                        return -ENOMEM;
 
                 package = find_provider(host, need);
                 epel |= is_in_epel(host, package);
                 entry = format("%s (%s)", package ?: SHORT(need), find_origin(host, package));
-                if (!entry || strv_append_once(&lacking, entry) < 0)
-                        return -ENOMEM;
+                strv_append_once(&lacking, entry);
         }
         if (!lacking)
-                return 0;
+                return;
 
         list = strv_join(lacking, ", ");
-        if (!list)
-                return -ENOMEM;
 
         if (epel)
                 *ret = error_new(
@@ -154,5 +146,4 @@ int package_name_lacking(const PackageHost *host, char *const *needs, Error **re
                         advise_on(host->address, "If EPEL is not enabled, run", "dnf install -y " EPEL_8_RELEASE));
         else
                 *ret = error_new("The host lacks %s.", list);
-        return *ret ? 0 : -ENOMEM;
 }

@@ -26,4 +26,4 @@ typedef struct PackageHost {
 
 /* Names the packages that a host lacks, with their repositories. Each of `needs` begins with a requirement in the words
  * of apt or rpm. *ret stays NULL if there is none. */
-int package_name_lacking(const PackageHost *host, char *const *needs, Error **ret) _must_check_;
+void package_name_lacking(const PackageHost *host, char *const *needs, Error **ret);

@@ -264,13 +264,12 @@ static int take_status(Session *s) {
 /* ---- starting ---- */
 
 /* With StrictHostKeyChecking=no, ssh warns of a changed host key and goes on, also in a connection that is shared. */
-static int append_checking(const char *checking, char ***argv) {
+static void append_checking(const char *checking, char ***argv) {
         if (streq(checking, "ask") || streq(checking, "true") || streq(checking, "accept-new"))
-                return 0;
-        if (strv_append(argv, "-oControlPath=none") < 0)
-                return -ENOMEM;
+                return;
+        strv_append(argv, "-oControlPath=none");
 
-        return strv_append(argv, checking ? "-oStrictHostKeyChecking=accept-new" : "-oStrictHostKeyChecking=yes");
+        strv_append(argv, checking ? "-oStrictHostKeyChecking=accept-new" : "-oStrictHostKeyChecking=yes");
 }
 
 static int spawn_ssh(const Login *login, Attempt *a, Session *s, int fd, int messages_fd) {
@@ -298,9 +297,10 @@ static int spawn_ssh(const Login *login, Attempt *a, Session *s, int fd, int mes
         a->takes_new_keys = !streq(habits.checking, "ask") && !streq(habits.checking, "true");
         s->way.proxied = habits.proxied;
 
-        if (!command || !argv || append_checking(habits.checking, &argv) < 0 || strv_append(&argv, "--") < 0 ||
-            strv_append(&argv, a->destination) < 0 || strv_append(&argv, command) < 0)
-                return -ENOMEM;
+        append_checking(habits.checking, &argv);
+        strv_append(&argv, "--");
+        strv_append(&argv, a->destination);
+        strv_append(&argv, command);
 
         return operator_spawn(who, (const char *const *) argv, fd, messages_fd, &s->pid);
 }
@@ -428,7 +428,7 @@ static bool has_letters(const char *from, const char *to) {
 /* Shows what sudo has said before its question, such as a menu, or why it asks again. */
 static void print_finished_lines(const Attempt *a, const Session *s) {
         for (const char *line = s->output, *end; (end = strchr(line, '\n')); line = end + 1) {
-                _cleanup_free_ char *text = has_letters(line, end) ? strndup(line, (size_t) (end - line)) : NULL;
+                _cleanup_free_ char *text = has_letters(line, end) ? xstrndup(line, (size_t) (end - line)) : NULL;
 
                 if (text)
                         fprintf(stderr, "%s: %s\n", host_name(a), SHORT(text));
@@ -637,19 +637,14 @@ static bool root_may_try(const Login *login, const Session *s, int error) {
 }
 
 int session_open(Login *login, const char *destination, const char *address, Session **ret, Error **reterr) {
-        _cleanup_(session_freep) Session *s = calloc(1, sizeof(Session));
+        _cleanup_(session_freep) Session *s = xcalloc(1, sizeof(Session));
         _cleanup_free_ Error *why = NULL;
         int r;
 
         assert(!destination || address_check(address) >= 0);
 
-        if (!s)
-                return -ENOMEM;
-
         s->fd = s->messages_fd = -EBADF;
-        s->output = malloc(OUTPUT_SIZE_MAX + 1);
-        if (!s->output)
-                return -ENOMEM;
+        s->output = xmalloc(OUTPUT_SIZE_MAX + 1);
 
         r = attempt_login(login, (Attempt){ destination, address }, s);
         if (r == -ECONNRESET && strstr(s->output, "must have a tty"))
@@ -671,9 +666,6 @@ int session_open(Login *login, const char *destination, const char *address, Ses
 static int exchange(Session *s, const char *command, const void *data, size_t size, uint64_t deadline) {
         _cleanup_free_ char *line = format("%s %zu\n", command, size);
         int r;
-
-        if (!line)
-                return -ENOMEM;
 
         r = send_all(s, line, strlen(line), deadline);
         if (r < 0)
@@ -707,6 +699,6 @@ int session_run(Session *s, const char *command, const void *data, size_t size, 
         if (r < 0)
                 return fail(reterr, r, "the login failed: %s", strerror(-r));
 
-        *ret = strdup(s->output);
-        return *ret ? r : -ENOMEM;
+        *ret = xstrdup(s->output);
+        return r;
 }

@@ -40,7 +40,7 @@ SiteHost *site_find(Site *site, const char *address) {
 
 static int send_request(Session *session, const SetupRequest *request, SetupAnswer *ret, Error **reterr) {
         _cleanup_json_ json_t *sent = setup_request_write(request), *json = NULL;
-        _cleanup_free_ char *text = sent ? json_to_text(sent, JSON_COMPACT) : NULL, *output = NULL;
+        _cleanup_free_ char *text = sent ? json_dumps(sent, JSON_COMPACT) : NULL, *output = NULL;
         const char *line;
         int r;
 
@@ -88,19 +88,16 @@ static int survey_this_host(Site *site, char *const *names, Error **reterr) {
         site->common.notify = survey->notify;
         site->login.connect_timeout = survey->connect_timeout;
         STRV_FOREACH (line, survey->host_names)
-                RET_GATHER(r, strv_append(&site->names, *line));
+                strv_append(&site->names, *line);
         STRV_FOREACH (line, survey->host_ports)
-                RET_GATHER(r, strv_append(&site->ports, *line));
+                strv_append(&site->ports, *line);
         return r;
 }
 
-int site_share_settings(Site *site) {
+void site_share_settings(Site *site) {
         const SetupSurvey *survey = site->surveyed.survey;
         size_t n = strv_length(site->names) + strv_length(site->ports) + survey->n_settings;
         SetupSetting *next = pool_calloc(&site->pool, n, sizeof(SetupSetting));
-
-        if (!next)
-                return -ENOMEM;
 
         site->common.settings = next;
         site->common.n_settings = n;
@@ -110,7 +107,6 @@ int site_share_settings(Site *site) {
                 *next++ = (SetupSetting){ "ssh", "HostPort", *line };
         FOREACH_ITEM (setting, survey, settings)
                 *next++ = *setting;
-        return 0;
 }
 
 /* ---- the hosts ---- */
@@ -131,10 +127,6 @@ static SiteHost *add_host(Site *site, const char *address, int64_t new_after) {
                 .this_host = address_is_local(address) > 0,
                 .new_after = new_after,
         };
-        if (!h->address) {
-                (void) client_fail(-ENOMEM);
-                return NULL;
-        }
         return h;
 }
 
@@ -204,8 +196,8 @@ static int check_typed(char *const *typed, char ***ret_names) {
                         fprintf(stderr, "dhetcd: '%s' is not a valid host name or address\n", SHORT(*word));
                         return EXIT_USAGE;
                 }
-                if (!is_address && strv_append(ret_names, name) < 0)
-                        return client_fail(-ENOMEM);
+                if (!is_address)
+                        strv_append(ret_names, name);
         }
         return EXIT_DONE;
 }
@@ -225,8 +217,7 @@ static int resolve_typed(const Site *site, char *const *typed, char ***ret) {
                         if (!args.quiet)
                                 fprintf(stderr, "%s is %s.\n", name, address);
                 }
-                if (strv_append(ret, address) < 0)
-                        return client_fail(-ENOMEM);
+                strv_append(ret, address);
         }
         return EXIT_DONE;
 }
@@ -252,8 +243,7 @@ static int add_revoked(Site *site, const char *address) {
                           advise("To take it out of the cluster, and revoke the key", "dhetcd remove %s", address));
                 return EXIT_FAILED;
         }
-        if (strv_append_once(&site->revoked, address) < 0)
-                return client_fail(-ENOMEM);
+        strv_append_once(&site->revoked, address);
         return EXIT_DONE;
 }
 
@@ -315,8 +305,6 @@ int site_gather(Site *site, char **typed) {
 
                 h->destination = pool_take(&site->pool, operator_destination(&site->login.operator,
                                                                              host_names_find(site->names, h->address)));
-                if (!h->destination)
-                        return client_fail(-ENOMEM);
         }
         return EXIT_DONE;
 }
@@ -347,7 +335,7 @@ static int read_version(Site *site, SiteHost *h, Error **reterr) {
                 if (streq(line, SESSION_FIREWALL FIREWALL_FIREWALLD))
                         h->firewall = FIREWALL_FIREWALLD;
                 if (r == 0 && strncmp(line, "dhetcd ", 7) == 0)
-                        h->version = pool_take(&site->pool, strndup(line + 7, strspn(line + 7, "0123456789.")));
+                        h->version = pool_take(&site->pool, xstrndup(line + 7, strspn(line + 7, "0123456789.")));
         }
 
         h->needs_package =
@@ -378,23 +366,24 @@ static bool is_complaint(const char *line) {
                strstr(line, "dpkg: ") || strstr(line, "unmet dependencies") || strstr(line, "Problem");
 }
 
-static int sort_line(const char *line, char ***log, char ***needs) {
-        if (strncmp(line, SESSION_NEEDS, strlen(SESSION_NEEDS)) == 0)
-                return strv_append(needs, line + strlen(SESSION_NEEDS));
+static void sort_line(const char *line, char ***log, char ***needs) {
+        if (strncmp(line, SESSION_NEEDS, strlen(SESSION_NEEDS)) == 0) {
+                strv_append(needs, line + strlen(SESSION_NEEDS));
+                return;
+        }
 
-        return strv_append(log, line);
+        strv_append(log, line);
 }
 
 /* The last lines of a package manager only sum up. The cause is at its first complaint, or in the output of a package's
  * script just before that. */
-static int find_cause(char *output, char ***ret, char ***ret_needs) {
+static void find_cause(char *output, char ***ret, char ***ret_needs) {
         _cleanup_strv_ char **lines = NULL;
         size_t n, first = 0;
         char *rest = NULL;
 
         for (char *line = strtok_r(output, "\r\n", &rest); line; line = strtok_r(NULL, "\r\n", &rest))
-                if (sort_line(line, &lines, ret_needs) < 0)
-                        return -ENOMEM;
+                sort_line(line, &lines, ret_needs);
 
         n = strv_length(lines);
         while (first < n && !is_complaint(lines[first]))
@@ -405,23 +394,16 @@ static int find_cause(char *output, char ***ret, char ***ret_needs) {
                 first -= first < SCRIPT_LINES ? first : SCRIPT_LINES;
 
         for (size_t i = first; i < n && i < first + CAUSE_LINES; i++)
-                if (strv_append(ret, lines[i]) < 0)
-                        return -ENOMEM;
-        return 0;
+                strv_append(ret, lines[i]);
 }
 
 static int explain_installation(const SiteHost *h, int status, char *output, char ***ret_cause, Error **reterr) {
         _cleanup_strv_ char **needs = NULL;
         _cleanup_free_ Error *lacking = NULL;
-        int r;
 
-        r = find_cause(output, ret_cause, &needs);
-        if (r < 0)
-                return r;
+        find_cause(output, ret_cause, &needs);
 
-        r = package_name_lacking(&(PackageHost){ h->address, h->is_debian, h->is_rhel_8 }, needs, &lacking);
-        if (r < 0)
-                return r;
+        package_name_lacking(&(PackageHost){ h->address, h->is_debian, h->is_rhel_8 }, needs, &lacking);
         if (lacking)
                 return fail(reterr, -ENOPKG, "the installation of the package failed with status %d. %s", status,
                             lacking);
@@ -452,17 +434,14 @@ int site_install(Site *site, SiteHost *h, char ***ret_cause, Error **reterr) {
         return 0;
 }
 
-static int list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
+static void list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
         SetupPeer *peers = pool_calloc(&request->pool, site->n_hosts + strv_length(site->revoked), sizeof(SetupPeer));
-
-        if (!peers)
-                return -ENOMEM;
 
         request->peers = peers;
         if (site->revoked) {
                 STRV_FOREACH (address, site->revoked)
                         peers[request->n_peers++] = (SetupPeer){ .address = *address };
-                return 0;
+                return;
         }
 
         FOREACH_SITE_HOST (other, site)
@@ -476,7 +455,6 @@ static int list_peers(Site *site, const SiteHost *h, SetupRequest *request) {
                                 .new_after = other->new_after,
                                 .host_keys = other->identity.host_keys,
                         };
-        return 0;
 }
 
 char *const *site_timers(const Site *site, const SiteHost *h) {
@@ -488,7 +466,6 @@ char *const *site_timers(const Site *site, const SiteHost *h) {
 
 int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAnswer *ret, Error **reterr) {
         _cleanup_(setup_request_done) SetupRequest request = site->common;
-        int r;
 
         request.action = action;
         request.dry_run = dry_run;
@@ -497,9 +474,7 @@ int site_ask(Site *site, SiteHost *h, const char *action, bool dry_run, SetupAns
         request.timers = site_timers(site, h);
         if (!h->this_host)
                 request.installer_dir = NULL;
-        r = list_peers(site, h, &request);
-        if (r < 0)
-                return r;
+        list_peers(site, h, &request);
 
         return send_request(h->session, &request, ret, reterr);
 }

@@ -51,7 +51,7 @@ SiteHost *site_find(Site *site, const char *address);
 int site_gather(Site *site, char **typed);
 
 /* Puts the settings into the requests, once they have the hosts' addresses and ports. */
-int site_share_settings(Site *site) _must_check_;
+void site_share_settings(Site *site);
 
 /* Prints a failure, of a host unless that is NULL, and returns the exit code for it. */
 int site_report(const SiteHost *h, const Error *why, int error);

@@ -107,15 +107,13 @@ static int read_answer(int fd, const char *question, unsigned seconds, char answ
 }
 
 int terminal_ask_secret(const char *question, unsigned seconds, char **ret) {
-        _cleanup_(secret_freep) char *answer = calloc(1, ANSWER_SIZE);
+        _cleanup_(secret_freep) char *answer = xcalloc(1, ANSWER_SIZE);
         _cleanup_close_ int fd = open_terminal();
         const struct sigaction stop = { .sa_handler = on_stop, .sa_flags = SA_RESTART | SA_NODEFER };
         const struct sigaction resume = { .sa_handler = on_continue, .sa_flags = SA_RESTART };
         struct sigaction usual_stop, usual_resume;
         int r;
 
-        if (!answer)
-                return -ENOMEM;
         if (fd < 0)
                 return fd;
         if (tcgetattr(fd, &usual_mode) < 0)

@@ -28,7 +28,7 @@ static void next_job_done(NextJob *j) {
         free(j->words);
 }
 
-static int find_next_job(Site *site, NextJob *ret) {
+static void find_next_job(Site *site, NextJob *ret) {
         FOREACH_SITE_HOST (h, site)
                 if (h->dead && !ret->old)
                         ret->old = h->address;
@@ -36,26 +36,21 @@ static int find_next_job(Site *site, NextJob *ret) {
         FOREACH_SITE_HOST (h, site) {
                 if (!h->named || h->member || (ret->old && ret->nodes))
                         continue;
-                if (strv_append(&ret->nodes, h->address) < 0)
-                        return -ENOMEM;
-                if (!h->identity.has_deephaven && strv_append(&ret->bare, h->address) < 0)
-                        return -ENOMEM;
+                strv_append(&ret->nodes, h->address);
+                if (!h->identity.has_deephaven)
+                        strv_append(&ret->bare, h->address);
         }
         if (!ret->nodes)
-                return 0;
+                return;
 
         ret->sudo = site->login.operator.name || geteuid() != 0 ? "sudo " : "";
         ret->words = ret->old ? format("%s %s", ret->old, *ret->nodes) : strv_join(ret->nodes, " ");
-        return ret->words ? 0 : -ENOMEM;
 }
 
 /* Returns the exit code of "dhetcd plan", and its JSON. */
 static int ask_for_plan(const Site *site, const NextJob *j, json_t **ret, Error **reterr) {
         _cleanup_free_ char *line = format("%s%s\n", j->old ? "replace " : "", j->words), *output = NULL;
         int r;
-
-        if (!line)
-                return -ENOMEM;
 
         r = session_run(site->here, "plan", line, strlen(line), PLAN_SECONDS, &output, reterr);
         if (r < 0)
@@ -93,7 +88,7 @@ static char *find_installer(void) {
                 return NULL;
 
         dir = cluster_cnf_local_dir(cnf);
-        return dir && path_exists(dir) != 0 ? strdup(dir) : NULL;
+        return dir && path_exists(dir) != 0 ? xstrdup(dir) : NULL;
 }
 
 static void print_next_command(const NextJob *j) {
@@ -134,8 +129,6 @@ static void print_next_command(const NextJob *j) {
 static int report_bare(const NextJob *j) {
         _cleanup_free_ char *bare = strv_join(j->bare, ", ");
 
-        if (!bare)
-                return client_fail(-ENOMEM);
         if (args.quiet)
                 return EXIT_DONE;
 
@@ -171,9 +164,7 @@ int verdict_print(Site *site) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = find_next_job(site, &job);
-        if (r < 0)
-                return client_fail(r);
+        find_next_job(site, &job);
         if (!job.nodes)
                 return args.json != JSON_OFF ? print_json_string("result", "done") : EXIT_DONE;
         if (job.bare && args.json == JSON_OFF)

@@ -54,8 +54,6 @@ static int ask_sshd(Site *site, SiteHost *h, Way *ret, Error **reterr) {
 
         line = format("%s user=%s,host=%s,addr=%s,laddr=%s,lport=%u\n", account, account, from, from, name,
                       way_port(site, h));
-        if (!line)
-                return -ENOMEM;
 
         r = session_run(h->session, "sshd", line, strlen(line), ASK_SECONDS, &output, reterr);
         if (r < 0)
@@ -67,32 +65,27 @@ static int ask_sshd(Site *site, SiteHost *h, Way *ret, Error **reterr) {
                 home += strlen(SESSION_HOME);
         else if (streq(account, LOGIN_ACCOUNT)) /* the package will create it */
                 home = LOGIN_HOME;
-        ret->home = home ? strndup(home, strcspn(home, "\r\n")) : NULL;
-        if (home && !ret->home)
-                return -ENOMEM;
+        ret->home = home ? xstrndup(home, strcspn(home, "\r\n")) : NULL;
 
-        return sshd_parse(output, &ret->sshd);
+        sshd_parse(output, &ret->sshd);
+        return 0;
 }
 
 /* ---- the address and the port ---- */
 
 /* Replaces the host's lines in a list of settings by one with this value, or by none for NULL. */
-static int set_line(char ***list, const SiteHost *h, const char *value) {
+static void set_line(char ***list, const SiteHost *h, const char *value) {
         _cleanup_free_ char *start = format("%s ", h->address), *line = format("%s %s", h->address, value ?: "");
         _cleanup_strv_ char **kept = NULL;
 
-        if (!start || !line)
-                return -ENOMEM;
-
         STRV_FOREACH (item, *list)
-                if (strncmp(*item, start, strlen(start)) != 0 && strv_append(&kept, *item) < 0)
-                        return -ENOMEM;
-        if (value && strv_append(&kept, line) < 0)
-                return -ENOMEM;
+                if (strncmp(*item, start, strlen(start)) != 0)
+                        strv_append(&kept, *item);
+        if (value)
+                strv_append(&kept, line);
 
         strv_free(*list);
         *list = TAKE_PTR(kept);
-        return 0;
 }
 
 /* Returns 1 if the settings have changed. The lines that the site has written itself stay. */
@@ -100,7 +93,7 @@ static int choose_listener(Site *site, const SiteHost *h, Sshd *sshd) {
         SshdWish wish = { way_name(site, h), way_port(site, h), session_way(h->session)->listener };
         const SetupSurvey *survey = site->surveyed.survey;
         SshdListener chosen;
-        int changed = 0, r;
+        int changed = 0;
 
         if (has_line(survey->own_host_names, h) || address_check(wish.address) < 0)
                 wish.address = NULL;
@@ -113,17 +106,13 @@ static int choose_listener(Site *site, const SiteHost *h, Sshd *sshd) {
                 return 0;
 
         if (*chosen.address) {
-                r = set_line(&site->names, h, streq(chosen.address, h->address) ? NULL : chosen.address);
-                if (r < 0)
-                        return r;
+                set_line(&site->names, h, streq(chosen.address, h->address) ? NULL : chosen.address);
                 changed = 1;
         }
         if (chosen.port == wish.port || has_line(survey->own_host_ports, h))
                 return changed;
 
-        r = set_line(&site->ports, h, chosen.port == survey->port ? NULL : PURPOSE("%u", chosen.port));
-        if (r < 0)
-                return r;
+        set_line(&site->ports, h, chosen.port == survey->port ? NULL : PURPOSE("%u", chosen.port));
 
         return 1;
 }
@@ -205,8 +194,7 @@ static int reads_usual_file(const char *account, const Way *way) {
         _cleanup_free_ char *usual = format("%s/" SSHD_USUAL_KEYS, way->home);
         _cleanup_strv_ char **files = NULL;
 
-        if (!usual || sshd_key_files(&way->sshd, &user, &files) < 0)
-                return -ENOMEM;
+        sshd_key_files(&way->sshd, &user, &files);
 
         STRV_FOREACH (pattern, files)
                 if (fnmatch(*pattern, usual, FNM_PATHNAME) == 0)
@@ -248,11 +236,10 @@ static int check_keys(const Site *site, const SiteHost *h, const Way *way) {
                 cause = format("setup needs the file %s/" SSHD_USUAL_KEYS
                                ", but its sshd has \"AuthorizedKeysFile %s\"",
                                way->home, SHORT(sshd->key_files));
-        why = cause ? format("%s. Add these lines to its sshd_config, before the first Match block or at the end of "
-                             "the file, and reload sshd:",
-                             cause)
-                    : NULL;
-        (void) site_report(h, why ? PLAIN(why) : NULL, -ENOMEM);
+        why = format("%s. Add these lines to its sshd_config, before the first Match block or at the end of "
+                     "the file, and reload sshd:",
+                     cause);
+        (void) site_report(h, PLAIN(why), -EPERM);
         print_match_block(account, sshd, reads);
         return EXIT_FAILED;
 }
@@ -297,16 +284,15 @@ static int find_way(Site *site, SiteHost *h, Way *way, Error **reterr) {
         return check_direct(site, h, reterr);
 }
 
-static int note_new_way(Site *site, SiteHost *h) {
+static void note_new_way(Site *site, SiteHost *h) {
         const SetupSurvey *before = site->surveyed.survey;
 
         if (streq(way_name(site, h), host_names_find(before->host_names, h->address)) &&
             way_port(site, h) == host_ports_find(before->host_ports, h->address, before->port))
-                return 0;
+                return;
 
         h->new_way = pool_format(&site->pool, "use %s, port %u, for ssh to %s", way_name(site, h), way_port(site, h),
                                  h->address);
-        return h->new_way ? 0 : -ENOMEM;
 }
 
 int ways_find(Site *site) {
@@ -325,8 +311,7 @@ int ways_find(Site *site) {
                         k = site_report(h, why, r);
                 else if (check_keys(site, h, &way) != EXIT_DONE)
                         k = EXIT_FAILED;
-                if (note_new_way(site, h) < 0)
-                        return client_fail(-ENOMEM);
+                note_new_way(site, h);
         }
         return k;
 }

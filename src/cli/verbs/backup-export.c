@@ -87,12 +87,10 @@ static int fill_and_rename(const Backup *b, int fd, const char *temporary, const
 /* An earlier export stays whole until the new one is complete. */
 static int write_to_file(const Backup *b, Error **reterr) {
         _cleanup_free_ char *path = format("%s%s", strchr(args.export, '/') ? "" : "./", args.export),
-                            *temporary = format("%s.dhetcd-XXXXXX", path ?: "");
+                            *temporary = format("%s.dhetcd-XXXXXX", path);
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        if (!path || !temporary)
-                return -ENOMEM;
         fd = mkostemp(temporary, O_CLOEXEC);
         if (fd < 0)
                 return fail(reterr, -errno, "%s cannot be written: %s", args.export, strerror(errno));
@@ -123,9 +121,7 @@ static int export_job(const char *job, Error **reterr) {
         Waiting *waiting;
         int r;
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
 
         r = backup_store_find(BACKUP_STORE(config), job, &pool, &stored);
         if (r < 0)

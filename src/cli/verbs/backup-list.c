@@ -109,7 +109,7 @@ static int add_backups_of_job(sd_bus *bus, const char *id, const Catalog *catalo
         if (job.backup)
                 add_noted_backup(rows, &job.record.order, job.backup);
         else if (job.unreadable)
-                say_missing(pool_format(&rows->pool, "Could not find out whether job %s has a backup", id) ?: id,
+                say_missing(pool_format(&rows->pool, "Could not find out whether job %s has a backup", id),
                             job.unreadable);
         return EXIT_DONE;
 }
@@ -127,7 +127,7 @@ static int show_backup_rows(BackupRows *rows) {
         qsort(rows->items, rows->n_items, sizeof(BackupRow), compare_backup_rows);
         FOREACH_ITEM (row, rows, items)
                 if (json_array_append_new(list, record_write(backup_row_type(), row)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
 
         pager_open();
         if (args.json != JSON_OFF)
@@ -170,8 +170,6 @@ int backup_list_verb(sd_bus *bus) {
                         say_missing("A host's backups are not listed", h->error);
 
         rows.items = pool_calloc(&rows.pool, catalog.n_backups + jobs.n_items * JOB_NODES_MAX, sizeof(BackupRow));
-        if (!rows.items)
-                return client_fail(-ENOMEM);
 
         FOREACH_ITEM (e, &catalog, backups)
                 rows.items[rows.n_items++] = (BackupRow){ *e, describe_backup_state(&e->about) };

@@ -141,11 +141,11 @@ int verb_rollback(int argc, char **argv) {
                 nodes = strv_join(job->nodes, ", ");
                 what = format("%s will be removed from the etcd cluster, and the etcd configuration that job %s "
                               "changed will be restored on every host.%s",
-                              nodes ?: "Its nodes", argv[1],
+                              nodes, argv[1],
                               streq(job->kind, "grow") ? " The edit of cluster.cnf and the changes made by the "
                                                          "Deephaven installer are not undone."
                                                        : "");
-                k = confirm(what ?: argv[1]);
+                k = confirm(what);
         }
         if (k == EXIT_DONE)
                 k = call_with_job("RollbackJob", argv[1], "b", (int) args.options.force);
@@ -201,8 +201,8 @@ static int recover_all(void) {
                 stuck = end == EXIT_STUCK || stuck;
                 if (k == EXIT_DONE && args.json != JSON_OFF)
                         k = call_manager("GetJob", json_string_value(id), &job);
-                if (job && json_array_append_new(jobs, job) < 0)
-                        return client_fail(-ENOMEM);
+                if (job)
+                        json_array_append_new(jobs, job);
         }
         if (k == EXIT_DONE && args.json != JSON_OFF)
                 k = print_json(jobs);

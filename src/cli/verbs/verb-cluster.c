@@ -49,7 +49,7 @@ static void print_first_expiry(const ClusterStatus *cluster) {
                 return;
 
         date = time_to_string((uint64_t) first, "%F");
-        printf("The first server certificate expires on %s, in %lld days (%s).\n", date ?: "?",
+        printf("The first server certificate expires on %s, in %lld days (%s).\n", date,
                (long long) ((first - (int64_t) now_real()) / (int64_t) (86400 * USEC_PER_SEC)), SHORT(name));
 }
 
@@ -133,7 +133,7 @@ int cluster_print(const ClusterStatus *cluster) {
                 if (!row.answers)
                         row.figures = NULL;
                 if (json_array_append_new(rows, record_write(member_status_type(), &row)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
         }
 
         k = table_show(columns, ELEMENTSOF(columns), rows);

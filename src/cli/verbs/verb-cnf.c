@@ -27,17 +27,17 @@ static void cnf_file_done(CnfFile *f) {
         *f = (CnfFile){};
 }
 
-/* --file=, else DIR/cluster.cnf, else where the installer puts it; NULL on OOM. */
+/* --file=, else DIR/cluster.cnf, else where the installer puts it. */
 static char *choose_path(const char *dir) {
         if (args.file)
-                return strdup(args.file);
-        return dir ? format("%s/" CNF_FILE, dir) : strdup(CNF_INSTALLED);
+                return xstrdup(args.file);
+        return dir ? format("%s/" CNF_FILE, dir) : xstrdup(CNF_INSTALLED);
 }
 
 static int say_failed(const char *path, const char *what, int error, const Error *why) {
         _cleanup_free_ char *prefix = format("%s %s: ", path, what);
 
-        return print_failure(prefix ?: "", why, error);
+        return print_failure(prefix, why, error);
 }
 
 /* Where the file is not there, but there is one that an earlier installation left, that is the one to begin with. */
@@ -87,7 +87,7 @@ static int write_with_backup(const CnfFile *f, const char *text, size_t size, ch
         int r;
 
         if (!backup)
-                return say_failed(f->path, "has too many backup copies, or memory ran out", -EEXIST, NULL);
+                return say_failed(f->path, "has too many backup copies", -EEXIST, NULL);
         r = stat(f->path, &st) < 0 ? -errno : check_unchanged(f);
         if (r == -EBUSY)
                 return say_failed(f->path, "was not changed", r, PLAIN("somebody else has just changed it; try again"));
@@ -107,16 +107,18 @@ static int write_with_backup(const CnfFile *f, const char *text, size_t size, ch
 
 /* Roles of the named nodes, from each --role=A,B=false. */
 static int append_role(const char *text, size_t size, char ***roles) {
-        _cleanup_free_ char *word = strndup(text, size), *role = NULL;
+        _cleanup_free_ char *word = xstrndup(text, size), *role = NULL;
         _cleanup_free_ Error *why = NULL;
-        int r = word ? cluster_cnf_role(word, &role, &why) : -ENOMEM;
+        int r = cluster_cnf_role(word, &role, &why);
 
         if (r == -EINVAL) {
                 say_error("%s", CAUSE(why, r));
                 return EXIT_USAGE;
         }
-        if (r >= 0)
-                r = strv_append(roles, role);
+        if (r >= 0) {
+                strv_append(roles, role);
+                r = 0;
+        }
         return r < 0 ? client_fail(r) : EXIT_DONE;
 }
 
@@ -143,7 +145,7 @@ static int print_result(const CnfFile *f, const char *diff, const char *backup) 
                               "backup", backup);
                 /* A diff that is no UTF-8 cannot be JSON. */
                 v = v ?: json_pack("{s:s, s:b, s:s?}", "path", f->path, "changed", backup != NULL, "backup", backup);
-                return v ? print_json(v) : client_fail(-ENOMEM);
+                return v ? print_json(v) : client_fail(-EILSEQ);
         }
         if (args.quiet)
                 return EXIT_DONE;
@@ -161,7 +163,7 @@ static int refuse_errors(const CnfFile *f) {
         if (!wrong)
                 return EXIT_DONE;
         why = cnf_finding_describe(wrong, f->path);
-        return say_failed(f->path, "was not changed", -ENOMEM, why);
+        return say_failed(f->path, "was not changed", -EBADMSG, why);
 }
 
 /* Shows the diff to the new text, and writes it unless --dry-run. */
@@ -271,7 +273,7 @@ static int show_json(const CnfFile *f, const CnfNodes *resolved) {
                 (void) json_array_append_new(nodes, node_to_json(f->cnf, resolved->items + i));
         v = json_pack("{s:s, s:O, s:s?, s:b, s:o}", "path", f->path, "nodes", nodes, "host_key", f->cnf->host_key,
                       "generated", cluster_cnf_has_generated(f->cnf), "findings", findings_to_json(f->cnf));
-        return v ? print_json(v) : client_fail(-ENOMEM);
+        return v ? print_json(v) : client_fail(-EILSEQ);
 }
 
 static void print_fix(FILE *f, const char *sed, const char *path) {
@@ -279,8 +281,7 @@ static void print_fix(FILE *f, const char *sed, const char *path) {
 
         if (f == stderr)
                 json_failure_advise(fix);
-        if (fix)
-                fprintf(f, ". %s", fix->text);
+        fprintf(f, ". %s", fix->text);
 }
 
 static void print_cnf_findings(const CnfFile *file, FILE *f, int fd) {
@@ -325,7 +326,7 @@ static int show_cnf_file(const CnfFile *f) {
                 (void) json_object_set_new(row, "roles", others);
                 (void) json_object_set_new(row, "etcd", json_string(yes_no(cluster_cnf_is_etcd(c, n))));
                 if (json_array_append_new(rows, row) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
         }
         k = table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend && cluster_cnf_has_generated(c))
@@ -339,7 +340,7 @@ static int check_cnf_file(const CnfFile *f) {
 
         if (args.json != JSON_OFF) {
                 _cleanup_json_ json_t *v = findings_to_json(f->cnf);
-                int k = v ? print_json(v) : client_fail(-ENOMEM);
+                int k = print_json(v);
 
                 return wrong ? EXIT_FAILED : k;
         }
@@ -374,8 +375,6 @@ int verb_cnf(int argc, char **argv) {
         warn_of_unused_options(argv[1]);
 
         path = choose_path(args.installer_dir);
-        if (!path)
-                return client_fail(-ENOMEM);
         k = open_file(path, &f);
         if (k != EXIT_DONE)
                 return k;

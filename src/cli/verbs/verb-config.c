@@ -17,13 +17,11 @@ static int print_key(void *userdata, const char *section, const char *name, cons
         _cleanup_free_ char *line = format("%s=%s", name, value);
         Printer *p = userdata;
 
-        if (!line)
-                return -ENOMEM;
         if (p->array) {
                 json_t *entry =
                         json_pack("{ss ss ss ss?}", "section", section, "key", name, "value", value, "source", source);
 
-                return json_array_append_new(p->array, entry) < 0 ? -ENOMEM : 0;
+                return json_array_append_new(p->array, entry) < 0 ? -EILSEQ : 0;
         }
         if (!streq(p->section, section))
                 printf("%s[%s]\n", p->section ? "\n" : "", section);

@@ -117,7 +117,7 @@ static int print_findings(const DoctorAnswer *answer) {
         FOREACH_ITEM (f, answer, findings)
                 if (find_in_row(answer, f, answer->findings) == f &&
                     json_array_append_new(rows, finding_record_write(f)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
         if (any)
                 k = table_show(columns, ELEMENTSOF(columns), rows);
 

@@ -30,12 +30,10 @@ static char *describe_change(const HistoryChange *c) {
         _cleanup_strv_ char **others = NULL;
 
         STRV_FOREACH (address, c->left)
-                if (!strv_contains(c->nodes, *address) && strv_append(&others, *address) < 0)
-                        return NULL;
+                if (!strv_contains(c->nodes, *address))
+                        strv_append(&others, *address);
 
         left = strv_join(others, " ");
-        if (!nodes || !left)
-                return NULL;
         if (*nodes && *left)
                 return format("%s %s (%s left)", c->kind, nodes, left);
         if (*left)
@@ -84,7 +82,7 @@ int verb_history(int argc, char **argv) {
 
         FOREACH_ITEM (change, &changes, items)
                 if (json_array_append_new(rows, change_to_row(change)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
 
         if (width > 0 && width < NARROW_WIDTH)
                 k = table_show(narrow_columns, ELEMENTSOF(narrow_columns), rows);

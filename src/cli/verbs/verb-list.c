@@ -46,7 +46,7 @@ static int print_jobs(const JobList *jobs) {
 
         FOREACH_ITEM (job, jobs, items)
                 if (json_array_append_new(rows, job_to_row(job)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
 
         k = table_show(columns, ELEMENTSOF(columns), rows);
         if (args.legend)

@@ -74,7 +74,7 @@ static void print_reasons(const Forecast *forecast) {
                 printf("%sStep %u%s: ", printed ? "" : "\n", s->index, s->skipped ? " is skipped" : "");
                 print_clean(stdout, s->why);
                 putchar('\n');
-                (void) (strv_append(&printed, s->why) < 0);
+                strv_append(&printed, s->why);
         }
 }
 
@@ -122,7 +122,7 @@ static int print_planned_steps(const PlanAnswer *v) {
 
         FOREACH_ITEM (s, forecast, steps)
                 if (json_array_append_new(rows, step_to_row(s, count_hosts(forecast))) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
         k = table_show(columns, ELEMENTSOF(columns), rows);
         print_reasons(forecast);
         print_totals(forecast);
@@ -148,7 +148,7 @@ static void print_command(const char *kind, const PlanAnswer *v) {
         command.options.deadline = UINT64_MAX;
 
         text = job_command(&command);
-        printf("Nothing was changed. To start the job, run: %s\n", text ?: kind);
+        printf("Nothing was changed. To start the job, run: %s\n", text);
 }
 
 /* While another job runs; all others are refused then. */
@@ -198,8 +198,7 @@ static char *describe_loss(const PlanAnswer *plan) {
 
         if (strv_length(plan->lost_roles) == 0)
                 return copy_or_null(plan->cuts_off);
-        return format("The old host will be deleted from cluster.cnf, and the site loses its other roles (%s)",
-                      roles ?: "?");
+        return format("The old host will be deleted from cluster.cnf, and the site loses its other roles (%s)", roles);
 }
 
 /* If `ret_loss` is not NULL, it receives the result of describe_loss(). */
@@ -261,8 +260,6 @@ int plan_and_confirm(const char *kind, char **nodes, const char *what) {
 
         text_make_printable(loss);
         question = format("%s\n%s.", what, loss);
-        if (!question)
-                return client_fail(-ENOMEM);
         return confirm(question);
 }
 

@@ -17,9 +17,7 @@ static json_t *message_to_json(const char *message) {
 
         if (string)
                 return string;
-        converted = malloc(2 * strlen(message));
-        if (!converted)
-                return NULL;
+        converted = xmalloc(2 * strlen(message));
         for (const unsigned char *p = (const unsigned char *) message; *p; p++) {
                 if (*p >= 0x80)
                         converted[n++] = (char) (0xc0 | *p >> 6);
@@ -53,7 +51,7 @@ static int print_report_json(json_t *collected, const Report *report) {
         _cleanup_json_ json_t *all = report_write(report);
 
         if (json_object_update_missing(collected, all) < 0)
-                return client_fail(-ENOMEM);
+                return client_fail(-EILSEQ);
         return print_json(collected);
 }
 
@@ -87,19 +85,17 @@ int verb_report(int argc, char **argv) {
         changes = client_get_changes(bus, &view);
         data = json_pack("{sO sO sO*}", "job", job, "lines", lines, "changes", changes);
         if (!data)
-                return client_fail(-ENOMEM);
+                return client_fail(-EILSEQ);
 
         k = client_read_record(data, report_type(), &report);
         if (k != EXIT_DONE)
                 return k;
         report.system = pool_take(&report.pool, system_versions(bus));
-        if (report_find_gaps(&report) < 0 || report_find_tolerance(&report) < 0)
-                return client_fail(-ENOMEM);
+        report_find_gaps(&report);
+        report_find_tolerance(&report);
         if (args.json != JSON_OFF)
                 return print_report_json(data, &report);
 
         html = report_html(&report);
-        if (!html)
-                return client_fail(-ENOMEM);
         return fputs(html, stdout) == EOF || fflush(stdout) == EOF ? client_fail(-errno) : EXIT_DONE;
 }

@@ -107,12 +107,12 @@ static void print_window(uint64_t from, uint64_t window) {
 
         span_to_string(window, span);
         if (args.json == JSON_OFF && !args.quiet)
-                printf("Window: %s, until %s\n", span, end ?: "?");
+                printf("Window: %s, until %s\n", span, end);
         if (window > WINDOW_USUAL_MAX)
                 fprintf(stderr,
                         "dhetcd: warning: the window lasts %s, until %s. --until=%s is in this host's time zone, "
                         "whichever zone --on names.\n",
-                        span, end ?: "?", args.until);
+                        span, end, args.until);
 }
 
 static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t window) {
@@ -127,7 +127,7 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                 if (args.json != JSON_OFF)
                         (void) json_array_append_new(array, json_integer((json_int_t) dates[i]));
                 else if (!args.quiet)
-                        printf("%s %s\n", i == 0 ? "Next:" : "     ", date ?: "?");
+                        printf("%s %s\n", i == 0 ? "Next:" : "     ", date);
         }
         if (window > 0)
                 print_window(dates[0], window);
@@ -142,7 +142,7 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
         if (!args.quiet)
                 print_rehearsal(rehearsal, nodes);
         if (!args.quiet && args.legend)
-                say_note("Scheduled the addition of %s (%s).\n%s", all ?: "?",
+                say_note("Scheduled the addition of %s (%s).\n%s", all,
                          args.options.retry ? "repeated until it succeeds" : "runs once",
                          window > 0
                                  ? "If this host is down at that time, the job still starts if the host boots within "
@@ -175,7 +175,7 @@ static void announce_version(void) {
         _cleanup_(installer_done) Installer i = {};
         const char *version = NULL;
 
-        if (path && cluster_cnf_read(path, &i.cnf, NULL) >= 0)
+        if (cluster_cnf_read(path, &i.cnf, NULL) >= 0)
                 version = installer_version(&i);
 
         request_set("announced-version", json_string(version ?: ""));
@@ -262,12 +262,12 @@ int schedules_read(sd_bus *bus, ScheduleList *ret, json_t **ret_json) {
 static void print_fault(const ScheduleEntry *entry, const TimerFault *fault) {
         _cleanup_free_ char *timer = add_timer_of(entry), *text = NULL;
 
-        if (!fault || !timer)
+        if (!fault)
                 return;
 
         text = timer_fault_text(fault, timer, entry->waits_for);
         fflush(stdout);
-        say_note("dhetcd: warning: %s", text ?: fault->text,
+        say_note("dhetcd: warning: %s", text,
                  advise("Run", "systemctl %s %s", fault->verb,
                         SHELL_QUOTED(SHORT(timer_fault_unit(fault, timer, entry->waits_for)))));
 }
@@ -303,7 +303,7 @@ int schedules_print(const ScheduleList *schedules) {
         int k;
 
         if (!rows)
-                return client_fail(-ENOMEM);
+                return client_fail(-EILSEQ);
 
         FOREACH_ITEM (entry, schedules, items)
                 if (entry->unreadable) {
@@ -347,7 +347,7 @@ static int unschedule(sd_bus *bus, const char *node) {
 
         if (k != EXIT_DONE)
                 return k;
-        return sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-ENOMEM) : client_call(bus, call, NULL);
+        return sd_bus_message_append_basic(call, 's', node) < 0 ? client_fail(-EILSEQ) : client_call(bus, call, NULL);
 }
 
 /* Removes the node's stored schedule, and disarms the admin's timers of all its nodes. */
@@ -440,7 +440,7 @@ static void wait_after_boot(sd_bus *bus, const ScheduleEntry *entry, const DueDa
         uint64_t now = now_real(), until;
         TimerState timer;
 
-        if (due->open == 0 || due->window_end <= now || !name || timer_read_state(bus, name, &timer) < 0)
+        if (due->open == 0 || due->window_end <= now || timer_read_state(bus, name, &timer) < 0)
                 return;
         if (!timer.active || timer.boot_usec < entry->since_usec || timer.boot_usec > now ||
             timer.boot_usec + BOOT_WAIT_MAX <= now)
@@ -526,7 +526,7 @@ int schedules_start(sd_bus *bus, const ScheduleList *schedules, const char *node
         if (k != EXIT_DONE)
                 return k;
         if (sd_bus_message_append_basic(call, 's', node) < 0)
-                return client_fail(-ENOMEM);
+                return client_fail(-EILSEQ);
 
         k = client_call_string(bus, call, &job);
         if (k != EXIT_DONE)

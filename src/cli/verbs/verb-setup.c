@@ -114,35 +114,31 @@ static int check_packages(Site *site) {
 
 /* ---- the plan ---- */
 
-static int plan_change(SiteHost *h, const char *text) {
-        return strv_contains(h->changes, text) ? 0 : strv_append(&h->changes, text);
+static void plan_change(SiteHost *h, const char *text) {
+        if (!strv_contains(h->changes, text))
+                strv_append(&h->changes, text);
 }
 
-static int plan_changes(SiteHost *h, char *const *texts) {
+static void plan_changes(SiteHost *h, char *const *texts) {
         STRV_FOREACH (text, texts)
-                if (plan_change(h, *text) < 0)
-                        return -ENOMEM;
-        return 0;
+                plan_change(h, *text);
 }
 
 /* A host without this version cannot be asked. */
-static int plan_installation(const Site *site, SiteHost *h) {
-        int r = 0;
-
-        RET_GATHER(r, plan_change(h, PURPOSE("install dhetcd %s%s%s", site->package.version,
-                                             h->version ? " in place of " : "", h->version ?: "")));
+static void plan_installation(const Site *site, SiteHost *h) {
+        plan_change(h, PURPOSE("install dhetcd %s%s%s", site->package.version, h->version ? " in place of " : "",
+                               h->version ?: ""));
         if (!h->has_helper)
-                RET_GATHER(r, plan_change(h, SETUP_CHANGE_KEY));
-        RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account)));
-        RET_GATHER(r, plan_change(h, SETUP_CHANGE_PIN));
-        RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_STORE, "the login and ")));
+                plan_change(h, SETUP_CHANGE_KEY);
+        plan_change(h, PURPOSE(SETUP_CHANGE_ACCEPT, site->common.account));
+        plan_change(h, SETUP_CHANGE_PIN);
+        plan_change(h, PURPOSE(SETUP_CHANGE_STORE, "the login and "));
         if (args.mail)
-                RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_MAIL, args.mail)));
+                plan_change(h, PURPOSE(SETUP_CHANGE_MAIL, args.mail));
         else if (site->common.notify)
-                RET_GATHER(r, plan_change(h, "copy the notification recipients, unless it has its own"));
+                plan_change(h, "copy the notification recipients, unless it has its own");
         STRV_FOREACH (timer, site_timers(site, h))
-                RET_GATHER(r, plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, *timer)));
-        return r;
+                plan_change(h, PURPOSE(SETUP_CHANGE_ENABLE, *timer));
 }
 
 static int plan_action(Site *site, SiteHost *h, const char *action, Error **reterr) {
@@ -153,7 +149,8 @@ static int plan_action(Site *site, SiteHost *h, const char *action, Error **rete
         if (r < 0)
                 return r;
 
-        return plan_changes(h, answer.changes);
+        plan_changes(h, answer.changes);
+        return 0;
 }
 
 static const char *revoking_action(void) {
@@ -167,14 +164,14 @@ static int plan_host(Site *site, SiteHost *h, Error **reterr) {
                 return h->has_helper ? plan_action(site, h, revoking_action(), reterr) : 0;
 
         FOREACH_SITE_HOST (other, site)
-                if (other->new_way && plan_change(h, other->new_way) < 0)
-                        return -ENOMEM;
-        if (h->needs_package)
-                return plan_installation(site, h);
+                if (other->new_way)
+                        plan_change(h, other->new_way);
+        if (h->needs_package) {
+                plan_installation(site, h);
+                return 0;
+        }
 
-        r = plan_changes(h, h->identity.changes);
-        if (r < 0)
-                return r;
+        plan_changes(h, h->identity.changes);
 
         r = plan_action(site, h, SETUP_AUTHORIZE, reterr);
         if (r < 0)
@@ -427,7 +424,8 @@ static int examine_hosts(Site *site) {
         if (packages != EXIT_DONE || ways != EXIT_DONE)
                 return stop(PASS_PLAN);
 
-        r = site_share_settings(site);
+        site_share_settings(site);
+        r = 0;
         if (r < 0)
                 return client_fail(r);
 
@@ -441,12 +439,10 @@ static int report_complete(Site *site, bool changes) {
         _cleanup_free_ char *hosts = NULL;
 
         FOREACH_SITE_HOST (h, site)
-                if (h->session && strv_append(&tested, h->address) < 0)
-                        return client_fail(-ENOMEM);
+                if (h->session)
+                        strv_append(&tested, h->address);
 
         hosts = strv_join_and(tested);
-        if (!hosts)
-                return client_fail(-ENOMEM);
 
         if (strv_length(tested) > 1)
                 fprintf(stderr, "%s. %s can log in to each other.\n", result, hosts);
@@ -641,9 +637,7 @@ int verb_setup(int argc, char **argv) {
 
         terminal_on_interrupt(INTERRUPTED UNCHANGED);
 
-        r = operator_find(&site.login.operator);
-        if (r < 0)
-                return client_fail(r);
+        operator_find(&site.login.operator);
         if (operator_is_denied_a_shell(&site.login.operator)) {
                 say_error("setup needs a root login, or a user whose sudo rules allow /bin/sh",
                           advise_text(HINT_MANUAL_SETUP));

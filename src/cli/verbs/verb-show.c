@@ -46,7 +46,7 @@ static json_t *step_to_row(const JobView *job, const JobStep *step) {
         json_object_foreach ((json_t *) step->hosts, address, digest) {
                 _cleanup_free_ char *host = job_host(job, address);
 
-                (void) json_array_append_new(on, json_string(host ?: address));
+                (void) json_array_append_new(on, json_string(host));
         }
         return json_pack("{ss? ss? sI so so so}", "step", step->step, "state", step->state, "started_usec",
                          (json_int_t) step->started_usec, "took_usec",
@@ -86,7 +86,7 @@ static void print_snapshots(const JobView *job) {
         STRV_FOREACH (address, s->hosts) {
                 _cleanup_free_ char *host = job_host(job, *address);
 
-                printf("  %s on %s\n", s->directory, host ?: *address);
+                printf("  %s on %s\n", s->directory, host);
         }
         if (strv_length(s->hosts) == 0)
                 printf("  %s on this host\n", s->directory);
@@ -100,7 +100,7 @@ static void print_change(const FileChange *change) {
         _cleanup_free_ char *title = job_change(change);
 
         putchar('\n');
-        print_clean(stdout, title ?: "?");
+        print_clean(stdout, title);
         puts(":");
         STRV_FOREACH (path, change->paths) {
                 fputs("  ", stdout);
@@ -120,7 +120,7 @@ static void print_changes(const JobView *job, const json_t *changes) {
                 _cleanup_(file_changes_done) FileChanges files = {};
                 _cleanup_free_ char *host = job_host(job, address);
 
-                printf("\nFiles on %s\n", host ?: address);
+                printf("\nFiles on %s\n", host);
                 if (record_read_array(file_changes_type(), list, &files, NULL) < 0)
                         continue;
                 FOREACH_ITEM (change, &files, items)
@@ -173,8 +173,10 @@ int verb_show(int argc, char **argv) {
                 return k;
         changes = client_get_changes(bus, &job);
         pager_open();
-        if (args.json != JSON_OFF)
-                return json_object_set(v, "changes", changes ?: json_null()) < 0 ? client_fail(-ENOMEM) : print_json(v);
+        if (args.json != JSON_OFF) {
+                json_object_set(v, "changes", changes ?: json_null());
+                return print_json(v);
+        }
 
         if (job.headline && args.legend) {
                 print_clean(stdout, job.headline);

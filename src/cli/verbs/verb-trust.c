@@ -61,8 +61,6 @@ static int scan(Trust *t) {
         int r;
 
         seconds = format("%u", t->config->ssh_connect_timeout_sec);
-        if (!port || !seconds)
-                return -ENOMEM;
         waiting = waiting_begin("Waiting for the ssh server");
         r = program_read((const char *const[]){ "ssh-keyscan", "-T", seconds, "-p", port, "--", t->ssh_name, NULL },
                          SCAN_SECONDS, &output);
@@ -211,21 +209,21 @@ static int read_known_hosts(const char *path, char **ret, Error **reterr) {
         int r = read_file(path, KNOWN_HOSTS_SIZE_MAX, true, ret, NULL);
 
         if (r == -ENOENT) {
-                *ret = strdup("");
-                return *ret ? 0 : -ENOMEM;
+                *ret = xstrdup("");
+                return 0;
         }
         if (r < 0)
                 return fail_to_read(reterr, r, path, KNOWN_HOSTS_SIZE_MAX);
         return 0;
 }
 
-/* Replaces our own file by what `edit` makes of it (NULL on OOM). Two at once must not lose each other's lines. */
+/* Replaces our own file by what `edit` makes of it. Two at once must not lose each other's lines. */
 static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *text), bool *ret_changed) {
         const char *path = t->config->ssh_known_hosts_file;
-        _cleanup_free_ char *copy = strdup(path), *text = NULL, *edited = NULL;
+        _cleanup_free_ char *copy = xstrdup(path), *text = NULL, *edited = NULL;
         _cleanup_free_ Error *why = NULL;
-        const char *dir = copy ? dirname(copy) : NULL;
-        int r = dir ? mkdir_durable(dir, 0755) : -ENOMEM;
+        const char *dir = dirname(copy);
+        int r = mkdir_durable(dir, 0755);
         _cleanup_close_ int lock = r < 0 ? -EBADF : open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 
         if (r >= 0 && (lock < 0 || flock(lock, LOCK_EX | LOCK_NB) < 0))
@@ -233,8 +231,6 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
         if (r >= 0)
                 r = read_known_hosts(path, &text, &why);
         edited = r >= 0 ? edit(t, text) : NULL;
-        if (r >= 0 && !edited)
-                r = -ENOMEM;
         *ret_changed = !streq(edited, text);
         if (r >= 0 && !*ret_changed)
                 return EXIT_DONE;
@@ -250,19 +246,14 @@ static int edit_known(const Trust *t, char *(*edit)(const Trust *t, const char *
 }
 
 static char *with_offered(const Trust *t, const char *text) {
-        size_t n = strlen(text), size;
-        char *longer = NULL;
-        FILE *f = open_memstream(&longer, &size);
+        size_t n = strlen(text);
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
-        if (!f)
-                return NULL;
         fprintf(f, "%s%s", text, n > 0 && text[n - 1] != '\n' ? "\n" : "");
         for (size_t i = 0; i < t->offered.n; i++)
                 fprintf(f, "%s %s %s\n", t->name, t->offered.items[i].type, t->offered.items[i].blob);
-        if (fclose(f) == 0)
-                return longer;
-        free(longer);
-        return NULL;
+        return memstream_finish(&stream);
 }
 
 static char *without_host(const Trust *t, const char *text) {
@@ -282,7 +273,7 @@ static int add_result(const Trust *t, const KnownKeys *keys, bool changed) {
                                                               keys->items[i].fingerprint));
         v = json_pack("{s:s, s:b, s:O}", "host", t->address, "changed", (int) changed, "keys", array);
         if (json_array_append(t->results, v) < 0)
-                return client_fail(-ENOMEM);
+                return client_fail(-EILSEQ);
         return EXIT_DONE;
 }
 
@@ -383,7 +374,7 @@ static int list_file(const char *path, json_t *array) {
                 if (json_array_append_new(array,
                                           json_pack("{s:s, s:s, s:s, s:s, s:s}", "host", k->hosts, "type", k->type,
                                                     "fingerprint", k->fingerprint, "is", marker, "file", path)) < 0)
-                        return client_fail(-ENOMEM);
+                        return client_fail(-EILSEQ);
         }
         return EXIT_DONE;
 }
@@ -419,8 +410,6 @@ static int trust_one(const Config *config, const char *address, json_t *results)
         t.ssh_name = host_names_find(config->ssh_host_names, address);
         t.port = host_ports_find(config->ssh_host_ports, address, config->ssh_port);
         t.name = known_host_name(t.ssh_name, t.port);
-        if (!t.name)
-                return client_fail(-ENOMEM);
 
         if (args.remove)
                 return remove_trust(&t);

@@ -40,9 +40,9 @@ static bool next_entry(const char *text, Entry *e) {
 }
 
 static int entry_url(const char *text, const Entry *e, char **ret) {
-        _cleanup_free_ char *word = strndup(text + e->start, e->end - e->start);
+        _cleanup_free_ char *word = xstrndup(text + e->start, e->end - e->start);
 
-        return word ? url_from_endpoint(word, ret) : -ENOMEM;
+        return url_from_endpoint(word, ret);
 }
 
 int endpoints_split(const char *text, char ***ret) {
@@ -55,15 +55,11 @@ int endpoints_split(const char *text, char ***ret) {
                 _cleanup_free_ char *url = NULL;
 
                 r = entry_url(text, &e, &url);
-                if (r == -ENOMEM)
-                        return r;
                 if (r < 0) {
                         invalid++;
                         continue;
                 }
-                r = strv_append(&urls, url);
-                if (r < 0)
-                        return r;
+                strv_append(&urls, url);
         }
 
         *ret = TAKE_PTR(urls);
@@ -78,10 +74,10 @@ char *endpoints_separator(const char *text) {
         second = first;
         if (!next_entry(text, &second) || first.end + strspn(text + first.end, SEPARATORS) != second.start)
                 return NULL;
-        return strndup(text + first.end, second.start - first.end);
+        return xstrndup(text + first.end, second.start - first.end);
 }
 
-int endpoints_append(char **text, const char *url, const char *separator) {
+void endpoints_append(char **text, const char *url, const char *separator) {
         _cleanup_free_ char *own = endpoints_separator(*text);
         const char *old = *text, *newline = strstr(old, "\r\n") ? "\r\n" : "\n";
         Entry last = {};
@@ -113,12 +109,9 @@ int endpoints_append(char **text, const char *url, const char *separator) {
                 }
                 longer = format("%.*s%s%s%s", (int) at, old, separator, url, old + at);
         }
-        if (!longer)
-                return -ENOMEM;
 
         free(*text);
         *text = longer;
-        return 0;
 }
 
 /* Widens an entry by the separator that goes with it: the one behind it, or for the last entry the one before it. */
@@ -134,15 +127,13 @@ static Entry with_separator(const char *text, Entry e, size_t previous_end) {
         return (Entry){ e.start, behind };
 }
 
-int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata), const void *userdata) {
+void endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata), const void *userdata) {
         size_t previous_end = 0;
 
         for (Entry e = {}; next_entry(text, &e);) {
                 _cleanup_free_ char *url = NULL;
                 int r = entry_url(text, &e, &url);
 
-                if (r == -ENOMEM)
-                        return r;
                 if (r < 0 || !drop(url, userdata)) {
                         previous_end = e.end;
                         continue;
@@ -151,7 +142,6 @@ int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userd
                 memmove(text + e.start, text + e.end, strlen(text + e.end) + 1);
                 e.end = e.start;
         }
-        return 0;
 }
 
 int root_client_endpoints(char ***ret, Error **reterr) {

@@ -19,11 +19,10 @@ char *endpoints_separator(const char *text);
 
 /* Appends https://HOST:PORT behind the last entry, with the file's own separator; a file with fewer than two entries
  * gets `separator`. The scheme is left out if the last entry has none. Replaces *text. */
-int endpoints_append(char **text, const char *url, const char *separator) _must_check_;
+void endpoints_append(char **text, const char *url, const char *separator);
 
 /* Removes the entries for whose URL `drop` returns true, each with one separator. Edits the text in place. */
-int endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata),
-                     const void *userdata) _must_check_;
+void endpoints_remove(char *text, bool (*drop)(const char *url, const void *userdata), const void *userdata);
 
 /* Reads the client URLs that this host's root client has, one at least. */
 int root_client_endpoints(char ***ret, Error **reterr) _must_check_;

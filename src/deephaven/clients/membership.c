@@ -40,21 +40,16 @@ static int add_node(Membership *m, const NodeRecord *node, bool left, Error **re
                 r = url_from_endpoint(url, &n->url);
                 if (r < 0)
                         return fail(reterr, r, "'%s' is not a valid client URL", SHORT(url));
-        } else {
+        } else
                 n->url = address_url(address, CLIENT_PORT);
-                if (!n->url)
-                        return -ENOMEM;
-        }
         return member_tls_parse(node->tls, &n->tls, reterr);
 }
 
 int membership_parse(const MembershipRecord *request, Membership *ret, Error **reterr) {
         int r;
 
-        ret->nodes = calloc(NODES_MAX, sizeof(Node));
+        ret->nodes = xcalloc(NODES_MAX, sizeof(Node));
         ret->resolved = json_object();
-        if (!ret->nodes || !ret->resolved)
-                return -ENOMEM;
 
         ret->certificates_known = request->certificates_known;
         FOREACH_ITEM (node, request, members) {
@@ -173,14 +168,12 @@ static bool is_gone(const char *url, const void *userdata) {
 }
 
 int membership_edit_endpoints(const Membership *m, const char *text, bool renew, const char *separator, char **ret) {
-        _cleanup_free_ char *edited = strdup(text);
+        _cleanup_free_ char *edited = xstrdup(text);
         _cleanup_strv_ char **urls = NULL;
         bool any_member = false, any_stays = false, any_unknown = false;
         Removal removal = { m, renew };
         int r;
 
-        if (!edited)
-                return -ENOMEM;
         r = endpoints_split(text, &urls);
         if (r < 0)
                 return r;
@@ -201,15 +194,10 @@ int membership_edit_endpoints(const Membership *m, const char *text, bool renew,
                 /* An entry that names no known node may be any old member. */
                 if (node->left || !(node->joins || !any_stays || (renew && !any_unknown)) || lists_node(m, urls, node))
                         continue;
-                r = endpoints_append(&edited, node->url, separator);
-                if (r < 0)
-                        return r;
+                endpoints_append(&edited, node->url, separator);
         }
-        if (any_stays || any_member) {
-                r = endpoints_remove(edited, is_gone, &removal);
-                if (r < 0)
-                        return r;
-        }
+        if (any_stays || any_member)
+                endpoints_remove(edited, is_gone, &removal);
 
         *ret = TAKE_PTR(edited);
         return 0;

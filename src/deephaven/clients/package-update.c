@@ -17,20 +17,16 @@ char *package_separator(const PackageArchive *p) {
                 const PackageEntry *e = client_entry(p, i, "endpoints");
 
                 if (e)
-                        return endpoints_separator(e->data) ?: strdup("\n");
+                        return endpoints_separator(e->data) ?: xstrdup("\n");
         }
-        return strdup("\n");
+        return xstrdup("\n");
 }
 
 /* Returns 1 if the entry had another content. */
 static int set_text(PackageEntry *e, const char *text) {
-        int r;
-
         if (streq(e->data, text))
                 return 0;
-        r = package_entry_set_data(e, text, strlen(text));
-        if (r < 0)
-                return r;
+        package_entry_set_data(e, text, strlen(text));
         return 1;
 }
 
@@ -88,15 +84,13 @@ static int update_initial_cluster(PackageEntry *e, const Membership *m, Error **
 
                 if (equals && address_from_url(equals + 1, address, &port) >= 0 && has_left(m, address))
                         any_left = true;
-                else if (strv_append(&kept, entry) < 0)
-                        return -ENOMEM;
+                else
+                        strv_append(&kept, entry);
         }
         if (!any_left || !kept)
                 return 0;
 
         cluster = strv_join(kept, ",");
-        if (!cluster)
-                return -ENOMEM;
         r = config_yaml_edit(e->data, e->size, &(ConfigEdit){ .key = "initial-cluster", .value = cluster }, 1, &text,
                              &size, reterr);
         if (r < 0)
@@ -107,19 +101,17 @@ static int update_initial_cluster(PackageEntry *e, const Membership *m, Error **
 /* Returns a node's part of the package: the folder of its config.yaml if nobody else needs that, else the file. */
 static char *part_of_node(const PackageArchive *p, const PackageTls *tls, const PackageNode *node) {
         const char *config = p->entries[node->config].path;
-        _cleanup_free_ char *folder = strndup(config, (size_t) (strrchr(config, '/') - config));
+        _cleanup_free_ char *folder = xstrndup(config, (size_t) (strrchr(config, '/') - config));
 
-        if (!folder)
-                return NULL;
         for (size_t i = 0; i < tls->n_nodes; i++)
                 if (tls->nodes + i != node && path_is_below(p->entries[tls->nodes[i].config].path, folder))
-                        return strdup(config);
+                        return xstrdup(config);
         for (size_t i = 0; i < p->n; i++) {
                 const PackageEntry *e = p->entries + i, *target = package_entry_follow(p, e);
 
                 if (path_is_below(e->path, folder) ? package_client_file(e) != NULL
                                                    : target && path_is_below(target->path, folder))
-                        return strdup(config);
+                        return xstrdup(config);
         }
         return TAKE_PTR(folder);
 }
@@ -153,8 +145,7 @@ int package_update(PackageArchive *p, const Membership *m, Error **reterr) {
 
                 if (has_left(m, tls.nodes[i].address)) {
                         part = part_of_node(p, &tls, tls.nodes + i);
-                        if (!part || strv_append(&gone, part) < 0)
-                                return -ENOMEM;
+                        strv_append(&gone, part);
                         continue;
                 }
                 r = update_initial_cluster(config, m, reterr);

@@ -15,5 +15,5 @@ int package_update(PackageArchive *p, const Membership *m, Error **reterr) _must
 int package_check_authority(const PackageArchive *p, const PackageTls *tls, const Membership *m,
                             Error **reterr) _must_check_;
 
-/* Returns the separator of the package's endpoints, a newline if it shows none. Caller frees; NULL on OOM. */
+/* Returns the separator of the package's endpoints, a newline if it shows none. Caller frees. */
 char *package_separator(const PackageArchive *p);

@@ -24,19 +24,17 @@ int cluster_cnf_role(const char *text, char **ret, Error **reterr) {
         if (strncmp(text, "ETCD", n) == 0 && n == 4 && !value)
                 return fail(reterr, -EINVAL, "ETCD=false is not allowed, because the added nodes are etcd nodes");
         *ret = format("%.*s=%s", (int) n, text, value ? "true" : "false");
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* ---- edits of the text ---- */
 
-/* Takes the text, which is NULL after a failed allocation, and makes it the file. */
+/* Takes ownership of the text, and makes it the file. */
 static int replace_text(ClusterCnf **c, char *text, Error **reterr) {
         _cleanup_free_ char *owned = text;
         ClusterCnf *parsed;
         int r;
 
-        if (!owned)
-                return -ENOMEM;
         r = cluster_cnf_parse(owned, strlen(owned), &parsed, reterr);
         if (r < 0)
                 return r;
@@ -88,11 +86,9 @@ static int set_value(ClusterCnf **cnf, unsigned node, const char *suffix, const 
 /* Drops the lines of a node. The nodes after it move up, since the numbers may have no gap. */
 static int drop_node(ClusterCnf **cnf, unsigned node, Error **reterr) {
         const ClusterCnf *c = *cnf;
-        char *text = malloc(strlen(c->text) + 1), *end = text; /* a lower number is never longer */
+        char *text = xmalloc(strlen(c->text) + 1), *end = text; /* a lower number is never longer */
         size_t done = 0;
 
-        if (!text)
-                return -ENOMEM;
         for (size_t i = 0; i < c->n_entries; i++) {
                 const CnfEntry *e = c->entries + i;
                 char prefix[sizeof("DH_NODE_4294967295_")];
@@ -124,7 +120,7 @@ static int begin_edit(const ClusterCnf *c, char *const *hosts, ClusterCnf **ret,
         STRV_FOREACH (host, hosts)
                 if (strv_contains(host + 1, *host))
                         return fail(reterr, -EINVAL, "%s is named twice", SHORT(*host));
-        return replace_text(ret, strndup(c->text, c->generated), reterr);
+        return replace_text(ret, xstrndup(c->text, c->generated), reterr);
 }
 
 static int end_edit(const ClusterCnf *c, char **ret, Error **reterr) {
@@ -132,28 +128,24 @@ static int end_edit(const ClusterCnf *c, char **ret, Error **reterr) {
 
         if (wrong)
                 return fail(reterr, -EINVAL, "after this change %s", wrong->text);
-        *ret = strdup(c->text);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(c->text);
+        return 0;
 }
 
 /* ---- which node a host is ---- */
 
 /* Sets *ret to the node that has this name or address, or an address of this name; or to NULL. */
-static int find_node(const CnfNodes *nodes, const CnfResolver *resolver, const char *host, const CnfNode **ret) {
+static void find_node(const CnfNodes *nodes, const CnfResolver *resolver, const char *host, const CnfNode **ret) {
         _cleanup_strv_ char **addresses = NULL;
         char buffer[ADDRESS_MAX];
-        int r;
 
         *ret = cnf_nodes_find(nodes, host);
         if (*ret || !resolver || cnf_address(host, buffer) || !cnf_host_is_valid(host))
-                return 0;
-        r = resolver->addresses_of(host, &addresses);
-        if (r == -ENOMEM)
-                return r;
+                return;
+        (void) resolver->addresses_of(host, &addresses);
         STRV_FOREACH (address, addresses)
                 if (!*ret)
                         *ret = cnf_nodes_find(nodes, *address);
-        return 0;
 }
 
 static const CnfNode *first_unresolved(const CnfNodes *nodes) {
@@ -166,13 +158,10 @@ static const CnfNode *first_unresolved(const CnfNodes *nodes) {
 /* Returns 1 if the name resolves to the address. */
 static int resolves_to(const CnfResolver *resolver, const char *name, const char *address) {
         _cleanup_strv_ char **addresses = NULL;
-        int r;
 
         if (!resolver)
                 return 0;
-        r = resolver->addresses_of(name, &addresses);
-        if (r == -ENOMEM)
-                return r;
+        (void) resolver->addresses_of(name, &addresses);
         return strv_contains(addresses, address);
 }
 
@@ -204,8 +193,6 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
         int r;
 
         r = resolver ? resolver->name_of(address, &name) : -ENOENT;
-        if (r == -ENOMEM)
-                return r;
         r = name && cnf_host_is_valid(name) ? resolves_to(resolver, name, address) : 0;
         if (r < 0)
                 return r;
@@ -222,8 +209,8 @@ static int name_address(const ClusterCnf *c, const CnfNodes *nodes, const CnfRes
         if (cluster_cnf_domain(c))
                 return fail(reterr, -ENXIO, "%s has no host name on this host, and the installer needs one in %s",
                             address, SHORT(cluster_cnf_domain(c)), advise_name(address));
-        *ret = strdup(address);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(address);
+        return 0;
 }
 
 /* ---- adding ---- */
@@ -244,16 +231,10 @@ static int new_host_parse(const char *text, NewHost *ret, Error **reterr) {
         char buffer[ADDRESS_MAX];
         const char *address = cnf_address(equals ? equals + 1 : text, buffer);
 
-        if (address) {
-                ret->address = strdup(address);
-                if (!ret->address)
-                        return -ENOMEM;
-        }
-        if (equals || !address) {
-                ret->name = strndup(text, strcspn(text, "="));
-                if (!ret->name)
-                        return -ENOMEM;
-        }
+        if (address)
+                ret->address = xstrdup(address);
+        if (equals || !address)
+                ret->name = xstrndup(text, strcspn(text, "="));
         if ((equals && !address) || (ret->name && !cnf_host_is_valid(ret->name)))
                 return fail(reterr, -EINVAL, "'%s' is neither an address nor a host name", SHORT(text));
         if (address && address_check(address) < 0)
@@ -283,9 +264,7 @@ static int add_unnamed(ClusterCnf **c, unsigned number, const NewHost *h, const 
                 return fail(reterr, -EINVAL, "the existing nodes are named like %s, but %s is not",
                             cluster_cnf_host(*c, 1), host);
 
-        key = strdup(given_key ?: (*c)->host_key);
-        if (!key)
-                return -ENOMEM;
+        key = xstrdup(given_key ?: (*c)->host_key);
         return set_value(c, number, key, host, reterr);
 }
 
@@ -297,9 +276,7 @@ static int needs_route(const ClusterCnf *c, const NewHost *h, const CnfResolver 
 
         if (streq(h->name, h->address))
                 return 0;
-        qualified = domain ? format("%s.%s", h->name, domain) : strdup(h->name);
-        if (!qualified)
-                return -ENOMEM;
+        qualified = domain ? format("%s.%s", h->name, domain) : xstrdup(h->name);
         r = resolves_to(resolver, qualified, h->address);
         if (r < 0)
                 return r;
@@ -340,8 +317,6 @@ static int set_roles(ClusterCnf **c, unsigned number, char *const *roles, Error 
                 _cleanup_free_ char *suffix = format("ROLE_%.*s", (int) length, *role);
 
                 assert((*role)[length] == '=');
-                if (!suffix)
-                        return -ENOMEM;
 
                 r = set_value(c, number, suffix, *role + length + 1, reterr);
                 if (r < 0)
@@ -387,11 +362,8 @@ static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Erro
                 if (r < 0)
                         return r;
         }
-        if (!node && h.name) {
-                r = find_node(nodes, a->resolver, h.name, &node);
-                if (r < 0)
-                        return r;
-        }
+        if (!node && h.name)
+                find_node(nodes, a->resolver, h.name, &node);
         if (node)
                 return extend_node(c, node, &h, a->roles, reterr);
 
@@ -436,17 +408,17 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
         r = cluster_cnf_nodes(*c, removal->resolver, &nodes);
         if (r < 0)
                 return r;
-        r = find_node(nodes, removal->resolver, host, &node);
-        if (r < 0)
-                return r;
+        find_node(nodes, removal->resolver, host, &node);
 
         unknown = first_unresolved(nodes);
         if (!node && unknown)
                 return fail(reterr, -EINVAL, "no node is known as %s, and node %u has no address: %s", SHORT(host),
                             unknown->number, unknown->unresolved,
                             advise_text("If node %u is meant, use its name", unknown->number));
-        if (!node || (!node->etcd && !removal->all_roles))
-                return strv_append(unlisted, host);
+        if (!node || (!node->etcd && !removal->all_roles)) {
+                strv_append(unlisted, host);
+                return 0;
+        }
 
         if (node->other_roles && !removal->all_roles)
                 return set_value(c, node->number, "ROLE_ETCD", "false", reterr);

@@ -35,27 +35,16 @@ ClusterCnf *cluster_cnf_free(ClusterCnf *c) {
         return NULL;
 }
 
-static int _printf_(4, 5) find(ClusterCnf *c, bool error, size_t line, const char *text, ...) {
-        CnfFinding *grown;
+static void _printf_(4, 5) find(ClusterCnf *c, bool error, size_t line, const char *text, ...) {
         va_list ap;
-        int n;
 
         /* However many warnings there are, the first error is kept. */
         if (c->n_findings >= FINDINGS_MAX && (!error || cluster_cnf_error(c)))
-                return 0;
-        grown = reallocarray(c->findings, c->n_findings + 1, sizeof(CnfFinding));
-        if (!grown)
-                return -ENOMEM;
-        c->findings = grown;
-        grown += c->n_findings;
-        *grown = (CnfFinding){ .error = error, .line = line };
+                return;
+        c->findings = xreallocarray(c->findings, c->n_findings + 1, sizeof(CnfFinding));
         va_start(ap, text);
-        n = vasprintf(&grown->text, text, ap);
+        c->findings[c->n_findings++] = (CnfFinding){ .error = error, .line = line, .text = format_args(text, ap) };
         va_end(ap);
-        if (n < 0)
-                return -ENOMEM;
-        c->n_findings++;
-        return 0;
 }
 
 const CnfFinding *cluster_cnf_error(const ClusterCnf *c) {
@@ -66,19 +55,15 @@ const CnfFinding *cluster_cnf_error(const ClusterCnf *c) {
 }
 
 /* An error that a sed script corrects in the whole file: it is reported for its first line only. */
-static int find_correctable(ClusterCnf *c, size_t line, const char *sed, const char *text) {
+static void find_correctable(ClusterCnf *c, size_t line, const char *sed, const char *text) {
         size_t before = c->n_findings;
-        int r;
 
         for (size_t i = 0; i < c->n_findings; i++)
                 if (streq(c->findings[i].sed, sed))
-                        return 0;
-        r = find(c, true, line, "%s", text);
-        if (r < 0)
-                return r;
+                        return;
+        find(c, true, line, "%s", text);
         if (c->n_findings > before)
                 c->findings[before].sed = sed;
-        return 0;
 }
 
 Error *cnf_finding_describe(const CnfFinding *finding, const char *path) {
@@ -121,11 +106,11 @@ static char *parse_cnf_value(const char *text, char *ret_quote) {
                                 end++;
                 if (!*end)
                         return NULL;
-                return end[1] && !strchr(" \t\r\n", end[1]) ? NULL : strndup(text, (size_t) (end - text));
+                return end[1] && !strchr(" \t\r\n", end[1]) ? NULL : xstrndup(text, (size_t) (end - text));
         }
         end = text + strcspn(text, " \t\r\n\"'");
         return *end == '"' || *end == '\'' || (end > text && end[-1] == '\\') ? NULL
-                                                                              : strndup(text, (size_t) (end - text));
+                                                                              : xstrndup(text, (size_t) (end - text));
 }
 
 /* What follows a value: nothing, or a comment. */
@@ -141,17 +126,12 @@ static bool ends_well(const char *value, char quote) {
 }
 
 /* `e` without its key; its value is taken over. */
-static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_size) {
-        CnfEntry *grown = reallocarray(c->entries, c->n_entries + 1, sizeof(CnfEntry));
+static void add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_size) {
+        CnfEntry *grown = xreallocarray(c->entries, c->n_entries + 1, sizeof(CnfEntry));
         int n;
 
-        if (grown)
-                c->entries = grown;
-        e.key = grown ? strndup(key, key_size) : NULL;
-        if (!e.key) {
-                free(e.value);
-                return -ENOMEM;
-        }
+        c->entries = grown;
+        e.key = xstrndup(key, key_size);
         if (streq(e.key, COUNT_KEY) && c->generated_line == 0) {
                 c->generated = e.line_start;
                 c->generated_line = e.line;
@@ -160,40 +140,39 @@ static int add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key_
         n = split_node_key(e.key, &e.suffix);
         e.node = n > 0 ? (unsigned) n : 0;
         grown[c->n_entries++] = e;
-        return n < 0 ? find(c, !e.generated, e.line,
-                            "%s is not of the form DH_NODE_n_…, with n from 1 to %u and no leading zeros", e.key,
-                            CNF_NODES_MAX)
-                     : 0;
+        if (n < 0)
+                find(c, !e.generated, e.line,
+                     "%s is not of the form DH_NODE_n_…, with n from 1 to %u and no leading zeros", e.key,
+                     CNF_NODES_MAX);
 }
 
 /* Moves *text behind what editors and habits put before a key, and reports it. The rest of the line is still read, so
  * that its node is known. */
-static int skip_line_prefix(ClusterCnf *c, size_t number, const char **text) {
+static void skip_line_prefix(ClusterCnf *c, size_t number, const char **text) {
         const char *key;
-        int r;
 
         if (number == 1 && strncmp(*text, BYTE_ORDER_MARK, 3) == 0) {
                 *text += 3;
-                r = find_correctable(c, number, "1s/^\\xEF\\xBB\\xBF//",
-                                     "the file begins with a byte order mark, which the installer's scripts take for "
-                                     "part of a command");
-                if (r < 0)
-                        return r;
+                find_correctable(c, number, "1s/^\\xEF\\xBB\\xBF//",
+                                 "the file begins with a byte order mark, which the installer's scripts take for "
+                                 "part of a command");
         }
         *text += strspn(*text, " \t");
         if (strncmp(*text, "export", 6) != 0 || strspn(*text + 6, " \t") == 0)
-                return 0;
+                return;
 
         key = *text + 6 + strspn(*text + 6, " \t");
         if (key[strspn(key, letters)] != '=')
-                return 0;
+                return;
         *text = key;
         if (c->generated_line > 0) /* The jar does not read what it has generated. */
-                return 0;
-        if (strncmp(key, NODE_PREFIX, strlen(NODE_PREFIX)) == 0)
-                return find_correctable(c, number, "s/^[[:blank:]]*export[[:blank:]][[:blank:]]*DH_NODE_/DH_NODE_/",
-                                        "the installer does not allow \"export\": its jar would miss this node's key");
-        return find(c, false, number, "the installer does not allow \"export\": its jar would miss this key");
+                return;
+        if (strncmp(key, NODE_PREFIX, strlen(NODE_PREFIX)) == 0) {
+                find_correctable(c, number, "s/^[[:blank:]]*export[[:blank:]][[:blank:]]*DH_NODE_/DH_NODE_/",
+                                 "the installer does not allow \"export\": its jar would miss this node's key");
+                return;
+        }
+        find(c, false, number, "the installer does not allow \"export\": its jar would miss this key");
 }
 
 static bool has_node(const ClusterCnf *c, unsigned node) {
@@ -230,67 +209,73 @@ static bool is_plain_assignment(const char *text) {
 }
 
 /* `line` ends with its line break; behind it is a NUL just now. */
-static int parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
+static void parse_cnf_line(ClusterCnf *c, size_t number, const char *line) {
         const char *text = line, *carriage_return = strchr(line, '\r');
         char quote = '\0', *value;
         size_t key_size;
-        int r;
 
         for (const char *p = line; *p; p++)
-                if (((unsigned char) *p < ' ' && !strchr("\t\r\n", *p)) || *p == 0x7f)
-                        return find(c, true, number, "it contains a control character");
-        r = skip_line_prefix(c, number, &text);
-        if (r < 0)
-                return r;
+                if (((unsigned char) *p < ' ' && !strchr("\t\r\n", *p)) || *p == 0x7f) {
+                        find(c, true, number, "it contains a control character");
+                        return;
+                }
+        skip_line_prefix(c, number, &text);
 
         /* Java ends a line at a carriage return, bash does not. */
-        if (carriage_return && carriage_return[1] != '\n' && carriage_return[1] != '\0')
-                return find_correctable(c, number, "s/\\r$//; s/\\r/\\n/g",
-                                        "a carriage return alone does not end a line for the installer's scripts");
-        if (*text == '#')
-                return 0;
-        if (carriage_return) {
-                r = find_correctable(c, number, "s/\\r$//",
-                                     "the line ends with CRLF, as on Windows: the installer's scripts take the "
-                                     "carriage return for part of a value");
-                if (r < 0)
-                        return r;
+        if (carriage_return && carriage_return[1] != '\n' && carriage_return[1] != '\0') {
+                find_correctable(c, number, "s/\\r$//; s/\\r/\\n/g",
+                                 "a carriage return alone does not end a line for the installer's scripts");
+                return;
         }
+        if (*text == '#')
+                return;
+        if (carriage_return)
+                find_correctable(c, number, "s/\\r$//",
+                                 "the line ends with CRLF, as on Windows: the installer's scripts take the "
+                                 "carriage return for part of a value");
         if (text[strspn(text, "\r\n")] == '\0')
-                return 0;
+                return;
         if (is_from_generator(c, text) && !is_plain_assignment(text))
-                return 0;
+                return;
 
         key_size = strspn(text, letters);
         if (key_size == 0 || text[key_size] != '=' || (*text >= '0' && *text <= '9')) {
-                if (strstr(text, NODE_PREFIX))
-                        return find(c, true, number,
-                                    "a node's key must be written as KEY=value, with nothing before the key and no "
-                                    "space around \"=\"; a comment begins with \"#\"");
-                return find(c, false, number, "it is neither a comment nor KEY=value, and is kept unchanged");
+                if (strstr(text, NODE_PREFIX)) {
+                        find(c, true, number,
+                             "a node's key must be written as KEY=value, with nothing before the key and no "
+                             "space around \"=\"; a comment begins with \"#\"");
+                        return;
+                }
+                find(c, false, number, "it is neither a comment nor KEY=value, and is kept unchanged");
+                return;
         }
         if (strncasecmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) == 0 &&
-            strncmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) != 0)
-                return find(c, true, number, "%.*s must be written in capitals", (int) key_size, text);
+            strncmp(text, NODE_PREFIX, strlen(NODE_PREFIX)) != 0) {
+                find(c, true, number, "%.*s must be written in capitals", (int) key_size, text);
+                return;
+        }
 
         value = parse_cnf_value(text + key_size + 1, &quote);
-        if (!value)
-                return find(c, true, number, "the value of %.*s does not end in this line, or is only partly quoted",
-                            (int) key_size, text);
+        if (!value) {
+                find(c, true, number, "the value of %.*s does not end in this line, or is only partly quoted",
+                     (int) key_size, text);
+                return;
+        }
         if (!ends_well(text + key_size + 1, quote)) {
                 free(value);
-                return find(c, true, number, "the value of %.*s is followed by more text; put it in quotes",
-                            (int) key_size, text);
+                find(c, true, number, "the value of %.*s is followed by more text; put it in quotes", (int) key_size,
+                     text);
+                return;
         }
-        return add_cnf_entry(c,
-                             (CnfEntry){ .line = number,
-                                         .line_start = (size_t) (line - c->text),
-                                         .key_start = (size_t) (text - c->text),
-                                         .start = (size_t) (text - c->text) + key_size + 1 + (quote != '\0'),
-                                         .next_line = (size_t) (line - c->text) + strlen(line),
-                                         .value = value,
-                                         .quote = quote },
-                             text, key_size);
+        add_cnf_entry(c,
+                      (CnfEntry){ .line = number,
+                                  .line_start = (size_t) (line - c->text),
+                                  .key_start = (size_t) (text - c->text),
+                                  .start = (size_t) (text - c->text) + key_size + 1 + (quote != '\0'),
+                                  .next_line = (size_t) (line - c->text) + strlen(line),
+                                  .value = value,
+                                  .quote = quote },
+                      text, key_size);
 }
 
 static int parse_cnf_lines(ClusterCnf *c, Error **reterr) {
@@ -298,17 +283,14 @@ static int parse_cnf_lines(ClusterCnf *c, Error **reterr) {
 
         for (char *line = c->text, *next; *line; line = next) {
                 char *newline = strchr(line, '\n'), saved;
-                int r;
 
                 next = newline ? newline + 1 : line + strlen(line);
                 if (++lines > LINES_MAX)
                         return fail(reterr, -EINVAL, "it has more than %u lines", LINES_MAX);
                 saved = *next;
                 *next = '\0';
-                r = parse_cnf_line(c, lines, line);
+                parse_cnf_line(c, lines, line);
                 *next = saved;
-                if (r < 0)
-                        return r;
         }
         return 0;
 }
@@ -414,64 +396,74 @@ static bool names_machine(const ClusterCnf *c, const CnfEntry *e) {
         return streq(e->suffix, "HOST") || streq(e->suffix, "INSTALLER_ROUTE") || streq(e->suffix, "ADDRESS");
 }
 
-static int check_entry(ClusterCnf *c, size_t i) {
+static void check_entry(ClusterCnf *c, size_t i) {
         const CnfEntry *e = c->entries + i;
         const char *after = c->text + e->start + strlen(e->value);
 
         for (size_t k = 0; k < i; k++)
-                if (streq(c->entries[k].key, e->key) && c->entries[k].generated == e->generated)
-                        return find(c, e->node > 0 && !e->generated, e->line, "%s is set twice, also in line %zu",
-                                    e->key, c->entries[k].line);
+                if (streq(c->entries[k].key, e->key) && c->entries[k].generated == e->generated) {
+                        find(c, e->node > 0 && !e->generated, e->line, "%s is set twice, also in line %zu", e->key,
+                             c->entries[k].line);
+                        return;
+                }
         if (e->node == 0)
-                return 0;
-        if (e->generated && strncmp(e->suffix, "ROLE_", 5) == 0 && e->node > c->n_nodes)
-                return find(
-                        c, true, e->line,
-                        "node %u appears only in the generated part, which is dropped; move its lines above " COUNT_KEY
-                        "=",
-                        e->node);
+                return;
+        if (e->generated && strncmp(e->suffix, "ROLE_", 5) == 0 && e->node > c->n_nodes) {
+                find(c, true, e->line,
+                     "node %u appears only in the generated part, which is dropped; move its lines above " COUNT_KEY
+                     "=",
+                     e->node);
+                return;
+        }
         if (e->generated)
-                return 0;
-        if (strpbrk(e->value, e->quote ? "$`\\" : "$`\\;&|<>()*?"))
-                return find(c, true, e->line, "the value of %s needs shell expansion; write the literal value", e->key);
-        if (e->quote == '\'')
-                return find(c, true, e->line, "the value of %s is in single quotes; the installer allows only \"",
-                            e->key);
-        if (!is_ascii(e->value) && names_machine(c, e))
-                return find(c, true, e->line,
-                            "the value of %s has a character that is not ASCII, such as a typographic quote or a "
-                            "no-break space",
-                            e->key);
-        if (strncmp(e->suffix, "ROLE_", 5) == 0 && !streq(e->value, "true") && !streq(e->value, "false"))
-                return find(c, true, e->line, "%s must be true or false, not '%s'", e->key, SHORT(e->value));
-        if (memchr(after, '#', (size_t) (c->text + e->next_line - after)))
-                return find(c, false, e->line,
-                            "the installer's jar may read the comment as part of %s; put the comment on its own line",
-                            e->key);
-        return 0;
+                return;
+        if (strpbrk(e->value, e->quote ? "$`\\" : "$`\\;&|<>()*?")) {
+                find(c, true, e->line, "the value of %s needs shell expansion; write the literal value", e->key);
+                return;
+        }
+        if (e->quote == '\'') {
+                find(c, true, e->line, "the value of %s is in single quotes; the installer allows only \"", e->key);
+                return;
+        }
+        if (!is_ascii(e->value) && names_machine(c, e)) {
+                find(c, true, e->line,
+                     "the value of %s has a character that is not ASCII, such as a typographic quote or a "
+                     "no-break space",
+                     e->key);
+                return;
+        }
+        if (strncmp(e->suffix, "ROLE_", 5) == 0 && !streq(e->value, "true") && !streq(e->value, "false")) {
+                find(c, true, e->line, "%s must be true or false, not '%s'", e->key, SHORT(e->value));
+                return;
+        }
+        if (memchr(after, '#', (size_t) (c->text + e->next_line - after))) {
+                find(c, false, e->line,
+                     "the installer's jar may read the comment as part of %s; put the comment on its own line", e->key);
+                return;
+        }
 }
 
-static int check_nodes(ClusterCnf *c) {
+static void check_nodes(ClusterCnf *c) {
         unsigned etcd = 0;
-        int r = 0;
 
-        if (c->n_nodes == 0)
-                return find(c, true, 0, "it has no nodes: DH_NODE_1_… is missing%s",
-                            cluster_cnf_has_generated(c) ? " above " COUNT_KEY "=" : "");
-        for (unsigned n = 1; n <= c->n_nodes && r >= 0; n++) {
+        if (c->n_nodes == 0) {
+                find(c, true, 0, "it has no nodes: DH_NODE_1_… is missing%s",
+                     cluster_cnf_has_generated(c) ? " above " COUNT_KEY "=" : "");
+                return;
+        }
+        for (unsigned n = 1; n <= c->n_nodes; n++) {
                 if (!has_node(c, n))
-                        r = find(c, true, 0, "DH_NODE_%u_… exists but DH_NODE_%u_… does not; the numbers have a gap",
-                                 c->n_nodes, n);
+                        find(c, true, 0, "DH_NODE_%u_… exists but DH_NODE_%u_… does not; the numbers have a gap",
+                             c->n_nodes, n);
                 else if (!cluster_cnf_value(c, n, "NAME"))
-                        r = find(c, false, 0, "DH_NODE_%u_NAME is missing, and the installer requires it", n);
+                        find(c, false, 0, "DH_NODE_%u_NAME is missing, and the installer requires it", n);
                 etcd += cluster_cnf_is_etcd(c, n);
         }
-        if (r >= 0 && etcd == 0)
-                r = find(c, true, 0, "no node has DH_NODE_n_ROLE_ETCD=true");
-        if (r >= 0 && etcd > 0 && etcd % 2 == 0)
-                r = find(c, false, 0, "%u etcd nodes tolerate no more failures than %u: an odd number is better", etcd,
-                         etcd - 1);
-        return r;
+        if (etcd == 0)
+                find(c, true, 0, "no node has DH_NODE_n_ROLE_ETCD=true");
+        if (etcd > 0 && etcd % 2 == 0)
+                find(c, false, 0, "%u etcd nodes tolerate no more failures than %u: an odd number is better", etcd,
+                     etcd - 1);
 }
 
 int cluster_cnf_generated_check(const ClusterCnf *c) {
@@ -486,31 +478,25 @@ int cluster_cnf_generated_check(const ClusterCnf *c) {
         return 0;
 }
 
-static int check_cnf(ClusterCnf *c) {
-        int r = 0;
-
+static void check_cnf(ClusterCnf *c) {
         for (size_t i = 0; i < c->n_entries; i++)
                 if (!c->entries[i].generated && c->entries[i].node > c->n_nodes)
                         c->n_nodes = c->entries[i].node;
-        for (size_t i = 0; i < c->n_entries && r >= 0; i++)
-                r = check_entry(c, i);
-        if (r >= 0)
-                r = check_nodes(c);
-        if (r >= 0 && c->n_nodes > 0)
+        for (size_t i = 0; i < c->n_entries; i++)
+                check_entry(c, i);
+        check_nodes(c);
+        if (c->n_nodes > 0)
                 find_host_key(c);
-        if (r >= 0 && cluster_cnf_generated_check(c) == -EDOM)
-                r = find(c, false, c->generated_line,
-                         "the generated lines from here on are for other nodes than those above; run the installer "
-                         "again");
-        return r;
+        if (cluster_cnf_generated_check(c) == -EDOM)
+                find(c, false, c->generated_line,
+                     "the generated lines from here on are for other nodes than those above; run the installer "
+                     "again");
 }
 
 int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, Error **reterr) {
-        _cleanup_(cluster_cnf_freep) ClusterCnf *c = calloc(1, sizeof(ClusterCnf));
+        _cleanup_(cluster_cnf_freep) ClusterCnf *c = xcalloc(1, sizeof(ClusterCnf));
         int r;
 
-        if (!c)
-                return -ENOMEM;
         if (size > CNF_SIZE_MAX)
                 return fail(reterr, -EINVAL, "it is larger than 1 MiB");
         if (size >= 2 && (memcmp(data, "\xff\xfe", 2) == 0 || memcmp(data, "\xfe\xff", 2) == 0))
@@ -518,13 +504,13 @@ int cluster_cnf_parse(const char *data, size_t size, ClusterCnf **ret, Error **r
                             "it is saved as UTF-16, which the installer cannot read: save it as UTF-8");
         if (memchr(data, '\0', size))
                 return fail(reterr, -EINVAL, "it is not a text file: it contains a NUL byte");
-        c->text = strndup(data, size);
-        if (!c->text)
-                return -ENOMEM;
+        c->text = xstrndup(data, size);
         c->generated = size;
         r = parse_cnf_lines(c, reterr);
-        if (r >= 0)
-                r = check_cnf(c);
+        if (r >= 0) {
+                check_cnf(c);
+                r = 0;
+        }
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(c);

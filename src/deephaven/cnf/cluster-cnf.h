@@ -61,7 +61,7 @@ DEFINE_CLEANUP(ClusterCnf *, cluster_cnf_free)
 /* The first finding that is an error, or NULL. */
 const CnfFinding *cluster_cnf_error(const ClusterCnf *c);
 
-/* "line 3: TEXT", and the command that corrects the file at `path`, if there is one. NULL on OOM. */
+/* "line 3: TEXT", and the command that corrects the file at `path`, if there is one. */
 Error *cnf_finding_describe(const CnfFinding *finding, const char *path);
 
 static inline bool cluster_cnf_has_generated(const ClusterCnf *c) {

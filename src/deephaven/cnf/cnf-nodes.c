@@ -36,19 +36,15 @@ bool cnf_host_is_valid(const char *text) {
         return text[strspn(text, "0123456789.")] != '\0' && !streq(text, "true") && !streq(text, "false");
 }
 
-static int append_once(char ***list, const char *text) {
+static void append_once(char ***list, const char *text) {
         if (!text || !*text || strv_contains(*list, text))
-                return 0;
-        return strv_append(list, text);
+                return;
+        strv_append(list, text);
 }
 
-static int append_all(char ***list, char *const *texts) {
-        STRV_FOREACH (text, texts) {
-                int r = append_once(list, *text);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+static void append_all(char ***list, char *const *texts) {
+        STRV_FOREACH (text, texts)
+                append_once(list, *text);
 }
 
 /* ---- the name service of this host ---- */
@@ -63,9 +59,7 @@ static int append_own_addresses(char ***list) {
         STRV_FOREACH (address, own) {
                 if (address_check(*address) < 0)
                         continue;
-                r = append_once(list, *address);
-                if (r < 0)
-                        return r;
+                append_once(list, *address);
         }
         return 0;
 }
@@ -91,8 +85,10 @@ static int look_up_addresses(const char *name, char ***ret) {
                 /* Debian's /etc/hosts has 127.0.1.1 for the host's own name. */
                 if (strncmp(address, "127.", 4) == 0 || streq(address, "::1"))
                         r = append_own_addresses(&addresses);
-                else if (address_check(address) >= 0)
-                        r = append_once(&addresses, address);
+                else if (address_check(address) >= 0) {
+                        append_once(&addresses, address);
+                        r = 0;
+                }
                 if (r < 0)
                         return r;
         }
@@ -138,9 +134,9 @@ static int system_addresses_of(const char *name, char ***ret) {
                 (void) json_object_set_new(cache, name, look_up_or_recall(name, last_answers));
 
         known = json_object_get(cache, name);
-        r = known ? (int) json_integer_value(known) : -ENOMEM;
+        r = known ? (int) json_integer_value(known) : -EILSEQ;
         for (size_t i = 0; i < json_array_size(known); i++)
-                RET_GATHER(r, strv_append(ret, json_string_value(json_array_get(known, i))));
+                strv_append(ret, json_string_value(json_array_get(known, i)));
 
         pthread_mutex_unlock(&mutex);
         return r;
@@ -162,8 +158,8 @@ static int system_name_of(const char *address, char **ret) {
                 return -ENOENT;
         if (r != 0)
                 return -EAGAIN;
-        *ret = strdup(name);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(name);
+        return 0;
 }
 
 const CnfResolver cnf_system_resolver = { .addresses_of = system_addresses_of, .name_of = system_name_of };
@@ -187,7 +183,7 @@ CnfNodes *cnf_nodes_free(CnfNodes *nodes) {
         return NULL;
 }
 
-static int read_node(const ClusterCnf *c, CnfNode *node) {
+static void read_node(const ClusterCnf *c, CnfNode *node) {
         const char *name = cluster_cnf_value(c, node->number, "NAME");
         const char *route = cluster_cnf_value(c, node->number, "INSTALLER_ROUTE");
         const char *host = cluster_cnf_value(c, node->number, "HOST") ?: name ?: cluster_cnf_host(c, node->number);
@@ -200,30 +196,20 @@ static int read_node(const ClusterCnf *c, CnfNode *node) {
                 const CnfEntry *e = c->entries + i;
 
                 if (e->node == node->number && !e->generated && strncmp(e->suffix, "ROLE_", 5) == 0 &&
-                    !streq(e->suffix, "ROLE_ETCD") && streq(e->value, "true") &&
-                    strv_append(&node->other_roles, e->suffix + 5) < 0)
-                        return -ENOMEM;
+                    !streq(e->suffix, "ROLE_ETCD") && streq(e->value, "true"))
+                        strv_append(&node->other_roles, e->suffix + 5);
         }
 
         node->name = copy_or_null(name);
         node->host = copy_or_null(host);
         node->route = copy_or_null(route);
-        if ((name && !node->name) || (host && !node->host) || (route && !node->route))
-                return -ENOMEM;
-        if (host && domain && !cnf_address(host, buffer)) {
+        if (host && domain && !cnf_address(host, buffer))
                 qualified = format("%s.%s", host, domain);
-                if (!qualified)
-                        return -ENOMEM;
-        }
 
         const char *const spellings[] = { qualified, host, route, cluster_cnf_host(c, node->number),
                                           cluster_cnf_value(c, node->number, "ADDRESS") };
-        for (size_t i = 0; i < ELEMENTSOF(spellings); i++) {
-                int r = append_once(&node->spellings, spellings[i]);
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        for (size_t i = 0; i < ELEMENTSOF(spellings); i++)
+                append_once(&node->spellings, spellings[i]);
 }
 
 static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *resolver, uint64_t deadline) {
@@ -239,9 +225,7 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
 
                 if (literal) {
                         node->host_resolves = node->host_resolves || is_host;
-                        r = append_once(&node->addresses, literal);
-                        if (r < 0)
-                                return r;
+                        append_once(&node->addresses, literal);
                         continue;
                 }
                 /* In this host's search domains the short name may be that of another machine. */
@@ -255,9 +239,7 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
                         continue;
                 if (r < 0)
                         return r;
-                r = append_all(&node->addresses, found);
-                if (r < 0)
-                        return r;
+                append_all(&node->addresses, found);
                 node->host_resolves = node->host_resolves || is_host;
                 if (domain && spelling == node->spellings)
                         has_qualified = true;
@@ -269,30 +251,24 @@ static int resolve_node(CnfNode *node, const char *domain, const CnfResolver *re
                 node->unresolved = format("'%s' %s", SHORT(*node->spellings), reason);
         else
                 node->unresolved = format("DH_NODE_%u_NAME is missing", node->number);
-        return node->unresolved ? 0 : -ENOMEM;
+        return 0;
 }
 
 int cluster_cnf_nodes(const ClusterCnf *c, const CnfResolver *resolver, CnfNodes **ret) {
-        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = calloc(1, sizeof(CnfNodes));
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = xcalloc(1, sizeof(CnfNodes));
         uint64_t deadline = now_boot() + LOOKUPS_USEC;
         int r;
 
         assert(c);
         assert(ret);
 
-        if (!nodes)
-                return -ENOMEM;
-        nodes->items = calloc(c->n_nodes + 1, sizeof(CnfNode));
-        if (!nodes->items)
-                return -ENOMEM;
+        nodes->items = xcalloc(c->n_nodes + 1, sizeof(CnfNode));
 
         while (nodes->n < c->n_nodes) {
                 CnfNode *node = nodes->items + nodes->n++;
 
                 node->number = (unsigned) nodes->n;
-                r = read_node(c, node);
-                if (r < 0)
-                        return r;
+                read_node(c, node);
                 r = resolve_node(node, cluster_cnf_domain(c), resolver, deadline);
                 if (r < 0)
                         return r;

@@ -22,7 +22,7 @@ char *cnf_backup_path(const char *path) {
         for (unsigned i = 0; i < BACKUP_TRIES; i++) {
                 char *name = i == 0 ? format("%s.%s.bak", path, when) : format("%s.%s-%u.bak", path, when, i);
 
-                if (!name || path_exists(name) <= 0)
+                if (path_exists(name) <= 0)
                         return name;
                 free(name);
         }
@@ -38,14 +38,14 @@ static bool has_digest(const char *path, const char *wanted) {
 /* The name of a copy begins with that of the file. Caller frees. */
 static char *find_copy(const char *path, const char *digest) {
         const char *name = strrchr(path, '/') + 1;
-        _cleanup_free_ char *folder = strndup(path, (size_t) (name - path));
-        _cleanup_(closedirp) DIR *d = folder ? opendir(folder) : NULL;
+        _cleanup_free_ char *folder = xstrndup(path, (size_t) (name - path));
+        _cleanup_(closedirp) DIR *d = opendir(folder);
         const struct dirent *e;
 
         while (d && (e = readdir(d))) {
                 _cleanup_free_ char *copy = format("%s%s", folder, e->d_name);
 
-                if (copy && strncmp(e->d_name, name, strlen(name)) == 0 && has_digest(copy, digest))
+                if (strncmp(e->d_name, name, strlen(name)) == 0 && has_digest(copy, digest))
                         return TAKE_PTR(copy);
         }
         return NULL;
@@ -59,7 +59,7 @@ static int keep_copy(const char *path) {
         int r;
 
         if (!copy)
-                return -ENOMEM;
+                return -EEXIST;
         if (stat(path, &st) < 0)
                 return -errno;
 
@@ -74,9 +74,6 @@ int cnf_undo_edit(const char *dir, const char *edited, const char *original, Err
         _cleanup_free_ char *link = format("%s/" CNF_FILE, dir), *path = NULL, *copy = NULL, *text = NULL;
         _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
         int r;
-
-        if (!link)
-                return -ENOMEM;
 
         path = realpath(link, NULL);
         if (!path)

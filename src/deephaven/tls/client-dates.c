@@ -21,7 +21,7 @@ static char *read_certificates(const char *dir, const char *folder, const char *
         for (size_t i = 0; i < ELEMENTSOF(suffixes); i++) {
                 _cleanup_free_ char *path = format("%s/%s/%s%s", dir, folder, name, suffixes[i]), *text = NULL;
 
-                if (path && untrusted_path_read(path, PEM_SIZE_MAX, &text, NULL, NULL) >= 0 &&
+                if (untrusted_path_read(path, PEM_SIZE_MAX, &text, NULL, NULL) >= 0 &&
                     certificates_parse(text, ret, NULL) >= 0 && ret->n > 0)
                         return TAKE_PTR(path);
         }
@@ -69,7 +69,7 @@ static int add_folder(const char *dir, const char *folder, const PortTls *port, 
         if (cert) {
                 anchor = find_longest_anchor(&port->trust, &chain);
                 if (anchor && certificates_add(&chain, anchor) < 0)
-                        return -ENOMEM;
+                        return -E2BIG;
                 add_dates(facts, cert, &chain);
         }
 
@@ -91,8 +91,6 @@ int client_dates_find(const char *dir, HostFacts *facts) {
                 return errno == ENOENT ? 0 : -errno;
 
         facts->client_certificates = pool_calloc(&facts->pool, FILES_MAX, sizeof(CertificateFacts));
-        if (!facts->client_certificates)
-                return -ENOMEM;
 
         r = member_tls_parse(facts->tls, &tls, NULL);
         if (r < 0)

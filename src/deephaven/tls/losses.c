@@ -38,10 +38,10 @@ static int list_lost_names(X509 *old, X509 *new, char ***list) {
                 if (has_name(new, name))
                         continue;
 
-                bio = BIO_new(BIO_s_mem());
-                if (!bio || GENERAL_NAME_print(bio, name) <= 0 || BIO_read(bio, text, sizeof(text) - 1) <= 0 ||
-                    strv_append(list, text) < 0)
-                        return -ENOMEM;
+                bio = check_alloc(BIO_new(BIO_s_mem()));
+                if (GENERAL_NAME_print(bio, name) <= 0 || BIO_read(bio, text, sizeof(text) - 1) <= 0)
+                        return -EBADMSG;
+                strv_append(list, text);
         }
 
         return 0;
@@ -77,16 +77,16 @@ int certificate_losses(const char *old_pem, const char *new_pem, char **ret, Err
                 return r;
 
         lost = uses_of(old.items[0]) & ~uses_of(new.items[0]);
-        if ((lost & XKU_SSL_SERVER) && strv_append(&list, "server authentication") < 0)
-                return -ENOMEM;
-        if ((lost & XKU_SSL_CLIENT) && strv_append(&list, "client authentication") < 0)
-                return -ENOMEM;
+        if (lost & XKU_SSL_SERVER)
+                strv_append(&list, "server authentication");
+        if (lost & XKU_SSL_CLIENT)
+                strv_append(&list, "client authentication");
 
         *ret = NULL;
         if (!list)
                 return 0;
 
         text = strv_join(list, ", ");
-        *ret = text ? text_limit(text, TEXT_SIZE_MAX, /* printable= */ true) : NULL;
-        return *ret ? 0 : -ENOMEM;
+        *ret = text_limit(text, TEXT_SIZE_MAX, /* printable= */ true);
+        return 0;
 }

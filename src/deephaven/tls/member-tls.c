@@ -58,10 +58,10 @@ static void add_directory(Certificates *list, const char *dir, uid_t owner) {
 }
 
 static void add_neighbours(Certificates *list, const char *cert_file) {
-        _cleanup_free_ char *dir = strdup(cert_file);
+        _cleanup_free_ char *dir = xstrdup(cert_file);
         struct stat st;
 
-        if (!dir || !strrchr(dir, '/') || stat(cert_file, &st) < 0)
+        if (!strrchr(dir, '/') || stat(cert_file, &st) < 0)
                 return;
 
         *strrchr(dir, '/') = '\0';
@@ -105,13 +105,11 @@ static void find_anchor(PortTls *port, const PortTls *other, const char *cert_fi
                         return;
 }
 
-static int describe_port(const PortTls *p, bool verifies, Pool **pool, PortFacts *ret) {
+static void describe_port(const PortTls *p, bool verifies, Pool **pool, PortFacts *ret) {
         ret->chain = pool_take(pool, certificates_format(&p->chain));
         ret->anchor = pool_take(pool, certificates_format(&p->anchor));
         if (verifies)
                 ret->trust = pool_take(pool, certificates_format(&p->trust));
-
-        return ret->chain && ret->anchor && (ret->trust || !verifies) ? 0 : -ENOMEM;
 }
 
 TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Pool **pool) {
@@ -124,9 +122,8 @@ TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Poo
         add_file(&t.peer.trust, config->peer.trusted_ca_file, PEM_SIZE_MAX);
         find_anchor(&t.client, &t.peer, config->client.cert_file, ca_file);
         find_anchor(&t.peer, &t.client, config->peer.cert_file, ca_file);
-        if (!facts || describe_port(&t.client, config->client.trusted_ca_file, pool, &facts->client) < 0 ||
-            describe_port(&t.peer, config->peer.trusted_ca_file, pool, &facts->peer) < 0)
-                return NULL;
+        describe_port(&t.client, config->client.trusted_ca_file, pool, &facts->client);
+        describe_port(&t.peer, config->peer.trusted_ca_file, pool, &facts->peer);
         return facts;
 }
 

@@ -23,12 +23,12 @@ typedef struct MemberTls {
 
 void member_tls_done(MemberTls *t);
 
-/* Returns the host fact "tls", allocated in the pool; NULL on OOM. An anchor is looked for in the trusted files, in
+/* Returns the host fact "tls", allocated in the pool. An anchor is looked for in the trusted files, in
  * `ca_file` (CAFile=; may be NULL), beside the certificate, and in the chain. */
 TlsFacts *member_tls_describe(const ConfigYaml *config, const char *ca_file, Pool **pool);
 
 /* For a config.yaml that cannot be read: returns as PEM the certificates below its directory that only root or etcd's
- * account can have written. Caller frees; NULL on OOM. */
+ * account can have written. Caller frees. */
 char *member_tls_search(uid_t etcd);
 
 /* Reads that fact; NULL gives empty lists. */

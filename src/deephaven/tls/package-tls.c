@@ -176,10 +176,8 @@ int package_tls_read(const PackageArchive *p, PackageTls *ret, Error **reterr) {
         size_t previous = p->n;
         int r;
 
-        ret->roles = calloc(p->n + 1, sizeof(unsigned));
-        ret->nodes = calloc(NODES_MAX, sizeof(PackageNode));
-        if (!ret->roles || !ret->nodes)
-                return -ENOMEM;
+        ret->roles = xcalloc(p->n + 1, sizeof(unsigned));
+        ret->nodes = xcalloc(NODES_MAX, sizeof(PackageNode));
 
         for (size_t i = 0; i < p->n; i++) {
                 _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;

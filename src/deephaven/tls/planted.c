@@ -31,79 +31,68 @@ static int key_digest(EVP_PKEY *key, char ret[static DIGEST_HEX_SIZE]) {
 
         if (size <= 0)
                 return -EBADMSG;
-        r = digest_bytes(der, (size_t) size, ret);
+        digest_bytes(der, (size_t) size, ret);
+        r = 0;
         OPENSSL_free(der);
         return r;
 }
 
-static int record_key(json_t *scan, EVP_PKEY *key, json_int_t where) {
+static void record_key(json_t *scan, EVP_PKEY *key, json_int_t where) {
         char digest[DIGEST_HEX_SIZE];
 
         if (key_digest(key, digest) < 0)
-                return 0;
+                return;
         where |= json_get_integer(scan, digest, 0);
-        return json_object_set_new(scan, digest, json_integer(where)) < 0 ? -ENOMEM : 0;
+        json_object_set_new(scan, digest, json_integer(where));
 }
 
 /* A block that does not parse must not hide those behind it, so each is read by itself. */
-static int scan_text(json_t *scan, const char *text, size_t size, json_int_t where) {
+static void scan_text(json_t *scan, const char *text, size_t size, json_int_t where) {
         static const char begin[] = "-----BEGIN ";
         const char *end = text + size;
-        int r;
 
         for (const char *p = text; (p = memmem(p, (size_t) (end - p), begin, strlen(begin))); p++) {
-                _cleanup_(BIO_free_allp) BIO *bio = BIO_new_mem_buf(p, (int) (end - p));
+                _cleanup_(BIO_free_allp) BIO *bio = check_alloc(BIO_new_mem_buf(p, (int) (end - p)));
                 _cleanup_(X509_freep) X509 *certificate = NULL;
                 _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
 
-                if (!bio)
-                        return -ENOMEM;
                 if (memmem(p, strcspn(p, "\n"), "PRIVATE KEY", strlen("PRIVATE KEY"))) {
                         key = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
-                        r = record_key(scan, key, where == IN_ROOTS_FILE ? where : IN_OTHERS_FILE);
+                        record_key(scan, key, where == IN_ROOTS_FILE ? where : IN_OTHERS_FILE);
                 } else {
                         certificate = PEM_read_bio_X509_AUX(bio, NULL, NULL, NO_PASSWORD);
-                        r = record_key(scan, certificate ? X509_get0_pubkey(certificate) : NULL, where);
+                        record_key(scan, certificate ? X509_get0_pubkey(certificate) : NULL, where);
                 }
                 ERR_clear_error();
-                if (r < 0)
-                        return r;
         }
-        return 0;
 }
 
-static int scan_file(json_t *scan, const char *path, json_int_t where) {
+static void scan_file(json_t *scan, const char *path, json_int_t where) {
         _cleanup_free_ char *text = NULL;
         struct stat st;
         size_t size;
-        int r;
 
         if (stat(path, &st) < 0 || !S_ISREG(st.st_mode) ||
             read_file(path, PEM_SIZE_MAX, /* follow= */ true, &text, &size) < 0)
-                return 0;
-        r = scan_text(scan, text, size, where);
+                return;
+        scan_text(scan, text, size, where);
         explicit_bzero(text, size);
-        return r;
 }
 
 /* The generator would follow another account's link, to a file or to a folder of them. */
-static int scan_link(json_t *scan, const char *path, json_int_t where) {
+static void scan_link(json_t *scan, const char *path, json_int_t where) {
         _cleanup_close_ int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
         _cleanup_strv_ char **names = NULL;
-        int r;
 
-        if (fd < 0 || list_directory(fd, LINKED_FILES_MAX, &names) < 0)
-                return scan_file(scan, path, where);
+        if (fd < 0 || list_directory(fd, LINKED_FILES_MAX, &names) < 0) {
+                scan_file(scan, path, where);
+                return;
+        }
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *file = format("%s/%s", path, *name);
 
-                if (!file)
-                        return -ENOMEM;
-                r = scan_file(scan, file, where);
-                if (r < 0)
-                        return r;
+                scan_file(scan, file, where);
         }
-        return 0;
 }
 
 static bool only_root_writes(const struct stat *st) {
@@ -114,10 +103,9 @@ int planted_scan(const char *top, const char *client_dir, json_t **ret) {
         _cleanup_(fts_closep) FTS *tree =
                 fts_open((char *const[]){ (char *) top, NULL }, FTS_PHYSICAL | FTS_NOCHDIR, NULL);
         _cleanup_json_ json_t *scan = json_object();
-        int r;
 
-        if (!tree || !scan)
-                return -ENOMEM;
+        if (!tree)
+                return -errno;
         for (FTSENT *e; (e = fts_read(tree));) {
                 json_int_t where = IN_OTHERS_FILE;
 
@@ -129,13 +117,11 @@ int planted_scan(const char *top, const char *client_dir, json_t **ret) {
                         where = IN_ROOTS_FILE;
 
                 if (e->fts_info == FTS_F)
-                        r = scan_file(scan, e->fts_path, where);
+                        scan_file(scan, e->fts_path, where);
                 else if (e->fts_statp->st_uid != 0)
-                        r = scan_link(scan, e->fts_path, where);
+                        scan_link(scan, e->fts_path, where);
                 else
                         continue;
-                if (r < 0)
-                        return r;
         }
 
         *ret = TAKE_PTR(scan);

@@ -16,16 +16,11 @@ void trust_edit_done(TrustEdit *e) {
 }
 
 int trust_edit_add_chain(TrustEdit *e, const Certificates *chain) {
-        Certificates *grown;
-
         if (chain->n == 0)
                 return 0;
-        grown = reallocarray(e->chains, e->n_chains + 1, sizeof(Certificates));
-        if (!grown)
-                return -ENOMEM;
-        e->chains = grown;
-        grown[e->n_chains] = (Certificates){};
-        return certificates_add_all(grown + e->n_chains++, chain);
+        e->chains = xreallocarray(e->chains, e->n_chains + 1, sizeof(Certificates));
+        e->chains[e->n_chains] = (Certificates){};
+        return certificates_add_all(e->chains + e->n_chains++, chain);
 }
 
 static bool is_marked(const char *text, const char *block) {
@@ -72,11 +67,7 @@ static int append_marked(char **text, Certificates *present, X509 *certificate, 
         if (certificates_contain(present, certificate))
                 return 0;
         pem = certificates_format(&(Certificates){ &certificate, 1 });
-        if (!pem)
-                return -ENOMEM;
         longer = format("%s%s" TRUST_MARK "%s", *text, size > 0 && (*text)[size - 1] != '\n' ? "\n" : "", pem);
-        if (!longer)
-                return -ENOMEM;
         explicit_bzero(*text, size); /* a key may stand beside the certificates */
         free(*text);
         *text = longer;
@@ -86,12 +77,10 @@ static int append_marked(char **text, Certificates *present, X509 *certificate, 
 
 int trust_edit_apply(const TrustEdit *e, const char *text, char **ret, TrustChanges *ret_changes, Error **reterr) {
         _cleanup_certificates_ Certificates present = {};
-        _cleanup_free_ char *edited = strdup(text);
+        _cleanup_free_ char *edited = xstrdup(text);
         TrustChanges changes = {};
         int r;
 
-        if (!edited)
-                return -ENOMEM;
         r = drop_unneeded(e, edited, &present, &changes, reterr);
         if (r < 0)
                 return r;

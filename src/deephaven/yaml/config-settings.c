@@ -68,12 +68,12 @@ static void identity_read(const json_t *config, const char *hostname, Identity *
                 ret->words[1] = ret->address;
 }
 
-/* Replaces the word wherever no letter or digit adjoins it. NULL on OOM. */
+/* Replaces the word wherever no letter or digit adjoins it. */
 static char *replace_word(const char *text, const char *word, const char *with) {
-        _cleanup_free_ char *result = strdup("");
+        _cleanup_free_ char *result = xstrdup("");
         const char *rest = text;
 
-        for (const char *at = text; result && (at = strstr(at, word)); at += strlen(word)) {
+        for (const char *at = text; (at = strstr(at, word)); at += strlen(word)) {
                 char *longer;
 
                 if ((at > text && isalnum((unsigned char) at[-1])) || isalnum((unsigned char) at[strlen(word)]))
@@ -83,7 +83,7 @@ static char *replace_word(const char *text, const char *word, const char *with) 
                 result = longer;
                 rest = at + strlen(word);
         }
-        return result ? format("%s%s", result, rest) : NULL;
+        return format("%s%s", result, rest);
 }
 
 static int translate_log_outputs(json_t *settings, const Identity *identity, bool to_placeholders) {
@@ -103,15 +103,15 @@ static int translate_log_outputs(json_t *settings, const Identity *identity, boo
                                 translated = replace_word(path, word, placeholders[k]);
                         else
                                 continue;
-                        if (!translated || json_string_set(output, translated) < 0)
-                                return -ENOMEM;
+                        if (json_string_set(output, translated) < 0)
+                                return -EILSEQ;
                 }
         return 0;
 }
 
 /* ---- reading ---- */
 
-static int read_section(const json_t *config, const char *section, json_t *settings) {
+static void read_section(const json_t *config, const char *section, json_t *settings) {
         json_t *values = json_object_get(config, section), *value;
         const char *key;
 
@@ -125,10 +125,8 @@ static int read_section(const json_t *config, const char *section, json_t *setti
                 if (streq(key, "auto-tls") && has_text(values, "cert-file")) /* then etcd ignores it */
                         continue;
                 name = format("%s.%s", section, key);
-                if (!name || json_object_set_new(settings, name, json_deep_copy(value)) < 0)
-                        return -ENOMEM;
+                json_object_set_new(settings, name, json_deep_copy(value));
         }
-        return 0;
 }
 
 int config_settings_read(const char *text, size_t size, const char *hostname, json_t **ret, Error **reterr) {
@@ -142,21 +140,15 @@ int config_settings_read(const char *text, size_t size, const char *hostname, js
         assert(text);
         assert(ret);
 
-        if (!settings)
-                return -ENOMEM;
         r = yaml_document_parse(text, size, &d, reterr);
         if (r < 0)
                 return r;
 
         json_object_foreach (d->value, key, value)
-                if (is_shared_key(key) && !json_is_null(value) &&
-                    json_object_set_new(settings, key, json_deep_copy(value)) < 0)
-                        return -ENOMEM;
-        for (const char *const *section = sections; *section; section++) {
-                r = read_section(d->value, *section, settings);
-                if (r < 0)
-                        return r;
-        }
+                if (is_shared_key(key) && !json_is_null(value))
+                        json_object_set_new(settings, key, json_deep_copy(value));
+        for (const char *const *section = sections; *section; section++)
+                read_section(d->value, *section, settings);
 
         identity_read(d->value, hostname, &identity);
         r = translate_log_outputs(settings, &identity, /* to_placeholders= */ true);
@@ -194,7 +186,7 @@ int config_own_settings_read(const char *text, size_t size, json_t **ret) {
 
                 general = replace_word(json_string_value(value), identity.address, "${address}");
                 if (json_object_set_new(own, key, json_string(general)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         *ret = TAKE_PTR(own);
         return 0;
@@ -215,9 +207,9 @@ static bool fits_every_host(const char *url, bool ipv6) {
 }
 
 char *config_listen_urls_for(const char *key, const char *urls, const char *address) {
-        _cleanup_free_ char *copy = strdup(urls);
+        _cleanup_free_ char *copy = xstrdup(urls);
 
-        if (!copy || !is_etcd_key(key) || !starts_with(key, "listen-"))
+        if (!is_etcd_key(key) || !starts_with(key, "listen-"))
                 return NULL;
 
         for (char *rest = copy; rest;)
@@ -234,17 +226,14 @@ char *config_listen_urls_for(const char *key, const char *urls, const char *addr
 /* ---- writing ---- */
 
 /* A TLS section with the node's own certificates and the members' other keys. */
-static int merge_section(const json_t *config, const char *section, json_t *settings, json_t **ret) {
+static json_t *merge_section(const json_t *config, const char *section, json_t *settings) {
         json_t *own = json_object_get(config, section), *value;
         _cleanup_json_ json_t *merged = json_object();
         const char *key;
 
-        if (!merged)
-                return -ENOMEM;
         json_object_foreach (own, key, value)
-                if ((is_one_of(certificate_keys, key) || json_is_null(value)) &&
-                    json_object_set(merged, key, value) < 0)
-                        return -ENOMEM;
+                if (is_one_of(certificate_keys, key) || json_is_null(value))
+                        json_object_set(merged, key, value);
 
         json_object_foreach (settings, key, value) {
                 const char *name;
@@ -256,44 +245,35 @@ static int merge_section(const json_t *config, const char *section, json_t *sett
                         continue;
                 if (config_setting_is_trust(key) && has_text(own, name))
                         value = json_object_get(own, name);
-                if (json_object_set(merged, name, value) < 0)
-                        return -ENOMEM;
+                json_object_set(merged, name, value);
         }
 
         if (json_is_true(json_object_get(merged, "auto-tls")))
                 for (const char *const *name = certificate_keys; *name; name++)
                         (void) json_object_del(merged, *name);
-        *ret = TAKE_PTR(merged);
-        return 0;
+        return TAKE_PTR(merged);
 }
 
 /* { KEY: VALUE, or null to remove it } for the top level. */
-static int find_changes(json_t *config, json_t *settings, json_t **ret) {
+static json_t *find_changes(json_t *config, json_t *settings) {
         _cleanup_json_ json_t *changes = json_object();
         const char *key;
         json_t *value;
-        int r;
 
-        if (!changes)
-                return -ENOMEM;
         json_object_foreach (config, key, value)
-                if (is_shared_key(key) && !json_is_null(value) && json_object_set(changes, key, json_null()) < 0)
-                        return -ENOMEM;
+                if (is_shared_key(key) && !json_is_null(value))
+                        json_object_set(changes, key, json_null());
         json_object_foreach (settings, key, value)
-                if (is_shared_key(key) && json_object_set(changes, key, value) < 0)
-                        return -ENOMEM;
+                if (is_shared_key(key))
+                        json_object_set(changes, key, value);
 
         for (const char *const *section = sections; *section; section++) {
                 _cleanup_json_ json_t *merged = NULL;
 
-                r = merge_section(config, *section, settings, &merged);
-                if (r < 0)
-                        return r;
-                if (json_object_set(changes, *section, json_object_size(merged) > 0 ? merged : json_null()) < 0)
-                        return -ENOMEM;
+                merged = merge_section(config, *section, settings);
+                json_object_set(changes, *section, json_object_size(merged) > 0 ? merged : json_null());
         }
-        *ret = TAKE_PTR(changes);
-        return 0;
+        return TAKE_PTR(changes);
 }
 
 int config_settings_apply(const char *text, size_t size, const char *hostname, const json_t *settings, char **ret,
@@ -310,8 +290,6 @@ int config_settings_apply(const char *text, size_t size, const char *hostname, c
         assert(text);
         assert(settings);
 
-        if (!wanted)
-                return -ENOMEM;
         r = yaml_document_parse(text, size, &d, reterr);
         if (r < 0)
                 return r;
@@ -319,13 +297,9 @@ int config_settings_apply(const char *text, size_t size, const char *hostname, c
         r = translate_log_outputs(wanted, &identity, /* to_placeholders= */ false);
         if (r < 0)
                 return r;
-        r = find_changes(d->value, wanted, &changes);
-        if (r < 0)
-                return r;
+        changes = find_changes(d->value, wanted);
 
-        edits = calloc(json_object_size(changes), sizeof(ConfigEdit));
-        if (!edits)
-                return -ENOMEM;
+        edits = xcalloc(json_object_size(changes), sizeof(ConfigEdit));
         json_object_foreach (changes, key, value)
                 edits[n++] = (ConfigEdit){ .key = key, .json = value };
         return config_yaml_edit(text, size, edits, n, ret, ret_size, reterr);
@@ -341,16 +315,14 @@ static const char *token_option(const char *token, const char *option) {
         return NULL;
 }
 
-int config_settings_files(const json_t *settings, json_t **ret) {
+json_t *config_settings_files(const json_t *settings) {
         _cleanup_json_ json_t *files = json_object();
         const char *key;
         json_t *value;
 
-        if (!files)
-                return -ENOMEM;
         json_object_foreach ((json_t *) settings, key, value)
-                if (ends_with(key, "-file") && has_text(settings, key) && json_object_set(files, key, value) < 0)
-                        return -ENOMEM;
+                if (ends_with(key, "-file") && has_text(settings, key))
+                        json_object_set(files, key, value);
 
         for (const char *const *option = token_files; *option; option++) {
                 const char *path = token_option(json_get_string(settings, AUTH_TOKEN), *option);
@@ -359,11 +331,9 @@ int config_settings_files(const json_t *settings, json_t **ret) {
                 if (!path || strcspn(path, ",") == 0)
                         continue;
                 id = format(AUTH_TOKEN ".%s", *option);
-                if (!id || json_object_set_new(files, id, json_stringn(path, strcspn(path, ","))) < 0)
-                        return -ENOMEM;
+                json_object_set_new(files, id, json_stringn(path, strcspn(path, ",")));
         }
-        *ret = TAKE_PTR(files);
-        return 0;
+        return TAKE_PTR(files);
 }
 
 int config_all_files(const char *text, size_t size, json_t **ret) {
@@ -379,16 +349,16 @@ int config_all_files(const char *text, size_t size, json_t **ret) {
 
         flat = json_copy(d->value);
         if (!flat)
-                return -ENOMEM;
+                return -EBADMSG;
 
         for (const char *const *section = sections; *section; section++)
                 json_object_foreach (json_object_get(d->value, *section), key, value) {
                         _cleanup_free_ char *name = format("%s.%s", *section, key);
 
-                        if (!name || json_object_set(flat, name, value) < 0)
-                                return -ENOMEM;
+                        json_object_set(flat, name, value);
                 }
-        return config_settings_files(flat, ret);
+        *ret = config_settings_files(flat);
+        return 0;
 }
 
 int config_settings_set_file(json_t *settings, const char *id, const char *path) {
@@ -396,13 +366,13 @@ int config_settings_set_file(json_t *settings, const char *id, const char *path)
         json_t *changed;
 
         if (!starts_with(id, AUTH_TOKEN "."))
-                return json_object_set_new(settings, id, json_string(path)) < 0 ? -ENOMEM : 0;
+                return json_object_set_new(settings, id, json_string(path)) < 0 ? -EILSEQ : 0;
 
         old = token_option(token, id + strlen(AUTH_TOKEN "."));
         if (!old)
                 return -ENOENT;
         changed = json_sprintf("%.*s%s%s", (int) (old - token), token, path, old + strcspn(old, ","));
-        return json_object_set_new(settings, AUTH_TOKEN, changed) < 0 ? -ENOMEM : 0;
+        return json_object_set_new(settings, AUTH_TOKEN, changed) < 0 ? -EILSEQ : 0;
 }
 
 /* ---- comparing ---- */
@@ -437,30 +407,24 @@ static bool is_default(const char *key, const char *value) {
         return false;
 }
 
-int config_settings_summarize(const json_t *settings, json_t **ret) {
+json_t *config_settings_summarize(const json_t *settings) {
         _cleanup_json_ json_t *summary = json_object();
         const char *key;
         json_t *value;
 
-        if (!summary)
-                return -ENOMEM;
         json_object_foreach ((json_t *) settings, key, value) {
                 _cleanup_free_ char *text = NULL, *shown = NULL;
 
                 if (config_setting_is_trust(key) || strstr(key, "password") || strstr(key, "secret"))
-                        text = strdup("set");
+                        text = xstrdup("set");
                 else if (json_is_string(value))
-                        text = strdup(json_string_value(value));
+                        text = xstrdup(json_string_value(value));
                 else
-                        text = json_to_text(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS);
-                if (!text)
-                        return -ENOMEM;
+                        text = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS);
                 if (is_default(key, text))
                         continue;
                 shown = text_limit(text, SUMMARY_VALUE_MAX, /* printable= */ true);
-                if (!shown || json_object_set_new(summary, key, json_string(shown)) < 0)
-                        return -ENOMEM;
+                json_object_set_new(summary, key, json_string(shown));
         }
-        *ret = TAKE_PTR(summary);
-        return 0;
+        return TAKE_PTR(summary);
 }

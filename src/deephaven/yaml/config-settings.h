@@ -22,7 +22,7 @@ int config_settings_apply(const char *text, size_t size, const char *hostname, c
                           size_t *ret_size, Error **reterr) _must_check_;
 
 /* The files that the settings name, as { ID: PATH }. An ID is the key, or "auth-token.pub-key" or ".priv-key". */
-int config_settings_files(const json_t *settings, json_t **ret) _must_check_;
+json_t *config_settings_files(const json_t *settings);
 int config_settings_set_file(json_t *settings, const char *id, const char *path) _must_check_;
 
 /* Like config_settings_files(), for all files that a config.yaml names, including the member's certificates and
@@ -34,7 +34,7 @@ bool config_setting_is_trust(const char *key);
 
 /* The settings as { KEY: TEXT }, to be compared between hosts and shown: without those that have etcd's default value,
  * and without passwords. The caller has replaced the paths of files by their digests. */
-int config_settings_summarize(const json_t *settings, json_t **ret) _must_check_;
+json_t *config_settings_summarize(const json_t *settings);
 
 /* Reads the member's own directories and URLs as { KEY: TEXT }, with a placeholder for its address. */
 int config_own_settings_read(const char *text, size_t size, json_t **ret) _must_check_;

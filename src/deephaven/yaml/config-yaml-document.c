@@ -120,26 +120,21 @@ static char quote_of(const yaml_event_t *event) {
         }
 }
 
-/* Takes the text, which may be NULL after a failed allocation. */
-static int note_ignored(Builder *b, char *owned_text) {
+/* Takes ownership of the text. */
+static void note_ignored(Builder *b, char *owned_text) {
         _cleanup_free_ char *text = owned_text;
 
-        if (!text)
-                return -ENOMEM;
         if (strv_length(b->document->ignored) >= IGNORED_MAX)
-                return 0;
-        return strv_append(&b->document->ignored, text);
+                return;
+        strv_append(&b->document->ignored, text);
 }
 
 /* ---- values ---- */
 
 /* Decodes a value with the tag !!binary, which etcd reads as a string. Returns NULL unless that is UTF-8. */
 static json_t *decode_binary(const char *base64) {
-        _cleanup_free_ char *digits = calloc(1, strlen(base64) + 1), *text = calloc(1, strlen(base64) + 1);
+        _cleanup_free_ char *digits = xcalloc(1, strlen(base64) + 1), *text = xcalloc(1, strlen(base64) + 1);
         size_t n = 0;
-
-        if (!digits || !text)
-                return NULL;
 
         for (const char *p = base64; *p; p++)
                 if (*p != '\n' && *p != '\r')
@@ -166,7 +161,7 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) 
                           : quote_of(event) != 0;
         *ret = text_wanted ? json_string(text) : yaml_plain_value(text);
         if (!*ret)
-                return -ENOMEM;
+                return -EILSEQ;
 
         right = !tag || text_wanted || (streq(type, "int") && json_is_integer(*ret)) ||
                 (streq(type, "float") && json_is_number(*ret)) || (streq(type, "bool") && json_is_boolean(*ret)) ||
@@ -174,18 +169,12 @@ static int read_scalar(const yaml_event_t *event, json_t **ret, Error **reterr) 
         return right ? 0 : bad_yaml(&event->start_mark, "the value does not match its tag", reterr);
 }
 
-static int add_anchor(Builder *b, const char *name, json_t *value, size_t n_values, size_t entry) {
-        Anchor *grown = reallocarray(b->anchors, b->n_anchors + 1, sizeof(Anchor));
-        char *copy = strdup(name);
+static void add_anchor(Builder *b, const char *name, json_t *value, size_t n_values, size_t entry) {
+        Anchor *grown = xreallocarray(b->anchors, b->n_anchors + 1, sizeof(Anchor));
+        char *copy = xstrdup(name);
 
-        if (grown)
-                b->anchors = grown;
-        if (!grown || !copy) {
-                free(copy);
-                return -ENOMEM;
-        }
+        b->anchors = grown;
         b->anchors[b->n_anchors++] = (Anchor){ copy, json_incref(value), n_values, entry };
-        return 0;
 }
 
 /* The value that an alias stands for, as a new reference. */
@@ -202,9 +191,7 @@ static int read_alias(Builder *b, const yaml_event_t *event, json_t **ret, Error
 
         entry = anchor->entry < SIZE_MAX ? &b->document->entries[anchor->entry] : NULL;
         if (entry && !entry->anchor) {
-                entry->anchor = strdup(name);
-                if (!entry->anchor)
-                        return -ENOMEM;
+                entry->anchor = xstrdup(name);
                 entry->anchored = json_incref(anchor->value);
                 entry->alias_start = byte_of(b, &event->start_mark);
                 entry->alias_end = byte_of(b, &event->end_mark);
@@ -224,36 +211,35 @@ static json_t *fold_list(json_t *list) {
         size_t i;
 
         json_array_foreach (list, i, item)
-                if (json_array_append_new(folded, fold_keys(item)) < 0)
-                        return NULL;
+                json_array_append_new(folded, fold_keys(item));
         return TAKE_PTR(folded);
 }
 
 /* Of keys that differ only in case, the last in the order of bytes counts. An empty value replaces nothing, and two
  * mappings are joined. */
-static int fold_member(json_t *folded, const char *key, json_t *value) {
+static void fold_member(json_t *folded, const char *key, json_t *value) {
         _cleanup_json_ json_t *inner = fold_keys(value);
-        _cleanup_free_ char *lower = strdup(key);
+        _cleanup_free_ char *lower = xstrdup(key);
         json_t *present;
 
-        if (!inner || !lower)
-                return -ENOMEM;
         for (char *p = lower; *p; p++)
                 *p = (char) tolower((unsigned char) *p);
 
         present = json_object_get(folded, lower);
         if (present && json_is_null(inner))
-                return 0;
-        if (json_is_object(present) && json_is_object(inner))
-                return json_object_update(present, inner) < 0 ? -ENOMEM : 0;
-        return json_object_set(folded, lower, inner) < 0 ? -ENOMEM : 0;
+                return;
+        if (json_is_object(present) && json_is_object(inner)) {
+                json_object_update(present, inner);
+                return;
+        }
+        json_object_set(folded, lower, inner);
 }
 
 static int compare_keys(const void *a, const void *b) {
         return strcmp(*(const char *const *) a, *(const char *const *) b);
 }
 
-/* Returns a copy whose keys are in lower case, and in the order of the file; NULL on OOM. */
+/* Returns a copy whose keys are in lower case, and in the order of the file. */
 static json_t *fold_keys(json_t *value) {
         _cleanup_json_ json_t *folded = NULL;
         _cleanup_free_ const char **keys = NULL;
@@ -267,39 +253,29 @@ static json_t *fold_keys(json_t *value) {
                 return json_incref(value);
 
         folded = json_object();
-        keys = calloc(json_object_size(value) + 1, sizeof(char *));
-        if (!folded || !keys)
-                return NULL;
+        keys = xcalloc(json_object_size(value) + 1, sizeof(char *));
 
         json_object_foreach (value, key, member) {
-                if (fold_member(folded, key, json_null()) < 0)
-                        return NULL;
+                fold_member(folded, key, json_null());
                 keys[n++] = key;
         }
         qsort(keys, n, sizeof(char *), compare_keys);
 
         for (size_t i = 0; i < n; i++)
-                if (fold_member(folded, keys[i], json_object_get(value, keys[i])) < 0)
-                        return NULL;
+                fold_member(folded, keys[i], json_object_get(value, keys[i]));
         return TAKE_PTR(folded);
 }
 
 /* ---- mappings ---- */
 
-static int add_yaml_entry(Builder *b, const yaml_event_t *event, const char *key) {
+static void add_yaml_entry(Builder *b, const yaml_event_t *event, const char *key) {
         YamlDocument *d = b->document;
-        YamlEntry *grown = reallocarray(d->entries, d->n + 1, sizeof(YamlEntry));
 
-        if (!grown)
-                return -ENOMEM;
-        d->entries = grown;
-        d->entries[d->n] = (YamlEntry){ .key = strdup(key), .key_quote = quote_of(event) };
-        if (!d->entries[d->n].key)
-                return -ENOMEM;
+        d->entries = xreallocarray(d->entries, d->n + 1, sizeof(YamlEntry));
+        d->entries[d->n] = (YamlEntry){ .key = xstrdup(key), .key_quote = quote_of(event) };
         d->entries[d->n].key_start = byte_of(b, &event->start_mark);
         d->entries[d->n].key_end = byte_of(b, &event->end_mark);
         d->n++;
-        return 0;
 }
 
 static int take_key(Builder *b, const yaml_event_t *event, Error **reterr) {
@@ -314,28 +290,26 @@ static int take_key(Builder *b, const yaml_event_t *event, Error **reterr) {
         if (r < 0)
                 return r;
         if (event->type == YAML_SCALAR_EVENT && !value)
-                return -ENOMEM;
+                return -EILSEQ;
         if (!json_is_string(value) || strlen(json_string_value(value)) != json_string_length(value))
                 return bad_yaml(&event->start_mark, "a key must be a word", reterr);
-        if (event->type == YAML_SCALAR_EVENT && event->data.scalar.anchor) {
-                r = add_anchor(b, (const char *) event->data.scalar.anchor, value, 1, SIZE_MAX);
-                if (r < 0)
-                        return r;
-        }
+        if (event->type == YAML_SCALAR_EVENT && event->data.scalar.anchor)
+                add_anchor(b, (const char *) event->data.scalar.anchor, value, 1, SIZE_MAX);
 
-        level->key = strdup(json_string_value(value));
-        if (!level->key)
-                return -ENOMEM;
+        level->key = xstrdup(json_string_value(value));
         level->key_line = event->start_mark.line + 1;
         level->merges = streq(level->key, MERGE) && quote_of(event) == 0;
-        return b->depth == 1 ? add_yaml_entry(b, event, level->key) : 0;
+        if (b->depth == 1)
+                add_yaml_entry(b, event, level->key);
+        return 0;
 }
 
 /* Contrary to YAML's rules, etcd lets a merged key replace one that stands before "<<". */
 static int merge(Level *level, json_t *from, const yaml_mark_t *mark, Error **reterr) {
         if (!json_is_object(from))
                 return bad_yaml(mark, "'<<' must be followed by a mapping, or a list of them", reterr);
-        return json_object_update(level->container, from) < 0 ? -ENOMEM : 0;
+        json_object_update(level->container, from);
+        return 0;
 }
 
 /* In a list of mappings the first one counts. */
@@ -352,14 +326,13 @@ static int merge_all(Level *level, json_t *from, const yaml_mark_t *mark, Error 
 }
 
 /* Notes each earlier key of the mapping that is this one again, in any case, with another value. */
-static int note_repetitions(Builder *b, Level *level, const char *key, const json_t *value) {
+static void note_repetitions(Builder *b, Level *level, const char *key, const json_t *value) {
         const char *earlier;
         json_t *line;
 
         json_object_foreach (level->lines, earlier, line) {
                 size_t first = (size_t) json_integer_value(line), second = level->key_line;
                 bool second_counts = strcmp(key, earlier) >= 0;
-                int r;
 
                 if (strcasecmp(earlier, key) != 0 || json_equal(json_object_get(level->container, earlier), value))
                         continue;
@@ -370,35 +343,33 @@ static int note_repetitions(Builder *b, Level *level, const char *key, const jso
                 if (!streq(key, earlier) && json_is_null(value))
                         second_counts = false;
 
-                r = note_ignored(b, format("'%s' is set twice; etcd takes line %zu, and ignores line %zu", SHORT(key),
-                                           second_counts ? second : first, second_counts ? first : second));
-                if (r < 0)
-                        return r;
+                note_ignored(b, format("'%s' is set twice; etcd takes line %zu, and ignores line %zu", SHORT(key),
+                                       second_counts ? second : first, second_counts ? first : second));
         }
-        return json_object_set_new(level->lines, key, json_integer((json_int_t) level->key_line)) < 0 ? -ENOMEM : 0;
+        json_object_set_new(level->lines, key, json_integer((json_int_t) level->key_line));
 }
 
 /* A whole value goes to where it belongs. */
 static int put_value(Builder *b, json_t *value, const yaml_mark_t *mark, Error **reterr) {
         Level *level = b->depth > 0 ? &b->levels[b->depth - 1] : NULL;
         _cleanup_free_ char *key = NULL;
-        int r;
 
         if (!level) {
                 b->document->value = fold_keys(value);
-                return b->document->value ? 0 : -ENOMEM;
+                return 0;
         }
-        if (json_is_array(level->container))
-                return json_array_append(level->container, value) < 0 ? -ENOMEM : 0;
+        if (json_is_array(level->container)) {
+                json_array_append(level->container, value);
+                return 0;
+        }
 
         key = TAKE_PTR(level->key);
         if (level->merges)
                 return merge_all(level, value, mark, reterr);
 
-        r = note_repetitions(b, level, key, value);
-        if (r < 0)
-                return r;
-        return json_object_set(level->container, key, value) < 0 ? -ENOMEM : 0;
+        note_repetitions(b, level, key, value);
+        json_object_set(level->container, key, value);
+        return 0;
 }
 
 /* ---- events ---- */
@@ -422,8 +393,10 @@ static int take_scalar(Builder *b, const yaml_event_t *event, Error **reterr) {
         b->document->open_block = quote_of(event) == '|' && b->size > 0 && !strchr("\r\n", b->text[b->size - 1]);
 
         r = event->type == YAML_ALIAS_EVENT ? read_alias(b, event, &value, reterr) : read_scalar(event, &value, reterr);
-        if (r >= 0 && anchor)
-                r = add_anchor(b, anchor, value, 1, entry ? b->document->n - 1 : SIZE_MAX);
+        if (r >= 0 && anchor) {
+                add_anchor(b, anchor, value, 1, entry ? b->document->n - 1 : SIZE_MAX);
+                r = 0;
+        }
         return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
 }
 
@@ -447,7 +420,7 @@ static int open_level(Builder *b, const yaml_event_t *event, Error **reterr) {
                 .anchor = copy_or_null(anchor),
                 .n_before = b->n_values - 1,
         };
-        return level->container && level->lines && (!anchor || level->anchor) ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int close_level(Builder *b, const yaml_event_t *event, Error **reterr) {
@@ -455,7 +428,6 @@ static int close_level(Builder *b, const yaml_event_t *event, Error **reterr) {
         _cleanup_json_ json_t *value = level->container;
         _cleanup_free_ char *anchor = level->anchor;
         YamlEntry *entry = current_entry(b);
-        int r = 0;
 
         json_decref(level->lines);
         if (b->depth == 0)
@@ -463,8 +435,8 @@ static int close_level(Builder *b, const yaml_event_t *event, Error **reterr) {
         if (entry) /* The end of a block has no text, and its mark lies behind the comments of the next key. */
                 entry->end = b->last_end;
         if (anchor)
-                r = add_anchor(b, anchor, value, b->n_values - level->n_before, SIZE_MAX);
-        return r < 0 ? r : put_value(b, value, &event->start_mark, reterr);
+                add_anchor(b, anchor, value, b->n_values - level->n_before, SIZE_MAX);
+        return put_value(b, value, &event->start_mark, reterr);
 }
 
 static int take_value(Builder *b, const yaml_event_t *event, Error **reterr) {
@@ -510,7 +482,7 @@ static int take_event(Builder *b, const yaml_event_t *event, Error **reterr) {
 }
 
 /* etcd stops after the first document, so the rest need not even be YAML. */
-static int note_second_document(Builder *b, yaml_parser_t *parser, size_t line) {
+static void note_second_document(Builder *b, yaml_parser_t *parser, size_t line) {
         for (;;) {
                 yaml_event_t event;
                 bool has_content, end;
@@ -523,11 +495,11 @@ static int note_second_document(Builder *b, yaml_parser_t *parser, size_t line) 
                 yaml_event_delete(&event);
 
                 if (end)
-                        return 0;
+                        return;
                 if (has_content)
                         break;
         }
-        return note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
+        note_ignored(b, format("the document ends in line %zu, and etcd ignores the lines after it", line));
 }
 
 static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
@@ -538,7 +510,7 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
 
                 if (!yaml_parser_parse(parser, &event)) {
                         if (parser->error == YAML_MEMORY_ERROR)
-                                return -ENOMEM;
+                                out_of_memory();
                         return bad_yaml(&parser->problem_mark, parser->problem ?: "invalid YAML", reterr);
                 }
                 owner = &event;
@@ -546,8 +518,10 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
                 r = take_event(b, &event, reterr);
                 if (r < 0)
                         return r;
-                if (event.type == YAML_DOCUMENT_END_EVENT)
-                        return note_second_document(b, parser, event.start_mark.line + 1);
+                if (event.type == YAML_DOCUMENT_END_EVENT) {
+                        note_second_document(b, parser, event.start_mark.line + 1);
+                        return 0;
+                }
                 if (event.type == YAML_STREAM_END_EVENT)
                         return fail(reterr, -EBADMSG, "the file has no keys");
         }
@@ -563,9 +537,9 @@ int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error
 
         if (size > CONFIG_YAML_SIZE_MAX)
                 return fail(reterr, -EFBIG, "larger than %u bytes", CONFIG_YAML_SIZE_MAX);
-        d = calloc(1, sizeof(YamlDocument));
-        if (!d || !yaml_parser_initialize(&parser))
-                return -ENOMEM;
+        d = xcalloc(1, sizeof(YamlDocument));
+        if (!yaml_parser_initialize(&parser))
+                out_of_memory();
         owner = &parser;
         d->utf16 = size >= 2 && (memcmp(text, "\xFF\xFE", 2) == 0 || memcmp(text, "\xFE\xFF", 2) == 0);
         if (!d->utf16)

@@ -45,5 +45,5 @@ int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error
 const YamlEntry *yaml_document_find(const YamlDocument *d, const char *key);
 
 /* What etcd's YAML reader makes of a word without quotes: null, a boolean, a number or a string. Whole numbers are
- * integers however they are spelled (0x10, 1_000, 1e9). NULL out of memory. */
+ * integers however they are spelled (0x10, 1_000, 1e9). */
 json_t *yaml_plain_value(const char *text);

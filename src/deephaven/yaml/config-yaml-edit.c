@@ -24,18 +24,14 @@ static void text_done(Text *t) {
 /* Bytes [start, end) become `with`. */
 static int splice(Text *t, size_t start, size_t end, const char *with) {
         size_t n = strlen(with), size = t->size - (end - start) + n;
-        char *grown;
 
         if (start > end || end > t->size)
                 return -EINVAL;
-        grown = realloc(t->data, (size > t->size ? size : t->size) + 1);
-        if (!grown)
-                return -ENOMEM;
-        t->data = grown;
-        memmove(grown + start + n, grown + end, t->size - end);
-        memcpy(grown + start, with, n);
+        t->data = xrealloc(t->data, (size > t->size ? size : t->size) + 1);
+        memmove(t->data + start + n, t->data + end, t->size - end);
+        memcpy(t->data + start, with, n);
         t->size = size;
-        grown[size] = '\0';
+        t->data[size] = '\0';
         return 0;
 }
 
@@ -133,10 +129,7 @@ static bool is_plain_safe(const char *value, bool flow) {
 }
 
 static char *quoted(const char *value, char quote) {
-        char *text = malloc(2 * strlen(value) + 3), *p = text;
-
-        if (!text)
-                return NULL;
+        char *text = xmalloc(2 * strlen(value) + 3), *p = text;
 
         *p++ = quote;
         for (const char *s = value; *s; s++) {
@@ -156,8 +149,8 @@ static char *json_text(const json_t *value, bool flow) {
         const char *word = json_string_value(value);
 
         if (word && is_plain_safe(word + (*word == '/'), flow))
-                return strdup(word);
-        return json_to_text(value, JSON_ENCODE_ANY);
+                return xstrdup(word);
+        return json_dumps(value, JSON_ENCODE_ANY);
 }
 
 /* What follows the colon of a key in a block mapping. A mapping gets a line for each of its keys. */
@@ -179,8 +172,6 @@ static char *block_text(const Text *t, const YamlDocument *d, const json_t *valu
                         return NULL;
                 text = format("%s%s%.*s  %s: %s", before ?: "", usual_break(t), (int) strspn(indent, " "), indent, name,
                               written);
-                if (!text)
-                        return NULL;
         }
         return TAKE_PTR(text);
 }
@@ -190,10 +181,10 @@ static char *value_text(const ConfigEdit *edit, const json_t *wanted, char quote
         if (edit->json)
                 return json_text(edit->json, flow);
         if (!json_is_string(wanted))
-                return strdup(edit->value);
+                return xstrdup(edit->value);
         if (quote == '\'' || quote == '"')
                 return quoted(edit->value, quote);
-        return is_plain_safe(edit->value, flow) ? strdup(edit->value) : quoted(edit->value, '"');
+        return is_plain_safe(edit->value, flow) ? xstrdup(edit->value) : quoted(edit->value, '"');
 }
 
 /* ---- the three changes; what is further behind is changed first, so that positions stay right ---- */
@@ -204,9 +195,9 @@ static int move_anchor(Text *t, const YamlEntry *e) {
 
         if (!e->anchor)
                 return 0;
-        value = json_to_text(e->anchored, JSON_ENCODE_ANY);
+        value = json_dumps(e->anchored, JSON_ENCODE_ANY);
         text = value ? format("&%s %s", e->anchor, value) : NULL;
-        return text ? splice(t, e->alias_start, e->alias_end, text) : -ENOMEM;
+        return text ? splice(t, e->alias_start, e->alias_end, text) : -EINVAL;
 }
 
 /* A block scalar's lines go; its first one, with "|" or ">", may end in a comment, which stays. */
@@ -235,8 +226,6 @@ static int replace_value(Text *t, const YamlDocument *d, const YamlEntry *e, con
         else if (none ? t->data[start - 1] == ':' : !d->flow && line_start(t, start, NULL) == start)
                 before = " ";
         text = format("%s%s", before, value);
-        if (!text)
-                return -ENOMEM;
         r = move_anchor(t, e);
         if (r >= 0 && e->quote == '|')
                 r = remove_block(t, e, &end);
@@ -292,15 +281,15 @@ static int remove_key(Text *t, const YamlDocument *d, const YamlEntry *e) {
 static int add_member(Text *t, const YamlDocument *d, const ConfigEdit *edit, const json_t *wanted) {
         const YamlEntry *last = d->n > 0 ? &d->entries[d->n - 1] : NULL;
         char quote = last ? last->key_quote : '"';
-        _cleanup_free_ char *key = quote ? quoted(edit->key, quote) : strdup(edit->key), *text = NULL;
+        _cleanup_free_ char *key = quote ? quoted(edit->key, quote) : xstrdup(edit->key), *text = NULL;
         _cleanup_free_ char *value = value_text(edit, wanted, quote, true);
         size_t at = last ? skip_blank(t, last->end) : d->start;
         bool comma = last && t->data[at] == ',';
 
-        if (key && value)
+        if (value)
                 text = format("%s%s: %s%s", comma ? " " : last ? ", " : "", key, value, comma ? "," : "");
         if (!text)
-                return -ENOMEM;
+                return -EINVAL;
         at = comma ? at + 1 : last ? last->end : at;
         return splice(t, at, at, text);
 }
@@ -315,7 +304,7 @@ static int add_line(Text *t, const YamlDocument *d, const ConfigEdit *edit, cons
         if (value)
                 text = format("%s%.*s%s:%s%s%s", ended ? "" : newline, (int) strspn(indent, " "), indent, edit->key,
                               edit->json ? "" : " ", value, ended ? newline : "");
-        return text ? splice(t, at, at, text) : -ENOMEM;
+        return text ? splice(t, at, at, text) : -EINVAL;
 }
 
 /* Everything from the key's colon on is written anew, where the old or the new value is a list or a mapping. */
@@ -324,10 +313,8 @@ static int replace_whole(Text *t, const YamlDocument *d, const YamlEntry *e, con
         _cleanup_free_ char *text = NULL;
 
         if (!value)
-                return -ENOMEM;
+                return -EINVAL;
         text = format(":%s%s", d->flow ? " " : "", value);
-        if (!text)
-                return -ENOMEM;
         return splice(t, e->key_end, e->end, text);
 }
 
@@ -341,8 +328,6 @@ static int remove_everywhere(Text *t, const char *key) {
                 int r;
 
                 r = yaml_document_parse(t->data, t->size, &d, NULL);
-                if (r == -ENOMEM)
-                        return r;
                 if (r < 0 || d->n >= before) /* verify() refuses such a text */
                         return 0;
 
@@ -371,7 +356,7 @@ static int change_key(Text *t, const YamlDocument *d, const ConfigEdit *edit, co
         if (!e)
                 return d->flow ? add_member(t, d, edit, wanted) : add_line(t, d, edit, wanted);
         value = value_text(edit, wanted, e->quote, d->flow);
-        return value ? replace_value(t, d, e, value) : -ENOMEM;
+        return value ? replace_value(t, d, e, value) : -EINVAL;
 }
 
 /* The new text must mean the same as the old one but for this key. */
@@ -381,13 +366,11 @@ static int verify(const Text *t, const YamlDocument *before, const ConfigEdit *e
         int r;
 
         if (!expected || (wanted && json_object_set(expected, edit->key, wanted) < 0))
-                return -ENOMEM;
+                return -EINVAL;
         if (!wanted)
                 (void) json_object_del(expected, edit->key);
 
         r = yaml_document_parse(t->data, t->size, &after, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0 || !json_equal(expected, after->value))
                 return fail(reterr, -EINVAL, "'%s' cannot be edited without changing something else", edit->key,
                             advise_text("Write its value on the key's own line"));
@@ -437,11 +420,9 @@ static int check_edit(const ConfigEdit *edit, Error **reterr) {
 
 int config_yaml_edit(const char *text, size_t size, const ConfigEdit *edits, size_t n_edits, char **ret,
                      size_t *ret_size, Error **reterr) {
-        _cleanup_(text_done) Text t = { .data = malloc(size + 1), .size = size };
+        _cleanup_(text_done) Text t = { .data = xmalloc(size + 1), .size = size };
         int changed = 0;
 
-        if (!t.data)
-                return -ENOMEM;
         memcpy(t.data, text, size);
         t.data[size] = '\0';
 

@@ -71,9 +71,7 @@ json_t *yaml_plain_value(const char *text) {
         if (!strchr("+-.0123456789", text[0]))
                 return json_string(text);
 
-        p = digits = malloc(strlen(text) + 1);
-        if (!digits)
-                return NULL;
+        p = digits = xmalloc(strlen(text) + 1);
         for (const char *s = text; *s; s++)
                 if (*s != '_')
                         *p++ = *s;

@@ -71,9 +71,7 @@ static int read_string_fields(const json_t *from, const StringField *fields, siz
                         return wrong_kind(fields[i].key, "a string", reterr);
                 if (json_string_length(value) == 0)
                         continue;
-                *member = strdup(json_string_value(value));
-                if (!*member)
-                        return -ENOMEM;
+                *member = xstrdup(json_string_value(value));
         }
 
         return 0;
@@ -112,9 +110,7 @@ int config_yaml_parse(const char *text, size_t size, ConfigYaml **ret, Error **r
         if (r < 0)
                 return r;
 
-        c = calloc(1, sizeof(ConfigYaml));
-        if (!c)
-                return -ENOMEM;
+        c = xcalloc(1, sizeof(ConfigYaml));
         c->strict_reconfig_check = true;
         c->ignored = TAKE_PTR(d->ignored);
 
@@ -152,16 +148,10 @@ int config_yaml_shared_settings(const char *text, size_t size, json_t **ret, Err
 
                 if (!value || json_is_null(value))
                         continue;
-                if (!json_is_string(value)) {
-                        other = json_to_text(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS);
-                        if (!other)
-                                return -ENOMEM;
-                }
-                if (json_object_set_new(settings, keys[i], json_string(other ?: json_string_value(value))) < 0)
-                        return -ENOMEM;
+                if (!json_is_string(value))
+                        other = json_dumps(value, JSON_ENCODE_ANY | JSON_COMPACT | JSON_SORT_KEYS);
+                json_object_set_new(settings, keys[i], json_string(other ?: json_string_value(value)));
         }
-        if (!settings)
-                return -ENOMEM;
         *ret = TAKE_PTR(settings);
         return 0;
 }
@@ -213,21 +203,16 @@ static int append_entry(ClusterEntries *e, const char *s, size_t length, Error *
         if (e->n >= CLUSTER_ENTRIES_MAX)
                 return fail(reterr, -E2BIG, "initial-cluster has more than %u entries", CLUSTER_ENTRIES_MAX);
 
-        grown = reallocarray(e->items, e->n + 1, sizeof(ClusterEntry));
-        if (!grown)
-                return -ENOMEM;
+        grown = xreallocarray(e->items, e->n + 1, sizeof(ClusterEntry));
         e->items = grown;
         entry = &e->items[e->n++];
-        entry->name = strndup(s, (size_t) (equals - s));
-        entry->peer_url = strndup(equals + 1, length - (size_t) (equals - s) - 1);
-        return entry->name && entry->peer_url ? 0 : -ENOMEM;
+        entry->name = xstrndup(s, (size_t) (equals - s));
+        entry->peer_url = xstrndup(equals + 1, length - (size_t) (equals - s) - 1);
+        return 0;
 }
 
 int cluster_entries_parse(const char *initial_cluster, ClusterEntries **ret, Error **reterr) {
-        _cleanup_(cluster_entries_freep) ClusterEntries *e = calloc(1, sizeof(ClusterEntries));
-
-        if (!e)
-                return -ENOMEM;
+        _cleanup_(cluster_entries_freep) ClusterEntries *e = xcalloc(1, sizeof(ClusterEntries));
 
         for (const char *s = initial_cluster; *(s += strspn(s, BLANKS ",")) != '\0';) {
                 size_t all = strcspn(s, ","), length = all;

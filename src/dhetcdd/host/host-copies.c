@@ -15,14 +15,10 @@ int host_do_store_copy(HostOperation *op) {
         if (!op->job)
                 return host_operation_refuse(op, "StoreCopy needs a job");
         folder = backup_store_partial(BACKUP_STORE_IN_STATE, op->job);
-        if (!folder)
-                return -ENOMEM;
         if (path_exists(folder) <= 0)
                 return host_operation_refuse(op, "no copy of backup %s is expected", op->job);
 
         path = format("%s/%s", folder, backup_file_name(op->request.store_copy.configuration));
-        if (!path)
-                return -ENOMEM;
         return host_part_write(op, path);
 }
 
@@ -31,18 +27,13 @@ int host_do_fetch_copy(HostOperation *op) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         _cleanup_free_ char *path = NULL;
         StoredBackup b;
-        int r;
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
 
         if (backup_store_find(BACKUP_STORE(config), op->job, &pool, &b) < 0)
                 return host_operation_refuse(op, "the backup was not found");
 
         path = backup_path_beside(b.path, backup_file_name(op->request.fetch_copy.configuration));
-        if (!path)
-                return -ENOMEM;
         if (op->request.call.part.offset == 0)
                 host_operation_event(op, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s is fetched by another host", path);
         return host_part_read(op, path);

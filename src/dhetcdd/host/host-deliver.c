@@ -15,11 +15,8 @@
 /* Nothing is synced: the whole is verified before it is used, and is of no use after a crash. */
 int host_do_deliver_backup(HostOperation *op) {
         _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, op->job),
-                            *path = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
+                            *path = format("%s/" BACKUP_SNAPSHOT, folder);
         int r;
-
-        if (!folder || !path)
-                return -ENOMEM;
 
         if (op->request.call.part.offset == 0) {
                 r = mkdir_durable(folder, 0700);
@@ -38,16 +35,15 @@ int host_do_deliver(HostOperation *op) {
         size_t size;
         int r;
 
-        folder = dir ? format("%s/" PACKAGE_FOLDER, dir) : NULL;
-        path = folder ? format("%s/" PACKAGE_NAME, folder) : NULL;
-        if (!path)
-                return -ENOMEM;
+        folder = format("%s/" PACKAGE_FOLDER, dir);
+        path = format("%s/" PACKAGE_NAME, folder);
 
         r = text ? base64_decode(text, &data, &size) : -EINVAL;
         if (r < 0 || size == 0 || size > PACKAGE_SIZE_MAX)
                 return host_operation_refuse(op, "a package must have 1 to %u bytes, encoded as Base64",
                                              PACKAGE_SIZE_MAX);
-        if (digest_bytes(data, size, actual) < 0 || !streq(actual, digest))
+        digest_bytes(data, size, actual);
+        if (!streq(actual, digest))
                 return host_operation_refuse(op, "the package was corrupted in transit: its SHA-256 does not match");
 
         r = mkdir_durable(folder, 0700);

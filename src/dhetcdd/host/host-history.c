@@ -33,21 +33,17 @@ static void entries_done(Entries *e) {
 
 /* ---- what is there ---- */
 
-static int add_history_entry(Entries *e, const char *records, const char *job) {
+static void add_history_entry(Entries *e, const char *records, const char *job) {
         _cleanup_free_ char *dir = format("%s/%s", records, job), *last = format("%s/" SNAPSHOTS_FOLDER "/unlock", dir);
-        Entry *grown = reallocarray(e->items, e->n + 1, sizeof(Entry));
         struct stat st = {};
 
-        if (!grown)
-                return -ENOMEM;
-        e->items = grown;
-        grown[e->n] = (Entry){ .job = strdup(job) };
-        if (!dir || !last || !grown[e->n++].job)
-                return -ENOMEM;
         (void) lstat(dir, &st);
-        grown[e->n - 1].time = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
-        grown[e->n - 1].done = path_exists(last) > 0;
-        return 0;
+        e->items = xreallocarray(e->items, e->n + 1, sizeof(Entry));
+        e->items[e->n++] = (Entry){
+                .job = xstrdup(job),
+                .time = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000,
+                .done = path_exists(last) > 0,
+        };
 }
 
 static int list(const char *records, Entries *e, Error **reterr) {
@@ -59,8 +55,10 @@ static int list(const char *records, Entries *e, Error **reterr) {
                 return 0;
         r = fd < 0 ? -errno : list_directory(fd, SIZE_MAX, &names);
         STRV_FOREACH (name, names)
-                if (r >= 0 && job_id_is_valid(*name))
-                        r = add_history_entry(e, records, *name);
+                if (r >= 0 && job_id_is_valid(*name)) {
+                        add_history_entry(e, records, *name);
+                        r = 0;
+                }
         return r < 0 ? fail(reterr, r, "%s cannot be listed: %s", records, strerror(-r)) : 0;
 }
 
@@ -75,10 +73,9 @@ static int newest_first(const void *a, const void *b) {
 }
 
 /* The decision itself, which reads neither the disk nor the clock. It sorts the entries. */
-static int choose_old(Entries e, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret) {
+static char **choose_old(Entries e, const char *open_job, const HistoryLimits *limits, uint64_t now) {
         _cleanup_strv_ char **old = NULL;
         unsigned newer[2] = { 0, 0 };
-        int r;
 
         if (e.n > 0) {
                 uint64_t second;
@@ -97,12 +94,9 @@ static int choose_old(Entries e, const char *open_job, const HistoryLimits *limi
                 if (++newer[x->done] <= limits->keep_jobs &&
                     (now < x->time || now - x->time <= limits->keep_days * USEC_PER_DAY))
                         continue;
-                r = strv_append(&old, x->job);
-                if (r < 0)
-                        return r;
+                strv_append(&old, x->job);
         }
-        *ret = TAKE_PTR(old);
-        return 0;
+        return TAKE_PTR(old);
 }
 
 int host_history_old(const char *records, const char *open_job, const HistoryLimits *limits, uint64_t now, char ***ret,
@@ -114,5 +108,6 @@ int host_history_old(const char *records, const char *open_job, const HistoryLim
         if (r < 0)
                 return r;
 
-        return choose_old(e, open_job, limits, now, ret);
+        *ret = choose_old(e, open_job, limits, now);
+        return 0;
 }

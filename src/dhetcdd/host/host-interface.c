@@ -108,7 +108,7 @@ static int check_lock(HostOperation *op) {
         if ((op->method->flags & METHOD_UNDOES) && (r == -ENOLCK || (r == -EBUSY && !host_lock_was_taken(op)))) {
                 op->error_name = NULL; /* the job has ended here, or never begun */
                 op->answer = changed_answer_write(&(ChangedAnswer){});
-                return op->answer ? 1 : -ENOMEM;
+                return 1;
         }
         if (r < 0)
                 return r;
@@ -175,15 +175,12 @@ static int on_method(sd_bus_message *m, void *userdata, sd_bus_error *reterr) {
 extern const sd_bus_vtable host_vtable[];
 
 int host_new(sd_event *event, sd_bus *bus, HostService **ret) {
-        _cleanup_(host_freep) HostService *h = calloc(1, sizeof(HostService));
+        _cleanup_(host_freep) HostService *h = xcalloc(1, sizeof(HostService));
         int r;
 
-        if (!h)
-                return -ENOMEM;
         h->event = event;
-        r = polkit_new(bus, &h->polkit);
-        if (r >= 0)
-                r = sd_bus_add_object_vtable(bus, &h->vtable, DHETCD_PATH, DHETCD_HOST, host_vtable, h);
+        h->polkit = polkit_new(bus);
+        r = sd_bus_add_object_vtable(bus, &h->vtable, DHETCD_PATH, DHETCD_HOST, host_vtable, h);
         if (r < 0)
                 return r;
         *ret = TAKE_PTR(h);

@@ -26,16 +26,14 @@ static char *job_path(const char *job, const char *name) {
 static int read_former_lock(const char *job, HostLock *ret, Error **reterr) {
         _cleanup_free_ char *path = job_path(job, FORMER_LOCK);
 
-        if (!path)
-                return -ENOMEM;
         return lock_file_load(path, ret, reterr);
 }
 
 static int write_json(HostOperation *op, const char *path, const json_t *v) {
         _cleanup_free_ char *dir = host_job_dir(op->job);
-        int r = dir ? mkdir_durable(dir, 0700) : -ENOMEM;
+        int r = mkdir_durable(dir, 0700);
 
-        return r < 0 ? fail(&op->why, r, "%s cannot be created: %s", dir ?: DHETCD_HOST_DIR, strerror(-r))
+        return r < 0 ? fail(&op->why, r, "%s cannot be created: %s", dir, strerror(-r))
                      : json_file_write(path, v, &op->why);
 }
 
@@ -45,7 +43,7 @@ static char *room_in_etc(const char *job) {
 
 int host_room_keep(const char *job, Error **reterr) {
         _cleanup_free_ char *dir = host_job_dir(job), *own = job_path(job, "room"), *etc = room_in_etc(job);
-        int r = dir && own && etc ? mkdir_durable(dir, 0700) : -ENOMEM;
+        int r = mkdir_durable(dir, 0700);
 
         if (r >= 0)
                 r = reserve_space(own, ROOM);
@@ -60,7 +58,7 @@ int host_room_keep(const char *job, Error **reterr) {
 
 int host_room_free(const char *job) {
         _cleanup_free_ char *own = job_path(job, "room"), *etc = room_in_etc(job);
-        int r = own && etc ? unlink_durable(own) : -ENOMEM;
+        int r = unlink_durable(own);
 
         return r < 0 ? r : unlink_durable(etc);
 }
@@ -263,7 +261,7 @@ int host_do_take_lock(HostOperation *op) {
                 .decided = kept.plan.decided || history_has_decision(op->job),
         });
         if (!op->answer)
-                return -ENOMEM;
+                return -EILSEQ;
         if (!known)
                 return 0;
         if (!ours && outcome) { /* nothing is left to do; only the new host is heeded */
@@ -426,5 +424,5 @@ int host_do_recall(HostOperation *op) {
         answer.lock.job = lock.job;
         answer.lock.coordinator = lock.coordinator;
         op->answer = recall_answer_write(&answer);
-        return op->answer ? 0 : -ENOMEM;
+        return op->answer ? 0 : -EILSEQ;
 }

@@ -33,9 +33,11 @@ static int make_digest(HostOperation *op) {
         _cleanup_free_ char *text = NULL;
 
         if (!rest)
-                return -ENOMEM;
-        text = json_to_text(rest, JSON_COMPACT | JSON_SORT_KEYS);
-        return text ? digest_bytes(text, strlen(text), op->digest) : -ENOMEM;
+                return -EILSEQ;
+        text = json_dumps(rest, JSON_COMPACT | JSON_SORT_KEYS);
+
+        digest_bytes(text, strlen(text), op->digest);
+        return 0;
 }
 
 /* Who has only a job to name, at a terminal, needs no JSON. */
@@ -123,11 +125,9 @@ HostOperation *host_operation_free(HostOperation *op) {
 
 int host_operation_new(HostService *h, const HostMethod *method, sd_bus_message *m, HostOperation **ret,
                        Error **reterr) {
-        _cleanup_(host_operation_freep) HostOperation *op = calloc(1, sizeof(HostOperation));
+        _cleanup_(host_operation_freep) HostOperation *op = xcalloc(1, sizeof(HostOperation));
         int r;
 
-        if (!op)
-                return -ENOMEM;
         *op = (HostOperation){ .host = h, .method = method, .process = { .output = -EBADF } };
         r = read_host_request(op, m, reterr);
         if (r >= 0)
@@ -150,11 +150,8 @@ void host_operation_unlink(HostOperation *op) {
 
 static int send_answer(const HostOperation *op, sd_bus_message *caller) {
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *m = NULL;
-        _cleanup_free_ char *text = op->answer ? json_to_text(op->answer, JSON_COMPACT) : strdup("{}");
+        _cleanup_free_ char *text = op->answer ? json_dumps(op->answer, JSON_COMPACT) : xstrdup("{}");
         int r;
-
-        if (!text)
-                return -ENOMEM;
 
         r = sd_bus_message_new_method_return(caller, &m);
         if (r < 0)
@@ -190,9 +187,9 @@ static int send_error(sd_bus_message *call, const char *name, const Error *error
                 return sd_bus_reply_method_errorf(call, name, "%s", error->text);
 
         json = record_write(problem_type(), error);
-        text = json ? json_to_text(json, JSON_COMPACT) : NULL;
+        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
         if (!text)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = sd_bus_message_new_method_errorf(call, &m, name, "%s", error->text);
         if (r < 0)
@@ -244,7 +241,7 @@ int host_operation_refuse(HostOperation *op, const char *fmt, ...) {
         text = format_args(fmt, ap);
         va_end(ap);
         op->error_name = DHETCD_ERROR_REFUSED;
-        return fail(&op->why, -EINVAL, "%s", text ?: strerror(EINVAL));
+        return fail(&op->why, -EINVAL, "%s", text);
 }
 
 /* ---- logging ---- */

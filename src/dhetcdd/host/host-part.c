@@ -71,10 +71,8 @@ int host_part_read(HostOperation *op, const char *path) {
         if (!S_ISREG(st.st_mode) || offset > (uint64_t) st.st_size)
                 return host_operation_refuse(op, "%s has no part at offset %" PRIu64, path, offset);
 
-        op->to_send.iov_base = malloc(FILE_PART_SIZE);
+        op->to_send.iov_base = xmalloc(FILE_PART_SIZE);
         op->answer = part_answer_write(&(PartAnswer){ .total = (uint64_t) st.st_size });
-        if (!op->to_send.iov_base || !op->answer)
-                return -ENOMEM;
 
         n = pread(fd, op->to_send.iov_base, FILE_PART_SIZE, (off_t) offset);
         if (n < 0)

@@ -56,10 +56,11 @@ static void cancel_others(const HostOperation *undo) {
 /* Nothing is changed for a job any more once its Undo was begun, until the host is unlocked. */
 static int check_undo(HostOperation *op) {
         _cleanup_(method_files_done) MethodFiles files = {};
-        int r = method_files(op->job, "undo", "Undo", &files);
+        int r;
 
-        if (r >= 0)
-                r = path_exists(files.request);
+        files = method_files(op->job, "undo", "Undo");
+
+        r = path_exists(files.request);
         for (HostOperation *i = op->host->operations; i; i = i->next)
                 if (r == 0 && (i->method->flags & METHOD_UNDOES) && streq(i->job, op->job))
                         r = 1;

@@ -47,7 +47,7 @@ static int forget_old(HostService *h, char *const *old, Error **reterr) {
 
                 if (in_use(h, *job) || host_records_check(*job, NULL) < 0) /* "dhetcd list" reports the latter */
                         continue;
-                r = dir ? rename_durable(dir, FORGOTTEN) : -ENOMEM;
+                r = rename_durable(dir, FORGOTTEN);
                 if (r >= 0)
                         r = remove_tree(FORGOTTEN);
                 if (r < 0)
@@ -60,12 +60,12 @@ static int forget_old(HostService *h, char *const *old, Error **reterr) {
 static int forget_unfinished(const char *job, Error **reterr) {
         static const char *const folders[] = { PACKAGE_FOLDER, COPIES_FOLDER, WORK_FOLDER, CALLS_FOLDER };
         _cleanup_free_ char *dir = host_job_dir(job), *snapshots = format("%s/" SNAPSHOTS_FOLDER, dir);
-        int r = dir && snapshots ? remove_unfinished(dir) : -ENOMEM;
+        int r = remove_unfinished(dir);
 
         for (size_t i = 0; i < ELEMENTSOF(folders) && r >= 0; i++) {
                 _cleanup_free_ char *path = format("%s/%s", dir, folders[i]);
 
-                r = path ? remove_tree(path) : -ENOMEM;
+                r = remove_tree(path);
         }
         if (r < 0)
                 return fail(reterr, r, "%s cannot be cleaned up: %s", dir, strerror(-r));
@@ -78,8 +78,6 @@ static int keep_package(const char *job, Error **reterr) {
         _cleanup_(history_done) History h = {};
         int r = 0;
 
-        if (!package)
-                return -ENOMEM;
         if (history_load(HISTORY_PATH, &h, NULL) < 0 || h.n == 0)
                 return 0;
 

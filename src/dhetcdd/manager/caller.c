@@ -22,9 +22,6 @@ static int match_starts(sd_journal *journal, const char *unit, uid_t polkit) {
         _cleanup_free_ char *of_polkit = format("_UID=%u", (unsigned) polkit), *of_unit = format("UNIT=%s", unit);
         int r;
 
-        if (!of_polkit || !of_unit)
-                return -ENOMEM;
-
         r = sd_journal_add_match(journal, of_polkit, 0);
         if (r < 0)
                 return r;
@@ -51,7 +48,7 @@ static char *entry_field(sd_journal *journal, const char *field) {
 
         if (sd_journal_get_data(journal, field, &data, &size) < 0)
                 return NULL;
-        return strndup(data, size);
+        return xstrndup(data, size);
 }
 
 /* Returns the first user whom polkit has allowed to start the unit since its last run, or NULL. */
@@ -61,7 +58,7 @@ static const char *find_starter(Pool **pool, const char *unit) {
         const struct passwd *polkit = getpwnam("polkitd");
         const char *user = NULL;
 
-        if (!prefix || !polkit || sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) < 0 ||
+        if (!polkit || sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM) < 0 ||
             match_starts(journal, unit, polkit->pw_uid) < 0 || sd_journal_seek_tail(journal) < 0)
                 return NULL;
 
@@ -97,7 +94,7 @@ static const char *service_of(sd_bus_creds *creds) {
 
 static uid_t read_login_id(pid_t pid) {
         _cleanup_free_ char *path = format("/proc/%d/loginuid", (int) pid);
-        _cleanup_(fclosep) FILE *file = path ? fopen(path, "re") : NULL;
+        _cleanup_(fclosep) FILE *file = fopen(path, "re");
         unsigned uid;
 
         return file && fscanf(file, "%u", &uid) == 1 ? (uid_t) uid : NO_LOGIN;
@@ -206,9 +203,8 @@ static sd_bus_creds *read_sender(sd_bus_message *message, uid_t uid) {
         return TAKE_PTR(creds);
 }
 
-static int set_person(Caller *caller, uid_t uid) {
+static void set_person(Caller *caller, uid_t uid) {
         caller->requester.user = pool_take(&caller->pool, user_name(uid));
-        return caller->requester.user ? 0 : -ENOMEM;
 }
 
 int caller_identify(sd_bus_message *message, Caller *ret) {
@@ -223,27 +219,33 @@ int caller_identify(sd_bus_message *message, Caller *ret) {
                 return r;
 
         creds = read_sender(message, ret->uid);
-        if (!creds)
-                return set_person(ret, ret->uid);
+        if (!creds) {
+                set_person(ret, ret->uid);
+                return 0;
+        }
 
         if (sd_bus_creds_get_owner_uid(creds, &owner) < 0)
                 service = service_of(creds);
         ret->requester.unit = pool_strdup(&ret->pool, service);
-        if (service && !ret->requester.unit)
-                return -ENOMEM;
 
         login = login_of(creds, ret->uid);
-        if (login != NO_LOGIN && login != 0)
-                return set_person(ret, login);
-        if (!service || ret->uid != 0)
-                return set_person(ret, ret->uid);
+        if (login != NO_LOGIN && login != 0) {
+                set_person(ret, login);
+                return 0;
+        }
+        if (!service || ret->uid != 0) {
+                set_person(ret, ret->uid);
+                return 0;
+        }
 
         ret->requester.user = find_starter(&ret->pool, service);
         if (ret->requester.user)
                 return 0;
 
         login = find_waiting_starter(service);
-        return login == NO_LOGIN ? 0 : set_person(ret, login);
+        if (login != NO_LOGIN)
+                set_person(ret, login);
+        return 0;
 }
 
 void caller_done(Caller *caller) {

@@ -10,8 +10,6 @@ int manager_ask(Manager *m, sd_bus_message *message, const char *action, char *c
 
         for (size_t i = 0; details && details[i] && i + 3 < ELEMENTSOF(with_nodes); i++)
                 with_nodes[i + 2] = details[i];
-        if (!all)
-                return -ENOMEM;
         r = polkit_check(m->polkit, message, action, with_nodes, self, m, error);
         if (r < 0)
                 return r;

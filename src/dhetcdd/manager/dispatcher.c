@@ -32,9 +32,10 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         const JobStep *first_change;
         JobNotes notes;
 
-        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_view_add_steps(scratch, j->kind, records) < 0 ||
-            job_read_notes(records, &scratch->pool, &notes) < 0)
+        if (job_read_log(j, s->dir, &records, NULL) < 0)
                 return;
+        job_view_add_steps(scratch, j->kind, records);
+        job_read_notes(records, &scratch->pool, &notes);
 
         first_change = job_view_find_step(scratch, j->kind->first_change_step);
         result->skipped_lock = first_change && streq(first_change->state, "skipped");
@@ -106,21 +107,19 @@ static void report_waiting(JobStore *s) {
                         continue;
                 if (j->options.wait_timeout > 0)
                         until = time_of_day_to_string(j->queued_usec + (uint64_t) j->options.wait_timeout);
-                text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what ?: "running",
+                text = format("waiting for job %s (%s)%s%s; position %u in the queue", ahead->id, what,
                               until ? ", until " : "", until ?: "", job_queue_position(&s->queue, j));
-                if (!text || streq(j->text, text))
+                if (streq(j->text, text))
                         continue;
                 log_event(EVENT_JOB_WAITING, LOG_INFO, JOB_CONTEXT(j), "Job %s: %s", j->id, text);
                 store_set_job(s, j, JOB_QUEUED, text);
         }
 }
 
-/* Caller frees; NULL on OOM. */
+/* Caller frees. */
 static char *present_text(const Job *j) {
         _cleanup_free_ char *what = job_phrase(j->kind->noun, j->nodes);
 
-        if (!what)
-                return NULL;
         if (j->revert)
                 return format("rolling back the %s", what);
         if (j->recover)
@@ -144,7 +143,7 @@ static bool end_behind_stuck(JobStore *s, Job *j) {
 
         text = error_new("job %s is stuck, and its hosts are locked", stuck->id,
                          advise("Recover it first", "dhetcd recover %s", stuck->id));
-        job_end(s, j, JOB_REFUSED, text ?: PLAIN("another job is stuck"));
+        job_end(s, j, JOB_REFUSED, text);
         return true;
 }
 
@@ -162,7 +161,7 @@ static void advance(Dispatcher *d, Job *j) {
                           j->id);
 
         text = present_text(j);
-        store_set_job(s, j, JOB_RUNNING, text ?: "running");
+        store_set_job(s, j, JOB_RUNNING, text);
         r = job_run_begin(s, j, on_run_ended, d, &d->run);
         if (r >= 0) {
                 s->queue.active = j;
@@ -172,7 +171,7 @@ static void advance(Dispatcher *d, Job *j) {
                 return;
         free(text);
         text = format("its worker could not be started: %s", strerror(-r));
-        job_end(s, j, begun ? JOB_STUCK : JOB_REFUSED, PLAIN(text ?: strerror(-r)));
+        job_end(s, j, begun ? JOB_STUCK : JOB_REFUSED, PLAIN(text));
 }
 
 static int on_wait_over(sd_event_source *source, uint64_t usec, void *userdata) {
@@ -197,7 +196,7 @@ static void end_expired(Dispatcher *d) {
                         format("timed out after %llu s in the queue; nothing was changed. It was %s",
                                (unsigned long long) ((uint64_t) j->options.wait_timeout / USEC_PER_SEC), j->text);
 
-                job_end(d->store, j, JOB_REFUSED, PLAIN(text ?: "timed out in the queue"));
+                job_end(d->store, j, JOB_REFUSED, PLAIN(text));
         }
         d->wait_source = sd_event_source_unref(d->wait_source);
         if (next != UINT64_MAX)
@@ -234,7 +233,7 @@ static void request_cancellation(Dispatcher *d, Job *j, bool spare_installer) {
         j->cancel = true;
         j->spare_installer = spare_installer;
         text = format("canceling: %s", j->text);
-        store_set_job(s, j, JOB_RUNNING, text ?: "canceling");
+        store_set_job(s, j, JOB_RUNNING, text);
         if (s->queue.active == j)
                 job_run_cancel(d->run);
 }
@@ -244,8 +243,9 @@ static StopFacts read_stop_facts(const JobStore *s, const Job *j) {
         _cleanup_(pool_freep) Pool *pool = NULL;
         JobNotes notes;
 
-        if (job_read_log(j, s->dir, &records, NULL) < 0 || job_read_notes(records, &pool, &notes) < 0)
+        if (job_read_log(j, s->dir, &records, NULL) < 0)
                 return (StopFacts){};
+        job_read_notes(records, &pool, &notes);
 
         return (StopFacts){
                 .log_readable = true,
@@ -291,11 +291,9 @@ bool dispatcher_stop(Dispatcher *d, Job *j) {
 }
 
 int dispatcher_new(JobStore *store, Dispatcher **ret) {
-        _cleanup_free_ Dispatcher *d = calloc(1, sizeof(Dispatcher));
+        _cleanup_free_ Dispatcher *d = xcalloc(1, sizeof(Dispatcher));
         int r;
 
-        if (!d)
-                return -ENOMEM;
         d->store = store;
 
         r = sd_event_add_defer(store->event, &store->wake_source, on_dispatch, d);

@@ -45,12 +45,8 @@ static int append_front_unit(sd_bus *bus, const char *name, uint32_t start_job, 
                 .start_job = start_job,
                 .started_usec = state.started,
         };
-        if (!unit.name || !unit.node)
-                return -ENOMEM;
 
-        grown = reallocarray(units->items, units->n_items + 1, sizeof(FrontUnit));
-        if (!grown)
-                return -ENOMEM;
+        grown = xreallocarray(units->items, units->n_items + 1, sizeof(FrontUnit));
 
         units->items = grown;
         units->items[units->n_items++] = unit;

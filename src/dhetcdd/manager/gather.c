@@ -139,7 +139,7 @@ static void order_nodes(const Gather *g, Job *j, const FrontUnits *units) {
         if (set_nodes(g, j, &nodes, &error) < 0)
                 log_event(EVENT_JOB_NOTE, LOG_WARNING, JOB_CONTEXT(j),
                           "The nodes of job %s are added in the order in which they were requested: %s", j->id,
-                          error_text(error, -ENOMEM));
+                          error_text(error, -EIO));
 }
 
 /* Fails, naming each unit that should have joined the job. A late unit is stopped, because it would otherwise add its
@@ -272,20 +272,14 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
 
         nodes = strv_copy(j->nodes);
         text = strv_join(q->nodes, ", ");
-        if (!nodes || !text)
-                return -ENOMEM;
         STRV_FOREACH (node, q->nodes)
-                if (strv_append_once(&nodes, *node) < 0)
-                        return -ENOMEM;
+                strv_append_once(&nodes, *node);
         if (strv_length(nodes) > JOB_NODES_MAX)
                 return fail(reterr, -EINVAL, "A job can have at most %u nodes", JOB_NODES_MAX);
 
-        r = job_list_units(j->kind, q->nodes, &caller->requester, &units);
-        if (r < 0)
-                return r;
+        job_list_units(j->kind, q->nodes, &caller->requester, &units);
         STRV_FOREACH (unit, units)
-                if (strv_append_once(&j->units, *unit) < 0)
-                        return -ENOMEM;
+                strv_append_once(&j->units, *unit);
 
         r = set_nodes(g, j, &nodes, reterr);
         if (r < 0)

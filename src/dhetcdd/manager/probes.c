@@ -91,7 +91,7 @@ static int read_probe_answer(const Probe *probe, char **ret, Error **reterr) {
                 return r;
 
         failure = unit_failure_text(probe->unit, &state);
-        return fail(reterr, -EIO, "the check ended without an answer: %s", failure ?: strerror(ENOMEM));
+        return fail(reterr, -EIO, "the check ended without an answer: %s", failure);
 }
 
 static int on_probe_job_removed(sd_bus_message *signal, void *userdata, sd_bus_error *unused) {
@@ -121,8 +121,6 @@ static int start_probe_unit(Probe *probe, const char *request, Error **reterr) {
         int r;
 
         probe->unit = format("dhetcd-probe-%s.service", probe->id);
-        if (!probe->unit)
-                return -ENOMEM;
 
         r = unit_io_open_output(probe->unit, &probe->output, reterr);
         if (r < 0)
@@ -147,9 +145,9 @@ static int start_probe_unit(Probe *probe, const char *request, Error **reterr) {
 
 int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *request, sd_bus_error *error) {
         _cleanup_json_ json_t *json = probe_request_write(request);
-        _cleanup_free_ char *text = json_to_text(json, JSON_COMPACT);
+        _cleanup_free_ char *text = json_dumps(json, JSON_COMPACT);
         _cleanup_free_ Error *why = NULL;
-        _cleanup_(probe_freep) Probe *probe = calloc(1, sizeof(Probe));
+        _cleanup_(probe_freep) Probe *probe = xcalloc(1, sizeof(Probe));
         size_t n = 0;
         int r;
 
@@ -158,11 +156,9 @@ int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *reques
         if (n >= PROBES_MAX)
                 return sd_bus_error_set(error, DHETCD_ERROR_BUSY,
                                         "Too many checks of the cluster are running; try again");
-        if (!probe)
-                return -ENOMEM;
         *probe = (Probe){ .all = all, .message = sd_bus_message_ref(message), .output = UNIT_IO_NONE };
         if (!text)
-                return -ENOMEM;
+                return -EILSEQ;
         r = job_random_id(probe->id);
         if (r < 0)
                 return r;

@@ -48,7 +48,7 @@ const Error *manager_sent_error(const char *text) {
 }
 
 int manager_reply_json(sd_bus_message *message, const json_t *v) {
-        _cleanup_free_ char *text = v ? json_to_text(v, JSON_COMPACT) : NULL;
+        _cleanup_free_ char *text = v ? json_dumps(v, JSON_COMPACT) : NULL;
 
-        return text ? sd_bus_reply_method_return(message, "s", text) : -ENOMEM;
+        return text ? sd_bus_reply_method_return(message, "s", text) : -EILSEQ;
 }

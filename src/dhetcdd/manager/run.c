@@ -57,11 +57,11 @@ DEFINE_CLEANUP(JobRun *, job_run_free)
 /* What a killed worker was just writing: none lives any more. */
 static void remove_unfinished_of(const JobRun *t) {
         _cleanup_free_ char *dir = job_dir(t->job, t->store->dir);
-        int r = dir ? remove_unfinished(dir) : -ENOMEM;
+        int r = remove_unfinished(dir);
 
         if (r < 0)
                 log_event(EVENT_RECORD_FAILED, LOG_WARNING, &(EventContext){ .job = t->job->id, .error = r },
-                          "%s cannot be cleaned up: %s", dir ?: "its directory", strerror(-r));
+                          "%s cannot be cleaned up: %s", dir, strerror(-r));
 }
 
 /* Frees `t`: the job is over, as far as this daemon can take it. */
@@ -165,8 +165,7 @@ static void explain_unit_end(JobRun *t) {
                 return;
 
         failure = unit_failure_text(t->unit, &t->end);
-        (void) fail(&t->error, -EIO, "%s", failure ?: strerror(ENOMEM),
-                    advise("For details, run", "journalctl -u %s", t->unit));
+        (void) fail(&t->error, -EIO, "%s", failure, advise("For details, run", "journalctl -u %s", t->unit));
 }
 
 /* There is no unit (any more): the log says what to do. */
@@ -234,14 +233,10 @@ static int watch_job_unit(JobRun *t) {
 }
 
 int job_run_begin(JobStore *s, Job *j, JobRunEnded *ended, void *userdata, JobRun **ret) {
-        _cleanup_(job_run_freep) JobRun *t = calloc(1, sizeof(JobRun));
+        _cleanup_(job_run_freep) JobRun *t = xcalloc(1, sizeof(JobRun));
         int r;
 
-        if (!t)
-                return -ENOMEM;
         *t = (JobRun){ .store = s, .job = j, .ended = ended, .userdata = userdata, .unit = job_unit_name(j) };
-        if (!t->unit)
-                return -ENOMEM;
         r = watch_job_unit(t); /* before anything is asked: no change can be missed */
         if (r < 0)
                 return r;

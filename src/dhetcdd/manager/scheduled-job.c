@@ -34,9 +34,9 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         char date[CALENDAR_FIXED_SIZE];
         int r;
 
-        if (job_options_copy(&schedule->options, &options) < 0 ||
-            (*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0))
-                return -ENOMEM;
+        options = job_options_copy(&schedule->options);
+        if ((*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0))
+                return -EILSEQ;
 
         r = job_request_window(&options, reterr);
         if (r < 0)
@@ -44,10 +44,10 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
 
         if (due &&
             job_options_set(&options, "scheduled-for", json_string(calendar_fix(due->open ?: due->first, date))) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         if (due && due->window_end > 0 &&
             job_options_set(&options, "deadline", json_integer((json_int_t) due->window_end)) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return job_new(scheduled_kind(schedule), schedule->nodes, &options, schedule->uid, ret);
 }
@@ -107,7 +107,7 @@ static char *describe_miss(sd_bus *bus, ScheduleMiss miss, const DueDate *due, u
                               SCHEDULE_DATE(state->boot_usec));
         if (due->window_end > 0)
                 return format("its maintenance window ended at %s", SCHEDULE_DATE(due->window_end));
-        return strdup("that time has passed, and a schedule without --until is not started late");
+        return xstrdup("that time has passed, and a schedule without --until is not started late");
 }
 
 /* Programs find the command among the hints, so the error repeats the job's only next step. */
@@ -117,8 +117,9 @@ static Advice *advise_addition(const Job *j) {
         const JobRecord record = job_to_record(j);
         JobOutcome job = { .kind = j->kind, .order = &record.order, .state = JOB_REFUSED };
 
-        if (job_outcome_complete(&job, &pool) < 0 || next_steps_find(&(Situation){ &job }, &steps) < 0 ||
-            steps.next.n == 0)
+        job_outcome_complete(&job, &pool);
+        next_steps_find(&(Situation){ &job }, &steps);
+        if (steps.next.n == 0)
                 return NULL;
 
         return advise(steps.next.items->text, "%s", steps.next.items->command);
@@ -133,19 +134,14 @@ static int refuse(JobStore *s, const Schedule *schedule, const DueDate *due, con
         Requester by;
         int r;
 
-        if (!nodes || !cause)
-                return -ENOMEM;
-
         r = make_job(schedule, due, &j, reterr);
         if (r < 0)
                 return r;
 
         if (job_options_set(&j->options, "missed", json_true()) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         text = error_new("the schedule for %s was missed: %s", SCHEDULE_DATE(date), cause, advise_addition(j));
-        if (!text)
-                return -ENOMEM;
 
         log_event(EVENT_JOB_MISSED, LOG_WARNING, &(EventContext){ .job = j->id, .node = schedule->nodes[0] },
                   "The addition of etcd node %s was scheduled for %s, but was not started: %s", nodes,
@@ -231,9 +227,6 @@ static int start_due(JobStore *s, const ScheduleEntry *entry, const DueDate *due
         ScheduleMiss miss;
         int r;
 
-        if (!timer)
-                return -ENOMEM;
-
         r = timer_read_state(s->bus, timer, &state);
         if (r < 0)
                 return fail(reterr, -EIO, "The state of %s is unknown: %s", timer, strerror(-r));
@@ -260,9 +253,6 @@ int scheduled_job_start(JobStore *s, const ScheduleEntry *entry, const char *uni
         DueDate due;
         Job *j;
         int r;
-
-        if (!service)
-                return -ENOMEM;
 
         /* The schedule may have been made anew while its service waited. */
         r = schedule_due(entry, now, /* asked= */ true, &due);

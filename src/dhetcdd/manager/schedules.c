@@ -39,12 +39,12 @@ int schedule_set_timer(sd_bus *bus, sd_bus_message *message, const char *node, c
                        const Requester *by) {
         _cleanup_json_ json_t *request =
                 set_timer_request_write(&(SetTimerRequest){ .node = node, .schedule = schedule, .removed_by = by });
-        _cleanup_free_ char *text = request ? json_to_text(request, JSON_COMPACT) : NULL;
+        _cleanup_free_ char *text = request ? json_dumps(request, JSON_COMPACT) : NULL;
         _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         int r;
 
         if (!text)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = sd_bus_message_new_method_call(bus, &call, DHETCD_SERVICE, DHETCD_PATH, DHETCD_HOST, HOST_METHOD(SetTimer));
         if (r < 0)

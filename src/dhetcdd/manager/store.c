@@ -26,7 +26,8 @@ static void update_metrics(const JobStore *s, const Job *changed) {
         _cleanup_(config_freep) Config *config = NULL;
         _cleanup_free_ char *text = NULL;
 
-        if (config_load_lenient(NULL, &config) < 0 || !textfile_has_collector(config->textfile_directory))
+        config = config_load_lenient(NULL);
+        if (!textfile_has_collector(config->textfile_directory))
                 return;
 
         text = metrics_format(&s->queue, s->dir, BACKUP_STORE(config));
@@ -68,7 +69,7 @@ void store_set_job(JobStore *s, Job *j, JobState state, const char *text) {
         if (j->state == state && streq(j->text, text))
                 return;
         j->state = state;
-        (void) (job_set_text(j, text) < 0);
+        job_set_text(j, text);
         save_job(s, j);
         store_report_job(s, j);
         if (moved)
@@ -76,8 +77,9 @@ void store_set_job(JobStore *s, Job *j, JobState state, const char *text) {
 }
 
 void store_show_job(JobStore *s, Job *j, const char *text) {
-        if (streq(j->text, text) || job_set_text(j, text) < 0)
+        if (streq(j->text, text))
                 return;
+        job_set_text(j, text);
         store_emit_job_changed(s, j);
 }
 
@@ -100,8 +102,6 @@ static int load_job(JobStore *s, const char *id) {
         if (r > 0 || v0_is_job(s->dir, id))
                 return 0;
         r = job_load(s->dir, id, &j, &error);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0) {
                 log_event(EVENT_RECORD_FAILED, LOG_ERR, &(EventContext){ .job = id, .error = r },
                           "Job %s cannot be read, and its records are kept: %s", id, error_text(error, r));

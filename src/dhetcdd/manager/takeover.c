@@ -65,7 +65,7 @@ static int write_log(const char *dir, const char *from) {
 
         note = record_write_member(job_notes_type(), &notes, offsetof(JobNotes, takeover), &key);
         if (!note)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = txn_log_open(dir, /* create= */ true, &log, NULL);
         if (r < 0)
@@ -77,9 +77,6 @@ static int write_log(const char *dir, const char *from) {
 static int write_worker_files(const char *dir, const PortablePlan *plan, const char *from) {
         _cleanup_free_ char *roster = format("%s/plan.json", dir), *trust = format("%s/trust.pem", dir);
         int r;
-
-        if (!roster || !trust)
-                return -ENOMEM;
 
         r = remove_tree(dir);
         if (r < 0)
@@ -102,9 +99,6 @@ static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, Error **rete
         _cleanup_free_ char *dir = job_dir(j, s->dir);
         int r;
 
-        if (!dir)
-                return -ENOMEM;
-
         r = write_worker_files(dir, plan, j->taken_over_from);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be written: %s", dir, strerror(-r));
@@ -120,8 +114,6 @@ static int adopt_job(JobStore *s, Job *j, const PortablePlan *plan, Error **rete
 static int check_no_record(const JobStore *s, const char *id, Error **reterr) {
         _cleanup_free_ char *path = format("%s/%s/job.json", s->dir, id);
 
-        if (!path)
-                return -ENOMEM;
         if (job_id_is_valid(id) && path_exists(path) != 0)
                 return fail(reterr, -EINVAL, "This host has a record of job %s that it cannot use", id,
                             advise("For details, run", "dhetcd show %s", id));

@@ -41,9 +41,8 @@ static void log_account(const Job *j, JobState state, JobView *view) {
                 return;
 
         text = job_view_account_text(view);
-        if (text)
-                log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE, JOB_CONTEXT(j),
-                          JOB_SUMMARY_TITLE("%s") "\n%.*s", j->id, (int) strlen(text) - 1, text);
+        log_event(EVENT_JOB_ACCOUNT, state == JOB_FAILED ? LOG_WARNING : LOG_NOTICE, JOB_CONTEXT(j),
+                  JOB_SUMMARY_TITLE("%s") "\n%.*s", j->id, (int) strlen(text) - 1, text);
 }
 
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
@@ -58,15 +57,18 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         else
                 (void) job_close_rollback(j, state, text);
         j->ended_usec = now_real();
-        if (job_set_problem(j, result) >= 0 && !again && job_view_build(j, s->dir, &view) >= 0)
+        job_set_problem(j, result);
+        if (!again) {
+                job_view_build(j, s->dir, &view);
                 log_account(j, state, &view);
+        }
         if (view.warning)
                 log_event(EVENT_SERVICES_DOWN, LOG_ERR, JOB_CONTEXT(j), "%s. For details, run: dhetcd show %s",
                           view.warning, j->id);
         end = job_describe_end(j->id, state, &view);
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
-        log_event(endings[state].kind, again ? LOG_INFO : end_priority(state, &view), JOB_CONTEXT(j), "%s: %s",
-                  end ?: j->id, view.cause ?: text);
+        log_event(endings[state].kind, again ? LOG_INFO : end_priority(state, &view), JOB_CONTEXT(j), "%s: %s", end,
+                  view.cause ?: text);
         if (!known) /* before it is on disk: after a crash twice rather than never */
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);
@@ -83,7 +85,7 @@ void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *
         free(TAKE_PTR(j->why_revert));
         free(TAKE_PTR(j->stuck_text));
         j->ended_usec = j->audit.own_end->ended_usec;
-        (void) (job_set_problem(j, result) < 0);
+        job_set_problem(j, result);
 
         log_event(endings[state].kind, endings[state].priority, JOB_CONTEXT(j), "Job %s is unchanged, because %s",
                   j->id, text);
@@ -96,14 +98,10 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
         _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
         int r, k;
 
-        if (!what)
-                return -ENOMEM;
         r = job_set_requester(j, by);
         if (r < 0)
                 return r;
-        r = job_set_text(j, text);
-        if (r < 0)
-                return r;
+        job_set_text(j, text);
         r = job_save(j, s->dir, reterr);
         if (r < 0) { /* the caller learns that there is no such job: none may turn up later */
                 k = job_remove_refused(s->dir, j->id);
@@ -149,7 +147,7 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
         free(j->without);
         free(j->stuck_text);
         j->without = copy_or_null(without);
-        j->stuck_text = strdup(j->text);
+        j->stuck_text = xstrdup(j->text);
         j->retry = retry;
         j->recover = true;
         j->attempts = 0;
@@ -161,11 +159,8 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
 int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         _cleanup_free_ char *who = requester_to_string(by);
         _cleanup_free_ char *why = format("requested by %s", who ?: "?");
-        _cleanup_free_ char *text = strdup("rolling back");
+        _cleanup_free_ char *text = xstrdup("rolling back");
         int r;
-
-        if (!why || !text)
-                return -ENOMEM;
 
         r = job_add_rollback(j, by, force);
         if (r < 0)

@@ -21,9 +21,6 @@ static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
 static int worker_message(sd_bus *bus, const char *what, const char *id, TransientUnit u, sd_bus_message **ret) {
         _cleanup_free_ char *unit = format("dhetcd-%s-%s.service", what, id), *dir = format("dhetcd-%s-%s", what, id);
 
-        if (!unit || !dir)
-                return -ENOMEM;
-
         u.name = unit;
         u.runtime_directory = dir;
         u.documentation = "man:dhetcd(1)";
@@ -35,8 +32,6 @@ static char *describe_run(const Job *j) {
         _cleanup_free_ char *what = job_title(j->kind, j->nodes);
         _cleanup_free_ char *who = requester_to_string(j->audit.requested_by ?: &(Requester){});
 
-        if (!what)
-                return NULL;
         if (!who)
                 return format("%s (job %s)", what, j->id);
         return format("%s (job %s), requested by %s", what, j->id, who);
@@ -49,8 +44,6 @@ static char *describe_unit(const Job *j, const char *verb) {
                 return describe_run(j);
 
         what = job_phrase(j->kind->noun, j->nodes);
-        if (!what)
-                return NULL;
         if (streq(verb, "revert"))
                 return format("Rolling back the %s (job %s)%s%s", what, j->id, j->why_revert ? ", " : "",
                               j->why_revert ?: "");
@@ -62,9 +55,6 @@ int job_unit_message(sd_bus *bus, const Job *j, const char *verb, sd_bus_message
         const char *argv[6] = { worker, verb, j->id };
         _cleanup_(config_freep) Config *config = NULL;
         char seconds[24] = "0"; /* the worker's own budget */
-
-        if (!title)
-                return -ENOMEM;
 
         if (config_load(NULL, &config, NULL, NULL) >= 0 && config->backup_directory)
                 backups = format("-%s", config->backup_directory);
@@ -127,6 +117,5 @@ void start_recovery_timer(sd_bus *bus) {
 void start_notify_unit(sd_bus *bus, const Job *j) {
         _cleanup_free_ char *unit = format("dhetcd-notify@%s.service", j->id);
 
-        if (unit)
-                ask_systemd(bus, "RestartUnit", unit);
+        ask_systemd(bus, "RestartUnit", unit);
 }

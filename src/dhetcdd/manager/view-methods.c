@@ -81,8 +81,6 @@ int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_err
                 return r;
 
         list.items = pool_calloc(&list.pool, others.n_items + q->n, sizeof(JobEntry));
-        if (!list.items)
-                return -ENOMEM;
 
         FOREACH_ITEM (other, &others, items)
                 list.items[list.n_items++] = entry_of(&other->record, other->host, 0);
@@ -100,14 +98,11 @@ int manager_method_list_jobs(sd_bus_message *message, void *userdata, sd_bus_err
 
 static int view_job(const JobStore *s, const char *id, JobView *ret) {
         const Job *j = job_queue_find(&s->queue, id);
-        int r;
 
         if (!j)
                 return other_job(id, ret);
 
-        r = job_view_build(j, s->dir, ret);
-        if (r < 0)
-                return r;
+        job_view_build(j, s->dir, ret);
 
         ret->position = job_queue_position(&s->queue, j);
         return 0;
@@ -134,9 +129,7 @@ int manager_method_get_job(sd_bus_message *message, void *userdata, sd_bus_error
         if (r < 0)
                 return r;
 
-        r = job_view_add_snapshots(&view);
-        if (r < 0)
-                return r;
+        job_view_add_snapshots(&view);
 
         r = job_view_add_account(&view, /* with_restricted= */ may_inspect);
         if (r < 0)
@@ -183,7 +176,7 @@ int manager_method_get_changes(sd_bus_message *message, void *userdata, sd_bus_e
         if (r < 0)
                 return r;
         text = job_changes(j, m->store.dir);
-        return text ? sd_bus_reply_method_return(message, "s", text) : -ENOMEM;
+        return text ? sd_bus_reply_method_return(message, "s", text) : -EILSEQ;
 }
 
 int manager_method_get_history(sd_bus_message *message, void *userdata, sd_bus_error *error) {

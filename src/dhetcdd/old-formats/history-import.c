@@ -82,7 +82,7 @@ static bool read_own_job(Import *im, const char *id, OldJob *ret) {
         if (!read_record(im, "jobs", id, "job.json", job_record_type(), &record) ||
             !read_record(im, "jobs", id, "plan.json", roster_record_type(), &ret->roster))
                 return false;
-        if (!dir || txn_log_read(dir, &records, NULL, NULL) < 0 || !txn_state_is_final(txn_state_of(records)))
+        if (txn_log_read(dir, &records, NULL, NULL) < 0 || !txn_state_is_final(txn_state_of(records)))
                 return false;
 
         ret->order = record.order;
@@ -106,7 +106,7 @@ static uint64_t time_of_end(const Import *im, const char *id, const HostOutcome 
         struct stat st;
         uint64_t taken;
 
-        if (!path || lstat(path, &st) < 0 || !streq(end->outcome, "succeeded"))
+        if (lstat(path, &st) < 0 || !streq(end->outcome, "succeeded"))
                 return end->time_usec;
 
         taken = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st.st_mtim.tv_nsec / 1000;
@@ -139,14 +139,9 @@ static bool has_job(const Import *im, const char *id) {
         return false;
 }
 
-static int add_job(Import *im, const OldJob *job) {
-        OldJob *grown = reallocarray(im->jobs, im->n_jobs + 1, sizeof(OldJob));
-
-        if (!grown)
-                return -ENOMEM;
-        im->jobs = grown;
+static void add_job(Import *im, const OldJob *job) {
+        im->jobs = xreallocarray(im->jobs, im->n_jobs + 1, sizeof(OldJob));
         im->jobs[im->n_jobs++] = *job;
-        return 0;
 }
 
 static bool is_worth_an_entry(const OldJob *job, const char *id) {
@@ -157,39 +152,34 @@ static bool is_worth_an_entry(const OldJob *job, const char *id) {
         return json_array_size(job->lost) > 0 || (!job->back && !kind->rehearses);
 }
 
-static int read_jobs(Import *im, const char *folder, bool (*read_job)(Import *im, const char *id, OldJob *ret)) {
+static void read_jobs(Import *im, const char *folder, bool (*read_job)(Import *im, const char *id, OldJob *ret)) {
         _cleanup_free_ char *path = format("%s/%s", im->dir, folder);
-        _cleanup_(closedirp) DIR *dir = path ? opendir(path) : NULL;
+        _cleanup_(closedirp) DIR *dir = opendir(path);
         const struct dirent *e;
 
         while (dir && (e = readdir(dir))) {
                 OldJob job = {};
-                int r;
 
                 if (!job_id_is_valid(e->d_name) || has_job(im, e->d_name) || !read_job(im, e->d_name, &job) ||
                     !is_worth_an_entry(&job, e->d_name))
                         continue;
-                r = add_job(im, &job);
-                if (r < 0)
-                        return r;
+                add_job(im, &job);
         }
-        return 0;
 }
 
 /* A note outlives the records of its job. That of a job that is still open gets its entry from the recovery. */
-static int read_note(Import *im, const char *name, const char *kind, OldNote *ret) {
+static void read_note(Import *im, const char *name, const char *kind, OldNote *ret) {
         HostLock lock = {};
 
         (void) read_record(im, "host", ".", "lock.json", lock_file_type(), &lock);
         if (!read_record(im, ".", ".", name, old_note_type(), ret) || !job_id_is_valid(ret->job) ||
             streq(ret->job, lock.job)) {
                 *ret = (OldNote){};
-                return 0;
+                return;
         }
         if (has_job(im, ret->job))
-                return 0;
-        return add_job(
-                im,
+                return;
+        add_job(im,
                 &(OldJob){ .order = { .job = ret->job, .kind = ret->kind ?: kind, .uid = -1, .queued_usec = ret->usec },
                            .outcome = "succeeded",
                            .ended_usec = ret->usec ?: UINT64_MAX });
@@ -204,9 +194,6 @@ static int by_end(const void *a, const void *b) {
 /* Only the job's host knows which hosts have returned since. The others await those that could form a cluster. */
 static int take_hosts(const OldJob *job, HistoryEntry *e) {
         RosterHost *hosts = pool_calloc(&e->pool, job->roster.n_hosts, sizeof(RosterHost));
-
-        if (!hosts)
-                return -ENOMEM;
 
         for (size_t i = 0; i < job->roster.n_hosts; i++) {
                 hosts[i] = job->roster.hosts[i];
@@ -263,9 +250,7 @@ static int append_job(const Import *im, const OldJob *job, const char *initial_c
 
         if (e.founds && ends[0])
                 e.ends = ends;
-        r = entry_begin(&e, h, &(HistoryState){});
-        if (r < 0)
-                return r;
+        entry_begin(&e, h, &(HistoryState){});
 
         if (job->roster.hosts)
                 r = take_hosts(job, &e);
@@ -282,9 +267,7 @@ static int append_job(const Import *im, const OldJob *job, const char *initial_c
         if (streq(e.job, im->renewal.job) && has_members(&e, im->renewal.members))
                 e.unfinished = &renewal;
 
-        r = entry_end(&e, h);
-        if (r < 0)
-                return r;
+        entry_end(&e, h);
 
         return history_append(h, &e, reterr);
 }
@@ -293,21 +276,13 @@ int history_import(const char *dir, const char *initial_cluster, const char *clu
         _cleanup_(import_done) Import im = { .dir = dir };
         int r;
 
-        r = read_jobs(&im, "jobs", read_own_job);
-        if (r < 0)
-                return r;
+        read_jobs(&im, "jobs", read_own_job);
 
-        r = read_jobs(&im, "host", read_other_job);
-        if (r < 0)
-                return r;
+        read_jobs(&im, "host", read_other_job);
 
-        r = read_note(&im, "origin.json", "restore", &im.origin);
-        if (r < 0)
-                return r;
+        read_note(&im, "origin.json", "restore", &im.origin);
 
-        r = read_note(&im, "renewal.json", "renew", &im.renewal);
-        if (r < 0)
-                return r;
+        read_note(&im, "renewal.json", "renew", &im.renewal);
 
         if (im.n_jobs > 0)
                 qsort(im.jobs, im.n_jobs, sizeof(OldJob), by_end);

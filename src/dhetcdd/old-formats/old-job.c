@@ -24,15 +24,13 @@ static void convert_backup_step(JobView *view, const TxnRecords *records) {
 /* ---- 1.4.0 ---- */
 
 /* The note about Deephaven had no conditions, and neither `down` nor `unasked`. */
-static int convert_deephaven_note(JobView *view) {
+static void convert_deephaven_note(JobView *view) {
         DeephavenNote *note;
 
         if (!view->deephaven || view->deephaven->down)
-                return 0;
+                return;
 
         note = pool_calloc(&view->pool, 1, sizeof(DeephavenNote));
-        if (!note)
-                return -ENOMEM;
 
         *note = *view->deephaven;
         note->down = note->missing;
@@ -46,7 +44,6 @@ static int convert_deephaven_note(JobView *view) {
         }
 
         view->deephaven = note;
-        return 0;
 }
 
 /* ---- up to 1.7.0 ---- */
@@ -71,20 +68,18 @@ static bool has_command(const JobView *view, const char *command) {
 }
 
 /* The next steps were divided between the notes "left" and "unfinished-installation". */
-static int convert_tasks(JobView *view, const TxnRecords *records) {
+static void convert_tasks(JobView *view, const TxnRecords *records) {
         const UnfinishedInstallation *unfinished = view->unfinished_installation;
         LeftTask *next, *give_up;
         OldNotes old = {};
 
         if (view->has_stored_steps)
-                return 0;
+                return;
 
         record_read_members(old_notes_type(), find_note, records, &view->pool, &old);
 
         view->next_steps = next = pool_calloc(&view->pool, old.n_left + 1, sizeof(LeftTask));
         view->give_up_steps = give_up = pool_calloc(&view->pool, 1, sizeof(LeftTask));
-        if (!next || !give_up)
-                return -ENOMEM;
 
         /* After the first installer run of a manual addition, the tasks in "left" were more exact. */
         if (streq(view->record.state, "succeeded") && old.n_left > 0)
@@ -105,23 +100,18 @@ static int convert_tasks(JobView *view, const TxnRecords *records) {
                 if (!gives_up && !has_command(view, task->command))
                         next[view->n_next_steps++] = *task;
         }
-        return 0;
 }
 
-int old_job_convert(JobView *view, const TxnRecords *records) {
-        int r;
-
+void old_job_convert(JobView *view, const TxnRecords *records) {
         if (!records)
-                return 0;
+                return;
 
         if (txn_noted(records, "cnf-edited")) /* up to 1.6.0 */
                 view->cnf_edited = true;
 
         convert_backup_step(view, records);
 
-        r = convert_deephaven_note(view);
-        if (r < 0)
-                return r;
+        convert_deephaven_note(view);
 
-        return convert_tasks(view, records);
+        convert_tasks(view, records);
 }

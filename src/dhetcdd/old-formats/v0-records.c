@@ -25,7 +25,7 @@ static json_t *read_record(const char *jobs_dir, const char *id) {
                             *text = NULL;
         _cleanup_json_ json_t *record = NULL;
 
-        if (!path || !first || read_file(path, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
+        if (read_file(path, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
                 return NULL;
         record = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
         if (!streq(json_get_string(record, "job"), id) || json_object_get(record, "format"))
@@ -56,59 +56,46 @@ static int explain_open_job(JobView *view, const char *jobs_dir) {
 
         if (state == JOB_QUEUED) {
                 job->state = job_state_to_string(JOB_CANCELED);
-                return job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started",
-                                                             advise("Request it again, and remove its record",
-                                                                    "rm -r %s/%s", jobs_dir, job->order.job)));
+                job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started",
+                                                      advise("Request it again, and remove its record", "rm -r %s/%s",
+                                                             jobs_dir, job->order.job)));
+                return 0;
         }
         if (state == JOB_RUNNING || state == JOB_STUCK) {
                 job->state = job_state_to_string(JOB_STUCK);
-                return job_view_take_problem(
+                job_view_take_problem(
                         view,
                         error_new("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it", job->text,
                                   advise("Install 0.1.0 on all its hosts, and run", "dhetcd settle %s", job->order.job),
                                   advise_text("Then upgrade again")));
-        }
-        return job->text ? 0 : -ENOMEM;
-}
-
-/* 0.1.0 logged the undo of each step. The steps of the second node are named STEP-2, as today. */
-static int add_steps(JobView *view, const TxnRecords *records, unsigned node) {
-        _cleanup_free_ TxnRecord *forward = calloc(records->n_items + 1, sizeof(TxnRecord));
-        size_t first = view->n_steps, n = 0;
-        int r;
-
-        if (!forward)
-                return -ENOMEM;
-        FOREACH_ITEM (record, records, items)
-                if (record->type != TXN_RECORD_UNDO)
-                        forward[n++] = *record;
-
-        r = job_view_add_steps(view, /* kind= */ NULL, &(TxnRecords){ .items = forward, .n_items = n });
-        if (r < 0)
-                return r;
-
-        for (size_t i = first; node > 1 && i < view->n_steps; i++) {
-                view->steps[i].step = pool_format(&view->pool, "%s-%u", view->steps[i].step, node);
-                if (!view->steps[i].step)
-                        return -ENOMEM;
+                return 0;
         }
         return 0;
 }
 
-static int add_backup(JobView *view, const TxnRecords *records, const char *dir) {
+/* 0.1.0 logged the undo of each step. The steps of the second node are named STEP-2, as today. */
+static void add_steps(JobView *view, const TxnRecords *records, unsigned node) {
+        _cleanup_free_ TxnRecord *forward = xcalloc(records->n_items + 1, sizeof(TxnRecord));
+        size_t first = view->n_steps, n = 0;
+
+        FOREACH_ITEM (record, records, items)
+                if (record->type != TXN_RECORD_UNDO)
+                        forward[n++] = *record;
+
+        job_view_add_steps(view, /* kind= */ NULL, &(TxnRecords){ .items = forward, .n_items = n });
+
+        for (size_t i = first; node > 1 && i < view->n_steps; i++)
+                view->steps[i].step = pool_format(&view->pool, "%s-%u", view->steps[i].step, node);
+}
+
+static void add_backup(JobView *view, const TxnRecords *records, const char *dir) {
         const char *path = pool_format(&view->pool, "%s/etcd.snapshot", dir);
         BackupNote *backup;
         JobNotes notes;
-        int r;
 
-        if (!path)
-                return -ENOMEM;
-
-        r = job_read_notes(records, &view->pool, &notes);
-        if (r < 0)
-                return r;
+        job_read_notes(records, &view->pool, &notes);
         if (!notes.backup || path_exists(path) <= 0)
-                return 0;
+                return;
 
         backup = view->backups + view->n_backups++;
         *backup = *notes.backup;
@@ -117,31 +104,25 @@ static int add_backup(JobView *view, const TxnRecords *records, const char *dir)
                 if (streq(record->key, "backup"))
                         backup->usec = (uint64_t) record->time;
         view->backup = backup;
-        return 0;
 }
 
-static int add_transaction(JobView *view, const char *jobs_dir, const char *id, unsigned node) {
+static void add_transaction(JobView *view, const char *jobs_dir, const char *id, unsigned node) {
         _cleanup_free_ char *dir = format("%s/%s/%u", jobs_dir, id, node);
         _cleanup_free_ Error *why = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         int r;
 
-        if (!dir)
-                return -ENOMEM;
-
         r = txn_log_read(dir, &records, NULL, &why);
         if (r < 0) {
                 view->unreadable = pool_strdup(&view->pool, error_text(why, r));
-                return view->unreadable ? 0 : -ENOMEM;
+                return;
         }
         if (txn_reason_of(records))
                 view->reason = pool_strdup(&view->pool, txn_reason_of(records)->text);
 
-        r = add_steps(view, records, node);
-        if (r < 0)
-                return r;
+        add_steps(view, records, node);
 
-        return add_backup(view, records, dir);
+        add_backup(view, records, dir);
 }
 
 /* Returns the job's record as this release would write it. */
@@ -163,7 +144,7 @@ static int convert_record(const char *jobs_dir, const char *id, json_t **ret, Er
         if (!j->user)
                 j->user = user_name(j->uid);
         *ret = job_to_json(j);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
@@ -174,7 +155,8 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
         r = convert_record(jobs_dir, id, &record, &why);
         if (r < 0) {
                 (void) fail_prefix(&why, r, "%s/%s/job.json", jobs_dir, id);
-                return job_view_unreadable(id, jobs_dir, CAUSE(why, r), ret);
+                job_view_unreadable(id, jobs_dir, CAUSE(why, r), ret);
+                return 0;
         }
 
         r = job_view_read(record, ret, NULL);
@@ -183,14 +165,9 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
 
         ret->release = "0.1.0";
         ret->backups = pool_calloc(&ret->pool, JOB_NODES_MAX, sizeof(BackupNote));
-        if (!ret->backups)
-                return -ENOMEM;
 
-        for (unsigned node = 1; node <= strv_length(ret->record.order.nodes); node++) {
-                r = add_transaction(ret, jobs_dir, id, node);
-                if (r < 0)
-                        return r;
-        }
+        for (unsigned node = 1; node <= strv_length(ret->record.order.nodes); node++)
+                add_transaction(ret, jobs_dir, id, node);
         return explain_open_job(ret, jobs_dir);
 }
 
@@ -224,11 +201,11 @@ static bool read_schedule(const char *node, Pool **pool, ScheduleEntry *ret) {
                 return false;
         if (record_read(schedule_entry_type(), record, pool, ret, NULL) < 0 || !streq(ret->schedule.nodes[0], node))
                 return false;
-        if (!dropin || read_file(dropin, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
+        if (read_file(dropin, FILE_SIZE_MAX, /* follow= */ false, &text, NULL) < 0)
                 return false;
 
         expected = format("dhetcd schedule.\n[Timer]\nOnCalendar=\nOnCalendar=%s\n", ret->schedule.on);
-        return expected && strstr(text, expected);
+        return strstr(text, expected);
 }
 
 int v0_complete_schedules(ScheduleList *schedules) {
@@ -249,7 +226,7 @@ int v0_complete_schedules(ScheduleList *schedules) {
 
                 /* 0.1.0 tried a schedule at each of its dates until it had succeeded. */
                 if (job_options_set(options, "retry", json_true()) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
                 old.since_usec = entry->since_usec;
                 old.last = entry->last;
                 *entry = old;

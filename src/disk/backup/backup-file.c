@@ -109,11 +109,10 @@ static int add_sum(char ***sums, int fd, const char *name, uint64_t at, uint64_t
                 return -errno;
 
         line = format("%s  %s", digest, name);
-        if (!line)
-                return -ENOMEM;
         for (char *p = line; (p = strchr(p, '\n'));)
                 *p = '?';
-        return strv_append(sums, line);
+        strv_append(sums, line);
+        return 0;
 }
 
 /* ---- reading ---- */
@@ -125,14 +124,12 @@ static int fail_no_backup(const char *name, Error **reterr) {
 }
 
 int backup_check_start(int fd, const char *name, Error **reterr) {
-        _cleanup_(archive_freep) Archive *a = archive_read_new();
+        _cleanup_(archive_freep) Archive *a = check_alloc(archive_read_new());
         char path[FD_PATH_SIZE], start[SECTOR];
         BoltMeta meta;
         Entry *e;
         int r;
 
-        if (!a)
-                return -ENOMEM;
         (void) archive_read_support_filter_all(a);
         (void) archive_read_support_format_tar(a);
         (void) archive_read_support_format_raw(a);
@@ -156,10 +153,8 @@ int backup_check_start(int fd, const char *name, Error **reterr) {
 }
 
 static int open_reader(int fd, const char *name, Archive **ret, Error **reterr) {
-        _cleanup_(archive_freep) Archive *a = archive_read_new();
+        _cleanup_(archive_freep) Archive *a = check_alloc(archive_read_new());
 
-        if (!a)
-                return -ENOMEM;
         if (lseek(fd, 0, SEEK_SET) < 0)
                 return fail(reterr, -errno, "%s cannot be read: %s", name, strerror(errno));
         if (archive_read_support_format_tar(a) != ARCHIVE_OK || archive_read_open_fd(a, fd, BLOCK) != ARCHIVE_OK)
@@ -175,9 +170,7 @@ static int read_entry(Archive *a, Entry *e, size_t max, char **ret, size_t *ret_
 
         if (size <= 0 || (uint64_t) size > max)
                 return -EBADMSG;
-        data = calloc(1, (size_t) size + 1);
-        if (!data)
-                return -ENOMEM;
+        data = xcalloc(1, (size_t) size + 1);
         if (archive_read_data(a, data, (size_t) size) != size)
                 return -EBADMSG;
 
@@ -355,22 +348,18 @@ static bool read_meta(const Backup *b, BoltMeta *ret) {
 }
 
 int backup_open_fd(int fd, const char *name, Backup **ret, Error **reterr) {
-        _cleanup_(backup_freep) Backup *b = calloc(1, sizeof(Backup));
+        _cleanup_(backup_freep) Backup *b = xcalloc(1, sizeof(Backup));
         struct stat st;
         BoltMeta meta;
         int r;
 
-        if (!b)
-                return -ENOMEM;
         b->fd = fcntl(fd, F_DUPFD_CLOEXEC, 3);
         if (b->fd < 0 || fstat(b->fd, &st) < 0)
                 return fail(reterr, -errno, "%s cannot be opened: %s", name, strerror(errno));
         if (!S_ISREG(st.st_mode) || st.st_size <= 0)
                 return fail(reterr, -EBADMSG, "%s is not a backup: it is empty, or not a regular file", name);
 
-        b->path = strdup(name);
-        if (!b->path)
-                return -ENOMEM;
+        b->path = xstrdup(name);
         b->bytes = (uint64_t) st.st_size;
         b->keys = -1;
         b->usec = (uint64_t) st.st_mtim.tv_sec * USEC_PER_SEC;
@@ -403,8 +392,6 @@ static int open_configuration(const Backup *b) {
         if (b->offset > 0 || !slash || !streq(slash + 1, BACKUP_SNAPSHOT))
                 return -ENOENT;
         path = format("%.*s/" BACKUP_CONFIGURATION, (int) (slash - real), real);
-        if (!path)
-                return -ENOMEM;
 
         fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOFOLLOW);
         if (fd < 0 || fstat(fd, &st) < 0 || fstat(b->fd, &data) < 0)
@@ -486,10 +473,8 @@ int backup_check(Backup *b, const char *expected, Error **reterr) {
 /* ---- writing ---- */
 
 static int open_writer(int fd, Archive **ret, Error **reterr) {
-        _cleanup_(archive_freep) Archive *a = archive_write_new();
+        _cleanup_(archive_freep) Archive *a = check_alloc(archive_write_new());
 
-        if (!a)
-                return -ENOMEM;
         (void) archive_write_set_bytes_per_block(a, 0); /* write_sums() needs an unbuffered writer */
         if (archive_write_set_format_gnutar(a) != ARCHIVE_OK || archive_write_open_fd(a, fd) != ARCHIVE_OK)
                 return fail_archive(a, "the archive cannot be written", reterr);
@@ -499,10 +484,8 @@ static int open_writer(int fd, Archive **ret, Error **reterr) {
 }
 
 static int write_header(Archive *to, const char *path, uint64_t size, uint64_t usec, Error **reterr) {
-        _cleanup_(archive_entry_freep) Entry *e = archive_entry_new();
+        _cleanup_(archive_entry_freep) Entry *e = check_alloc(archive_entry_new());
 
-        if (!e)
-                return -ENOMEM;
         archive_entry_set_pathname(e, path);
         archive_entry_set_mode(e, AE_IFREG | 0600);
         archive_entry_set_size(e, (int64_t) size);
@@ -549,10 +532,8 @@ static int copy_archive_entry(Archive *from, Entry *e, Archive *to, Error **rete
 }
 
 static int write_files(Archive *to, const char *files, Error **reterr) {
-        _cleanup_(archive_freep) Archive *disk = archive_read_disk_new();
+        _cleanup_(archive_freep) Archive *disk = check_alloc(archive_read_disk_new());
 
-        if (!disk)
-                return -ENOMEM;
         if (archive_read_disk_set_standard_lookup(disk) != ARCHIVE_OK ||
             archive_read_disk_open(disk, files) != ARCHIVE_OK)
                 return fail_archive(disk, "the configuration cannot be read", reterr);
@@ -569,8 +550,6 @@ static int write_files(Archive *to, const char *files, Error **reterr) {
                         return fail_archive(disk, "the configuration cannot be read", reterr);
 
                 path = format(FILES "%s", archive_entry_pathname(e) + strlen(files));
-                if (!path)
-                        return -ENOMEM;
                 archive_entry_copy_pathname(e, path);
                 if (archive_entry_filetype(e) != AE_IFREG)
                         archive_entry_set_size(e, 0);
@@ -605,11 +584,8 @@ static int write_sums(Archive *to, int fd, Error **reterr) {
                         return r;
         }
 
-        if (strv_append(&sums, "") < 0)
-                return -ENOMEM;
+        strv_append(&sums, "");
         text = strv_join(sums, "\n");
-        if (!text)
-                return -ENOMEM;
         if (lseek(fd, 0, SEEK_END) < 0)
                 return -errno;
         return write_entry(to, SUMS, text, strlen(text), reterr);
@@ -618,12 +594,12 @@ static int write_sums(Archive *to, int fd, Error **reterr) {
 static int write_configuration(int fd, const BackupManifest *manifest, const char *package, size_t package_size,
                                const char *files, Error **reterr) {
         _cleanup_json_ json_t *json = backup_manifest_write(manifest), *record = json ? record_with_format(json) : NULL;
-        _cleanup_free_ char *text = record ? json_to_text(record, JSON_INDENT(2)) : NULL;
+        _cleanup_free_ char *text = record ? json_dumps(record, JSON_INDENT(2)) : NULL;
         _cleanup_(archive_freep) Archive *to = NULL;
         int r;
 
         if (!text)
-                return -ENOMEM;
+                return -EILSEQ;
         r = open_writer(fd, &to, reterr);
         if (r < 0)
                 return r;
@@ -657,8 +633,6 @@ int backup_write_configuration(const char *path, const BackupManifest *manifest,
         _cleanup_close_ int fd = -EBADF;
         int r;
 
-        if (!temporary)
-                return -ENOMEM;
         fd = mkostemp(temporary, O_CLOEXEC);
         if (fd < 0)
                 return fail(reterr, -errno, "%s cannot be written: %s", path, strerror(errno));

@@ -68,13 +68,13 @@ static int inflate_input(z_stream *z, bool *between, unsigned char *block, const
 }
 
 static int gunzip(int fd, const char *path, const char *scratch, ScratchFile *ret, Error **reterr) {
-        _cleanup_free_ unsigned char *input = malloc(BLOCK), *output = malloc(BLOCK);
+        _cleanup_free_ unsigned char *input = xmalloc(BLOCK), *output = xmalloc(BLOCK);
         _cleanup_(end_inflating) z_stream z = {};
         bool between = false;
         int r;
 
-        if (!input || !output || inflateInit2(&z, GZIP_ONLY) != Z_OK)
-                return -ENOMEM;
+        if (inflateInit2(&z, GZIP_ONLY) != Z_OK)
+                out_of_memory();
 
         r = scratch_file_open(scratch, ret, reterr);
         if (r < 0)
@@ -116,13 +116,10 @@ static void support_all_but_gzip(Archive *a) {
 
 /* Returns 1, or 0 if the file is not compressed. */
 static int decompress(int fd, const char *path, const char *scratch, ScratchFile *ret, Error **reterr) {
-        _cleanup_(archive_freep) Archive *a = archive_read_new();
-        _cleanup_free_ char *block = malloc(BLOCK);
+        _cleanup_(archive_freep) Archive *a = check_alloc(archive_read_new());
+        _cleanup_free_ char *block = xmalloc(BLOCK);
         struct archive_entry *entry;
         int r;
-
-        if (!a || !block)
-                return -ENOMEM;
 
         if (is_gzip(fd))
                 return gunzip(fd, path, scratch, ret, reterr);
@@ -192,13 +189,11 @@ int backup_import(const char *path, const char *scratch, Backup **ret, Error **r
 }
 
 int backup_make_private(Backup *b, const char *scratch, Error **reterr) {
-        _cleanup_free_ char *block = malloc(BLOCK);
+        _cleanup_free_ char *block = xmalloc(BLOCK);
         int r;
 
         if (b->file)
                 return 0;
-        if (!block)
-                return -ENOMEM;
 
         r = scratch_file_open(scratch, &b->scratch, reterr);
         if (r < 0)

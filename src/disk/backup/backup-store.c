@@ -56,7 +56,7 @@ static char **names_in(const char *path) {
 static bool job_has_file(const BackupStore *s, const char *job, const char *name) {
         _cleanup_free_ char *path = format("%s/jobs/%s/%s", s->state_dir, job, name);
 
-        return path && path_exists(path) > 0;
+        return path_exists(path) > 0;
 }
 
 static const char *reason_of_kind(const char *kind) {
@@ -93,13 +93,12 @@ static int read_description(const char *snapshot, Pool **pool, BackupDescription
         if (r < 0)
                 return r;
 
-        if (!pool_take_json(pool, json))
-                return -ENOMEM;
+        pool_take_json(pool, json);
         return record_read(backup_description_type(), json, pool, ret, NULL);
 }
 
-static int read_backup(const BackupStore *s, const char *job, const char *snapshot, const struct stat *st, Pool **pool,
-                       StoredBackup *ret) {
+static void read_backup(const BackupStore *s, const char *job, const char *snapshot, const struct stat *st, Pool **pool,
+                        StoredBackup *ret) {
         _cleanup_free_ char *configuration = backup_path_beside(snapshot, BACKUP_CONFIGURATION);
         uint64_t stored = (uint64_t) st->st_mtim.tv_sec * USEC_PER_SEC + (uint64_t) st->st_mtim.tv_nsec / 1000;
         uint64_t now = now_real();
@@ -112,29 +111,25 @@ static int read_backup(const BackupStore *s, const char *job, const char *snapsh
                 ret->about.usec = stored;
                 ret->about.bytes = (uint64_t) st->st_size;
         }
-        if (!configuration || !ret->path || !ret->about.job)
-                return -ENOMEM;
 
         ret->has_configuration = path_exists(configuration) > 0;
         if (ret->about.bytes != (uint64_t) st->st_size) {
                 ret->about.damaged = true;
                 ret->about.verified = false;
         }
-        return 0;
 }
 
 static int find_at(const BackupStore *s, const char *job, const char *snapshot, bool outside, Pool **pool,
                    StoredBackup *ret) {
-        _cleanup_free_ char *folder = strdup(snapshot);
+        _cleanup_free_ char *folder = xstrdup(snapshot);
         struct stat st;
 
-        if (!folder)
-                return -ENOMEM;
         if (lstat(snapshot, &st) < 0 || !S_ISREG(st.st_mode))
                 return -ENOENT;
         if (outside && root_owned_check(dirname(folder), NULL) < 0)
                 return -ENOENT;
-        return read_backup(s, job, snapshot, &st, pool, ret);
+        read_backup(s, job, snapshot, &st, pool, ret);
+        return 0;
 }
 
 int backup_store_find(const BackupStore *s, const char *job, Pool **pool, StoredBackup *ret) {
@@ -202,13 +197,11 @@ int backup_store_list(const BackupStore *s, StoredBackups *ret) {
                 _cleanup_strv_ char **names = names_in(places[i]);
 
                 STRV_FOREACH (name, names)
-                        if (job_id_is_valid(*name) && json_object_set_new(ids, *name, json_true()) < 0)
-                                return -ENOMEM;
+                        if (job_id_is_valid(*name))
+                                json_object_set_new(ids, *name, json_true());
         }
 
         ret->items = pool_calloc(&ret->pool, json_object_size(ids), sizeof(StoredBackup));
-        if (!jobs || !backups || !ret->items)
-                return -ENOMEM;
 
         json_object_foreach (ids, id, unused) {
                 int r = backup_store_find(s, id, &ret->pool, ret->items + ret->n_items);
@@ -273,8 +266,6 @@ int backup_store_make_folder(const BackupStore *s, const char *job, char **ret, 
         int r;
 
         assert(s->directory);
-        if (!index || !link || !folder)
-                return -ENOMEM;
 
         r = mkdir_durable(index, 0700);
         if (r < 0)
@@ -301,16 +292,12 @@ char *backup_store_partial(const BackupStore *s, const char *job) {
 void backup_store_discard(const BackupStore *s, const char *job) {
         _cleanup_free_ char *partial = backup_store_partial(s, job);
 
-        if (partial)
-                (void) (remove_tree(partial) < 0);
+        (void) (remove_tree(partial) < 0);
 }
 
 int backup_store_begin(const BackupStore *s, const char *job, char **ret, Error **reterr) {
         _cleanup_free_ char *partial = backup_store_partial(s, job);
         int r;
-
-        if (!partial)
-                return -ENOMEM;
 
         backup_store_discard(s, job);
         r = make_private_folder(s, partial, reterr);
@@ -325,9 +312,6 @@ int backup_store_commit(const BackupStore *s, const char *job, Error **reterr) {
         _cleanup_free_ char *partial = backup_store_partial(s, job), *folder = path_in_home(s, "", job);
         int r;
 
-        if (!partial || !folder)
-                return -ENOMEM;
-
         r = rename_durable(partial, folder);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
@@ -338,16 +322,12 @@ int backup_store_commit(const BackupStore *s, const char *job, Error **reterr) {
 
 /* The folder is renamed first, so that half of a backup is never listed. */
 int backup_store_remove(const StoredBackup *b, Error **reterr) {
-        _cleanup_free_ char *path = strdup(b->path), *name = format(PARTIAL "%s", b->about.job), *partial = NULL;
+        _cleanup_free_ char *path = xstrdup(b->path), *name = format(PARTIAL "%s", b->about.job), *partial = NULL;
         const char *folder;
         int r;
 
-        if (!path || !name)
-                return -ENOMEM;
         folder = dirname(path);
         partial = backup_path_beside(folder, name);
-        if (!partial)
-                return -ENOMEM;
 
         r = rename_durable(folder, partial);
         if (r < 0 && r != -ENOENT)
@@ -366,7 +346,7 @@ static void remove_partial_folders(const char *dir) {
                 _cleanup_free_ char *path = format("%s/%s", dir, *name);
                 struct stat st;
 
-                if (path && strncmp(*name, PARTIAL, strlen(PARTIAL)) == 0 && job_id_is_valid(*name + strlen(PARTIAL)) &&
+                if (strncmp(*name, PARTIAL, strlen(PARTIAL)) == 0 && job_id_is_valid(*name + strlen(PARTIAL)) &&
                     lstat(path, &st) >= 0 && llabs((long long) (time(NULL) - st.st_mtime)) > PARTIAL_SECONDS)
                         (void) (remove_tree(path) < 0);
         }
@@ -381,7 +361,7 @@ static void remove_expired(const BackupStore *s, const char *index) {
                                     *link = format("%s/%s", index, *name);
                 char folder[PATH_MAX] = "";
 
-                if (!job_id_is_valid(*name) || !job || !link || readlink(link, folder, sizeof(folder) - 1) <= 0)
+                if (!job_id_is_valid(*name) || readlink(link, folder, sizeof(folder) - 1) <= 0)
                         continue;
                 if (path_exists(job) == 0 && !backup_store_is_last_verified(s, *name) && remove_tree(folder) >= 0)
                         (void) unlink(link);
@@ -406,9 +386,6 @@ static void remove_further_backups(const BackupStore *s) {
 
 void backup_store_sweep(const BackupStore *s) {
         _cleanup_free_ char *backups = format("%s/backups", s->state_dir);
-
-        if (!backups)
-                return;
 
         remove_partial_folders(backups);
         remove_further_backups(s);

@@ -47,11 +47,9 @@ static bool are_on_one_mount(int a, int b) {
 
 /* Returns -ENOENT, without a text, if there is no data directory or no such folder. */
 static int swap_open(const char *path, const char *tag, bool create, Swap *ret, Error **reterr) {
-        _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        _cleanup_free_ char *parent = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
         struct stat st;
 
-        if (!parent)
-                return -ENOMEM;
         ret->data = untrusted_path_open(path);
         if (ret->data == -ENOENT && !create)
                 return -ENOENT;
@@ -68,8 +66,6 @@ static int swap_open(const char *path, const char *tag, bool create, Swap *ret, 
                 if (dup3(ret->data, ret->above, O_CLOEXEC) < 0)
                         return -errno;
         }
-        if (!ret->path)
-                return -ENOMEM;
 
         if (create && ((mkdirat(ret->above, name_of(ret), 0700) < 0 && errno != EEXIST) || fsync(ret->above) < 0))
                 return fail(reterr, -errno, "%s cannot be created: %s", ret->path, strerror(errno));
@@ -110,8 +106,6 @@ int data_swap_stage(const char *path, const char *tag, char *const *argv, uid_t 
                 return 0;
 
         restored = format("%s/" RESTORED, s.path);
-        if (!restored)
-                return -ENOMEM;
         return data_fill_run(restored, argv, uid, gid, reterr);
 }
 
@@ -167,8 +161,6 @@ static int discard(const Swap *s, Error **reterr) {
         char at[PATH_MAX];
         int r;
 
-        if (!restored)
-                return -ENOMEM;
         data_fill_forget(restored);
 
         if (has_entry(s->folder, RESTORED)) {

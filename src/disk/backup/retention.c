@@ -93,8 +93,6 @@ int retention_apply(const BackupStore *s, const Retention *keep, Error **reterr)
                 return r;
 
         expired = pool_calloc(&all.pool, all.n_items, sizeof(bool));
-        if (!expired)
-                return -ENOMEM;
         retention_choose(&all, keep, expired);
 
         for (size_t i = 0; i < all.n_items; i++)

@@ -53,9 +53,6 @@ int scratch_file_open(const char *dir, ScratchFile *ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" SCRATCH_FILE_PREFIX "XXXXXX", dir);
         int fd;
 
-        if (!path)
-                return -ENOMEM;
-
         (void) (remove_unfinished(dir) < 0);
         fd = mkostemp(path, O_CLOEXEC);
         if (fd < 0)

@@ -61,7 +61,7 @@ int history_find_job(const History *h, const char *job, unsigned skip, HistoryEn
 unsigned history_missed_by(const History *h, const EntryHost *host);
 
 /* Reads this host's history and state. A history that cannot be read is left empty, and the status says why. */
-int history_read_own(History *ret, HistoryStatus *ret_status) _must_check_;
+void history_read_own(History *ret, HistoryStatus *ret_status);
 
 /* Returns the command that sets the damaged file aside, and asks the other hosts. */
 const char *history_repair(const HistoryStatus *status);

@@ -16,7 +16,7 @@ static bool is_of_cluster_restored_by_hand(const HistoryEntry *e, const HistoryE
         return last->etcd_cluster_id && !streq(e->etcd_cluster_id, last->etcd_cluster_id);
 }
 
-int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
+void entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
         const HistoryEntry *last = &h->last;
 
         e->number = h->n + 1;
@@ -28,8 +28,6 @@ int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
         e->unfinished = last->unfinished;
 
         e->hosts = pool_calloc(&e->pool, ENTRY_HOSTS_MAX, sizeof(EntryHost));
-        if (!e->hosts)
-                return -ENOMEM;
 
         FOREACH_ITEM (old, last, hosts) {
                 EntryHost *host = e->hosts + e->n_hosts++;
@@ -39,7 +37,6 @@ int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) {
                 if (!host_is_awaited(state, old) || (old->left_by && is_of_cluster_restored_by_hand(e, last)))
                         host->missed = 0;
         }
-        return 0;
 }
 
 EntryHost *entry_add_host(HistoryEntry *e, const char *address) {
@@ -104,8 +101,7 @@ static void take_host(const HistoryEntry *e, EntryHost *host, const RosterHost *
 static const EntryMark *make_mark(HistoryEntry *e) {
         EntryMark *mark = pool_calloc(&e->pool, 1, sizeof(EntryMark));
 
-        if (mark)
-                *mark = (EntryMark){ .number = e->number, .job = e->job, .kind = e->kind, .usec = e->usec };
+        *mark = (EntryMark){ .number = e->number, .job = e->job, .kind = e->kind, .usec = e->usec };
         return mark;
 }
 
@@ -130,11 +126,8 @@ int entry_take_roster(HistoryEntry *e, const RosterRecord *roster, bool removed)
                         take_host(e, host, from, roster->examined_cluster_id, removed);
                 }
 
-        if (e->founds) {
+        if (e->founds)
                 e->origin = make_mark(e);
-                if (!e->origin)
-                        return -ENOMEM;
-        }
 
         /* No plan has named these members, so they get no order. A restore's are awaited, to report their return. */
         FOREACH_ITEM (host, e, hosts) {
@@ -160,8 +153,6 @@ int entry_take_initial_cluster(HistoryEntry *e, const char *initial_cluster) {
                 EntryHost *host;
                 uint16_t port;
 
-                if (!address)
-                        return -ENOMEM;
                 if (address_from_url(node->peer_url, address, &port) < 0 || address_check(address) < 0)
                         continue;
 
@@ -210,25 +201,20 @@ static void drop_idle_hosts(HistoryEntry *e) {
         e->n_hosts = kept;
 }
 
-int entry_end(HistoryEntry *e, const History *h) {
-
+void entry_end(HistoryEntry *e, const History *h) {
         /* A first entry that has gone back only names the members that there were. */
         if (h->n == 0 && e->back ? any_has_left(e) : members_differ(e, &h->last)) {
                 e->changed = make_mark(e);
-                if (!e->changed)
-                        return -ENOMEM;
                 if (e->unfinished && !streq(e->unfinished->job, e->job)) /* its package is for other members */
                         e->unfinished = NULL;
         }
 
         drop_idle_hosts(e);
-        return 0;
 }
 
 const char *entry_short_digest(HistoryEntry *e, const char *text) {
         char digest[DIGEST_HEX_SIZE];
 
-        if (digest_bytes(text, strlen(text), digest) < 0)
-                return NULL;
+        digest_bytes(text, strlen(text), digest);
         return pool_format(&e->pool, "%.*s", (int) JOB_ID_DIGITS, digest);
 }

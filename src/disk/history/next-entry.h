@@ -8,7 +8,7 @@
 #include "protocol/roster.h"
 
 /* `e` says what has happened. This gives it the last entry's state. */
-int entry_begin(HistoryEntry *e, const History *h, const HistoryState *state) _must_check_;
+void entry_begin(HistoryEntry *e, const History *h, const HistoryState *state);
 
 /* Returns the host with this address, which is added if it is new; NULL if the entry is full. */
 EntryHost *entry_add_host(HistoryEntry *e, const char *address);
@@ -24,7 +24,7 @@ int entry_take_roster(HistoryEntry *e, const RosterRecord *roster, bool removed)
 int entry_take_initial_cluster(HistoryEntry *e, const char *initial_cluster) _must_check_;
 
 /* Drops the hosts of which there is nothing to say, and notes whether the members have changed. */
-int entry_end(HistoryEntry *e, const History *h) _must_check_;
+void entry_end(HistoryEntry *e, const History *h);
 
-/* Returns a digest of the text in the form of a job ID; NULL on OOM. */
+/* Returns a digest of the text in the form of a job ID. */
 const char *entry_short_digest(HistoryEntry *e, const char *text);

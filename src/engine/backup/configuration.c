@@ -15,15 +15,13 @@
 #include "proof.h"
 #include "txn/snapshot.h"
 
-static int list_members(const Work *w, BackupManifest *manifest) {
+static void list_members(const Work *w, BackupManifest *manifest) {
         BackupMember *members;
         size_t n = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 n++;
         members = pool_calloc(&manifest->pool, n, sizeof(BackupMember));
-        if (!members)
-                return -ENOMEM;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_member(h))
@@ -32,7 +30,6 @@ static int list_members(const Work *w, BackupManifest *manifest) {
                                                                          .peer_url = h->peer_url,
                                                                          .client_url = h->client_url };
         manifest->members = members;
-        return 0;
 }
 
 /* A host without a member has no settings. Nor has one whose settings name a file that cannot be read. */
@@ -56,9 +53,8 @@ static int copy_files(const char *to, Error **reterr) {
         r = host_roots(&roots, reterr);
         if (r < 0)
                 return r;
-        if (untrusted_path_resolve(CNF_INSTALLED, &cnf, NULL) >= 0 && !strv_covers(roots, cnf) &&
-            strv_append(&roots, cnf) < 0)
-                return -ENOMEM;
+        if (untrusted_path_resolve(CNF_INSTALLED, &cnf, NULL) >= 0 && !strv_covers(roots, cnf))
+                strv_append(&roots, cnf);
 
         r = remove_tree(to);
         if (r < 0)
@@ -100,12 +96,8 @@ int configuration_save(Work *w, const char *folder, const BackupDescription *abo
         manifest.etcd_cluster_id = pool_format(&manifest.pool, "%" PRIx64, etcd_cluster_id);
         manifest.clients = pool_take_json(&manifest.pool, client_logins_read());
         manifest.settings = pool_take_json(&manifest.pool, read_settings(w));
-        if (!path || !copies || !manifest.etcd_cluster_id || !manifest.clients)
-                return -ENOMEM;
 
-        r = list_members(w, &manifest);
-        if (r < 0)
-                return r;
+        list_members(w, &manifest);
 
         r = write_archive(path, &manifest, copies, reterr);
         (void) (remove_tree(copies) < 0);

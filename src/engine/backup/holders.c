@@ -40,9 +40,7 @@ static int add_holder(const Work *w, Holders *all, const char *address) {
         if (all->n_items == HOLDERS_MAX)
                 return 0;
 
-        *added = (Holder){ .address = strdup(address) };
-        if (!added->address)
-                return -ENOMEM;
+        *added = (Holder){ .address = xstrdup(address) };
         all->n_items++;
         return host_client_new(address, /* local= */ added == all->items, &ssh, w->cancel_fd, &added->client);
 }
@@ -101,36 +99,32 @@ int holders_ask(Holders *all, Error **reterr) {
 }
 
 /* The clients' endpoints count only on a host without a member: they may be other addresses of the same hosts. */
-static int read_member_urls(char ***ret) {
+static void read_member_urls(char ***ret) {
         _cleanup_(cluster_entries_freep) ClusterEntries *entries = NULL;
         _cleanup_(config_yaml_freep) ConfigYaml *config = NULL;
 
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) < 0 ||
             cluster_entries_parse(config->initial_cluster ?: "", &entries, NULL) < 0) {
                 (void) (root_client_endpoints(ret, NULL) < 0);
-                return 0;
+                return;
         }
 
         for (size_t i = 0; i < entries->n; i++)
-                if (strv_append(ret, entries->items[i].peer_url) < 0)
-                        return -ENOMEM;
-        return 0;
+                strv_append(ret, entries->items[i].peer_url);
 }
 
 int holders_gather(const Work *w, Holders *ret, Error **reterr) {
         _cleanup_strv_ char **urls = NULL, **addresses = NULL;
         int r;
 
-        r = read_member_urls(&urls);
-        if (r < 0)
-                return r;
+        read_member_urls(&urls);
 
         STRV_FOREACH (url, urls) {
                 char address[ADDRESS_MAX];
                 uint16_t port;
 
-                if (address_from_url(*url, address, &port) >= 0 && strv_append(&addresses, address) < 0)
-                        return -ENOMEM;
+                if (address_from_url(*url, address, &port) >= 0)
+                        strv_append(&addresses, address);
         }
 
         r = holders_open(w, addresses, ret);
@@ -143,25 +137,22 @@ int holders_gather(const Work *w, Holders *ret, Error **reterr) {
 /* ---- the catalog ---- */
 
 /* `places` has the index of each backup's entry. */
-static int add_to_catalog(Catalog *c, json_t *places, const Holder *h, const StoredBackup *b) {
+static void add_to_catalog(Catalog *c, json_t *places, const Holder *h, const StoredBackup *b) {
         size_t place = (size_t) json_get_integer(places, b->about.job, (json_int_t) c->n_backups);
         CatalogEntry *e = c->backups + place;
 
         if (place == c->n_backups) {
                 c->n_backups++;
                 e->copies = pool_calloc(&c->pool, HOLDERS_MAX + 1, sizeof(char *));
-                if (!e->copies || json_object_set_new(places, b->about.job, json_integer((json_int_t) place)) < 0)
-                        return -ENOMEM;
+                json_object_set_new(places, b->about.job, json_integer((json_int_t) place));
         }
-
         if (!e->host || (e->about.damaged && !b->about.damaged))
                 *e = (CatalogEntry){ .about = b->about, .host = h->address, .path = b->path, .copies = e->copies };
         if (!b->about.damaged && !strv_contains(e->copies, h->address))
                 ((char **) e->copies)[strv_length(e->copies)] = h->address;
-        return 0;
 }
 
-int holders_to_catalog(Holders *all, Catalog *ret) {
+void holders_to_catalog(Holders *all, Catalog *ret) {
         _cleanup_json_ json_t *places = json_object();
         size_t n = 0;
 
@@ -170,17 +161,13 @@ int holders_to_catalog(Holders *all, Catalog *ret) {
         *ret = (Catalog){};
         ret->backups = pool_calloc(&ret->pool, n, sizeof(CatalogEntry));
         ret->hosts = pool_calloc(&ret->pool, all->n_items, sizeof(CatalogHost));
-        if (!ret->backups || !ret->hosts)
-                return -ENOMEM;
 
         FOREACH_HOLDER (h, all) {
                 ret->hosts[ret->n_hosts++] =
                         (CatalogHost){ h->address, h->result < 0 ? error_text(h->error, h->result) : NULL };
                 FOREACH_ITEM (b, &h->backups, items)
-                        if (add_to_catalog(ret, places, h, b) < 0)
-                                return -ENOMEM;
+                        add_to_catalog(ret, places, h, b);
         }
-        return 0;
 }
 
 /* ---- copies ---- */
@@ -189,7 +176,7 @@ int holder_manage(Holder *h, const ManageBackupsRequest *request, Error **reterr
         _cleanup_json_ json_t *json = manage_backups_request_write(request);
 
         if (host_call_add(json, &(HostCall){ .job = request->backup->about.job, .timeout = KEEP_COPY_TIMEOUT }) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         return host_client_call(h->client, HOST_METHOD(ManageBackups), TAKE_PTR(json), KEEP_COPY_TIMEOUT + CALL_TIMEOUT,
                                 NULL, reterr);
 }
@@ -207,7 +194,7 @@ static int fetch_part_of_copy(Work *w, Holder *h, const StoredBackup *b, bool co
         int r;
 
         if (!request)
-                return -ENOMEM;
+                return -EILSEQ;
         r = scratch_file_open(BACKUP_HOME(w->config), ret, reterr);
         if (r < 0)
                 return r;
@@ -239,8 +226,8 @@ static int send_part_of_copy(Work *w, Holder *from, Holder *to, const StoredBack
         const char *path = own;
         struct stat st;
 
-        if (!request || !own)
-                return -ENOMEM;
+        if (!request)
+                return -EILSEQ;
         if (from) {
                 int r = fetch_part_of_copy(w, from, b, configuration, &fetched, reterr);
                 if (r < 0)
@@ -288,9 +275,6 @@ int holder_fetch(Work *w, Holder *h, const StoredBackup *b, Backup **ret, Error 
         _cleanup_free_ char *name = format("%s:%s", h->address, SHORT(b->path));
         _cleanup_(backup_freep) Backup *fetched = NULL;
         int r;
-
-        if (!name)
-                return -ENOMEM;
 
         work_progress(w, "fetching %s, %" PRIu64 " KiB", name, b->about.bytes >> 10);
         r = fetch_part_of_copy(w, h, b, /* configuration= */ false, &data, reterr);

@@ -36,7 +36,7 @@ int holders_ask(Holders *all, Error **reterr) _must_check_;
 int holders_gather(const Work *w, Holders *ret, Error **reterr) _must_check_;
 
 /* Merges the copies of each backup into one entry. The catalog borrows from the holders. */
-int holders_to_catalog(Holders *all, Catalog *ret) _must_check_;
+void holders_to_catalog(Holders *all, Catalog *ret);
 
 int holder_manage(Holder *h, const ManageBackupsRequest *request, Error **reterr) _must_check_;
 /* The host reads its copy, and marks it if it is damaged. The result is in the next list of its backups. */

@@ -151,7 +151,7 @@ static json_t *read_line(const char *folder, const char *name) {
         json_t *line;
         size_t size;
 
-        if (!path || untrusted_path_read(path, SECRET_SIZE_MAX, &text, &size, NULL) < 0)
+        if (untrusted_path_read(path, SECRET_SIZE_MAX, &text, &size, NULL) < 0)
                 return NULL;
 
         line = json_stringn(text, strcspn(text, "\r\n"));
@@ -206,29 +206,25 @@ static void list_logins(ProofRequest *request, const json_t *folders) {
         }
 }
 
-static int sort_logins(Backup *b, json_t *present, const ProofRequest *request, const json_t *works) {
+static void sort_logins(Backup *b, json_t *present, const ProofRequest *request, const json_t *works) {
         const char *folder;
         json_t *login;
 
         b->passwords = json_object();
-        if (!b->passwords)
-                return -ENOMEM;
 
         json_object_foreach ((json_t *) b->manifest.clients, folder, login)
                 if (json_is_true(
-                            json_array_get(works, find_login(request, client_login_of(b->manifest.clients, folder)))) &&
-                    json_object_set(b->passwords, folder, login) < 0)
-                        return -ENOMEM;
+                            json_array_get(works, find_login(request, client_login_of(b->manifest.clients, folder)))))
+                        json_object_set(b->passwords, folder, login);
 
         json_object_foreach (present, folder, login) {
                 if (json_is_true(json_array_get(works, find_login(request, client_login_of(present, folder)))))
                         continue;
                 if (streq(client_login_of(b->passwords, folder).user, client_login_of(present, folder).user))
                         b->changes_passwords = true;
-                else if (strv_append(&b->locked_out, folder) < 0)
-                        return -ENOMEM;
+                else
+                        strv_append(&b->locked_out, folder);
         }
-        return 0;
 }
 
 /* ---- the unit ---- */
@@ -264,9 +260,6 @@ static int run_proof_unit(Work *w, const char *scratch, Error **reterr) {
         _cleanup_(bus_close_with_eventp) sd_bus *bus = NULL;
         int r;
 
-        if (!unit)
-                return -ENOMEM;
-
         r = bus_open_with_event(&bus, reterr);
         if (r < 0)
                 return r;
@@ -280,8 +273,6 @@ static int ask_for_proof(Work *w, const Backup *b, const ProofRequest *request, 
         _cleanup_free_ Error *why = NULL;
         int r, ran;
 
-        if (!result_path)
-                return -ENOMEM;
         r = proof_request_save(request_path, request, reterr);
         if (r < 0)
                 return r;
@@ -363,8 +354,6 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
         };
         int r;
 
-        if (!present)
-                return -ENOMEM;
         if (mending && !mending->shrinks && recall_proof(w, b, name, present))
                 return 0;
 
@@ -398,9 +387,7 @@ int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const 
         b->keys = result.keys;
         b->auth_off = result.auth_off;
         b->has_alarm = result.alarms;
-        r = sort_logins(b, present, &request, result.logins);
-        if (r < 0)
-                return r;
+        sort_logins(b, present, &request, result.logins);
 
         mark_backup(w, name, b, 0);
         if (result.alarms && !mending)

@@ -16,7 +16,7 @@ int proof_open_backup(Work *w, const char *name, Backup **ret, Error **reterr) _
 int proof_run(Work *w, Backup *b, const char *name, const HostFacts *own, const Mending *mending,
               Error **reterr) _must_check_;
 
-/* Returns { FOLDER: ClientLogin } of this host's client folders; NULL on OOM. */
+/* Returns { FOLDER: ClientLogin } of this host's client folders. */
 json_t *client_logins_read(void);
 
 /* Formats the time of a backup. */

@@ -31,5 +31,5 @@ int alarms_find(Work *w, Error **ret, Error **reterr) {
         if (r < 0)
                 return r;
         *ret = alarms_explain(&alarms, s.revision, address_in_plan, w);
-        return *ret ? 1 : -ENOMEM;
+        return 1;
 }

@@ -408,8 +408,6 @@ int cluster_prove_write(Work *w, const Host *h, Error **reterr) {
         _cleanup_free_ char *key = cluster_probe_key(w);
         int r;
 
-        if (!key)
-                return -ENOMEM;
         r = etcd_put_and_read(w->etcd, h->client_url, key, w->job, ETCD_TIMEOUT, reterr);
         return r < 0 ? r : etcd_delete(w->etcd, h->client_url, key, ETCD_TIMEOUT, reterr);
 }
@@ -417,7 +415,7 @@ int cluster_prove_write(Work *w, const Host *h, Error **reterr) {
 int cluster_forget_probe(Work *w, Error **reterr) {
         _cleanup_free_ char *key = cluster_probe_key(w);
         Host *leader;
-        int r = key ? cluster_leader(w, &leader, reterr) : -ENOMEM;
+        int r = cluster_leader(w, &leader, reterr);
 
         return r < 0 ? r : etcd_delete(w->etcd, leader->client_url, key, ETCD_TIMEOUT, reterr);
 }

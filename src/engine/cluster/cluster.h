@@ -52,7 +52,7 @@ int cluster_mark(Work *w, uint64_t *ret_index, Error **reterr) _must_check_;
 /* Waits until it is caught up. -ETIMEDOUT with the last reason. */
 int cluster_wait_caught_up(Work *w, const Host *h, uint64_t timeout, Error **reterr) _must_check_;
 
-/* Returns the key that the job writes to test the cluster. Caller frees; NULL on OOM. */
+/* Returns the key that the job writes to test the cluster. Caller frees. */
 char *cluster_probe_key(const Work *w);
 /* A write at this member that the quorum acknowledges, read back and deleted again. */
 int cluster_prove_write(Work *w, const Host *h, Error **reterr) _must_check_;

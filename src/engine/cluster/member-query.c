@@ -22,21 +22,16 @@ static int list_members_elsewhere(Work *w, EtcdMembers **ret) {
         if (cluster.lost)
                 return -EHOSTDOWN;
 
-        list = calloc(1, sizeof(EtcdMembers));
-        if (!list)
-                return -ENOMEM;
+        list = xcalloc(1, sizeof(EtcdMembers));
 
-        list->items = calloc(cluster.n_members, sizeof(EtcdMember));
-        if (!list->items)
-                return -ENOMEM;
+        list->items = xcalloc(cluster.n_members, sizeof(EtcdMember));
 
         FOREACH_ITEM (row, &cluster, members) {
                 EtcdMember *member = list->items + list->n++;
 
                 member->learner = streq(row->role, "learner");
-                member->name = strdup(row->address);
-                if (!member->name || strv_append(&member->peer_urls, row->peer_url) < 0)
-                        return -ENOMEM;
+                member->name = xstrdup(row->address);
+                strv_append(&member->peer_urls, row->peer_url);
         }
 
         *ret = TAKE_PTR(list);
@@ -59,7 +54,8 @@ int cluster_query_status(Work *w, ClusterStatus *ret) {
         if (r < 0)
                 return r;
 
-        return view_cluster_status(&v, ret);
+        *ret = view_cluster_status(&v);
+        return 0;
 }
 
 bool member_is_seen_down(Work *w, const MemberStatus *member) {
@@ -109,9 +105,7 @@ int member_addresses(Work *w, char ***ret) {
                 r = address_from_url(members->items[i].peer_urls[0], address, &port);
                 if (r < 0)
                         return r;
-                r = strv_append(&addresses, address);
-                if (r < 0)
-                        return r;
+                strv_append(&addresses, address);
         }
         *ret = TAKE_PTR(addresses);
         return 0;

@@ -23,7 +23,7 @@ static Advice *advise_start(const char *address) {
         return advise_on(address, "Boot the host if it is off, then run", "systemctl start " DH_ETCD_UNIT);
 }
 
-/* Returns NULL if there is no member, or on OOM. */
+/* Returns NULL if there is no member. */
 static Advice *advise_starts(char *const *addresses) {
         Advice *all = NULL;
 
@@ -42,12 +42,12 @@ static Error *advice_on_lost_quorum(Work *w, const View *v) {
         FOREACH_VIEW_MEMBER (m, v) {
                 if (!m->silent && (!on || (this && streq(m->address, this->address))))
                         on = member_label(m);
-                if (m->silent && strv_append(&silent, member_label(m)) < 0)
-                        return NULL;
+                if (m->silent)
+                        strv_append(&silent, member_label(m));
         }
         lost = strv_join(silent, ", ");
         return error_new("The quorum is lost: %zu of %zu members answer", view_voters_alive(v), view_voters(v),
-                         advise_text("Bring %s back", lost ?: "the others"), advise_starts(silent),
+                         advise_text("Bring %s back", lost), advise_starts(silent),
                          advise_on(on,
                                    on ? "If a member is permanently lost, run"
                                       : "If a member is permanently lost, run on the member with the newest data",
@@ -107,8 +107,7 @@ Error *quorum_advice(Work *w) {
 
                 if (!votes(w, h))
                         continue;
-                if (view_assume_member(&v, h->name, h->peer_url, h->client_url, &m) < 0)
-                        return NULL;
+                m = view_assume_member(&v, h->name, h->peer_url, h->client_url);
                 (void) snprintf(m->address, sizeof(m->address), "%s", h->address);
         }
 

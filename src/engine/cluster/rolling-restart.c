@@ -74,10 +74,7 @@ static int note_restart(Work *w, const char *step, const Host *h, size_t voters,
 /* Completes the open entries of one host, or with NULL those of all hosts that are not in `except`. */
 static int note_rejoined(Work *w, const Host *h, char *const *except, Error **reterr) {
         const JobNotes notes = NOTES(w, job_notes);
-        _cleanup_free_ RestartNote *restarts = calloc(notes.n_restarts + 1, sizeof(RestartNote));
-
-        if (!restarts)
-                return -ENOMEM;
+        _cleanup_free_ RestartNote *restarts = xcalloc(notes.n_restarts + 1, sizeof(RestartNote));
 
         for (size_t i = 0; i < notes.n_restarts; i++) {
                 restarts[i] = notes.restarts[i];

@@ -69,8 +69,6 @@ static int list_servers(ServerCheck *c, Error **reterr) {
                 return r;
 
         c->servers = pool_calloc(&c->pool, c->nodes->n, sizeof(ClientServer));
-        if (!c->servers)
-                return -ENOMEM;
 
         for (const CnfNode *node = c->nodes->items; node < c->nodes->items + c->nodes->n; node++)
                 if (cnf_node_label(node) && is_only_client(c->work, node))
@@ -81,7 +79,7 @@ static int list_servers(ServerCheck *c, Error **reterr) {
 /* ---- the targets ---- */
 
 /* Clients use the first client URL that other hosts can connect to. If there is none, this assumes the default port. */
-static int add_target(ServerCheck *c, const char *node, char *const *client_urls, bool serving) {
+static void add_target(ServerCheck *c, const char *node, char *const *client_urls, bool serving) {
         PortTarget target = { node, DH_ETCD_CLIENT_PORT, serving };
         char address[ADDRESS_MAX];
 
@@ -94,14 +92,11 @@ static int add_target(ServerCheck *c, const char *node, char *const *client_urls
                 }
         }
         if (address_check(target.address) < 0)
-                return 0;
+                return;
 
         target.address = pool_strdup(&c->pool, target.address);
-        if (!target.address)
-                return -ENOMEM;
 
         c->targets[c->n_targets++] = target;
-        return 0;
 }
 
 /* The summary already reports a member that is down, and no server is to blame for it. */
@@ -114,38 +109,28 @@ static bool is_down(const Work *w, const char *address) {
         return false;
 }
 
-static int add_members(ServerCheck *c, const EtcdMembers *members) {
+static void add_members(ServerCheck *c, const EtcdMembers *members) {
         for (const EtcdMember *m = members->items; m < members->items + members->n; m++) {
                 char address[ADDRESS_MAX];
                 uint16_t port;
-                int r;
 
                 if (m->learner || !m->peer_urls || address_from_url(m->peer_urls[0], address, &port) < 0)
                         continue;
                 if (is_down(c->work, address))
                         continue;
 
-                r = add_target(c, address, m->client_urls, /* serving= */ true);
-                if (r < 0)
-                        return r;
+                add_target(c, address, m->client_urls, /* serving= */ true);
         }
-        return 0;
 }
 
 static int list_targets_before(ServerCheck *c) {
         c->targets = pool_calloc(&c->pool, c->work->roster.n_hosts, sizeof(PortTarget));
-        if (!c->targets)
-                return -ENOMEM;
 
         FOREACH_HOST (h, c->work, HOSTS_PRESENT) {
-                int r;
-
                 if (!host_is_member(h) && h->joins == 0)
                         continue;
 
-                r = add_target(c, h->address, (char *[]){ h->client_url, NULL }, /* serving= */ host_is_member(h));
-                if (r < 0)
-                        return r;
+                add_target(c, h->address, (char *[]){ h->client_url, NULL }, /* serving= */ host_is_member(h));
         }
         return 0;
 }
@@ -156,21 +141,17 @@ static int list_targets_after(ServerCheck *c) {
 
         c->reads_endpoints = job_aftermath(c->work).installer_ran;
         c->targets = pool_calloc(&c->pool, has_members ? members->n : c->nodes->n, sizeof(PortTarget));
-        if (!c->targets)
-                return -ENOMEM;
-        if (has_members)
-                return add_members(c, members);
+        if (has_members) {
+                add_members(c, members);
+                return 0;
+        }
 
         /* An installation host may be unable to query etcd, but the installer has just checked these nodes. */
         for (const CnfNode *node = c->nodes->items; node < c->nodes->items + c->nodes->n; node++) {
-                int r;
-
                 if (!node->etcd || !node->addresses || is_down(c->work, node->addresses[0]))
                         continue;
 
-                r = add_target(c, node->addresses[0], /* client_urls= */ NULL, /* serving= */ true);
-                if (r < 0)
-                        return r;
+                add_target(c, node->addresses[0], /* client_urls= */ NULL, /* serving= */ true);
         }
         return 0;
 }
@@ -192,20 +173,17 @@ static void keep_earlier_problem(const Work *w, ClientServer *server) {
                         *server = *earlier;
 }
 
-static int judge_connections(ServerCheck *c, const ServerTest *t, ClientServer *server) {
-        if (t->result >= 0)
-                return port_test_judge(c->targets, c->n_targets, t->output, &c->pool, server);
+static void judge_connections(ServerCheck *c, const ServerTest *t, ClientServer *server) {
+        if (t->result >= 0) {
+                port_test_judge(c->targets, c->n_targets, t->output, &c->pool, server);
+                return;
+        }
 
         server->not_checked = pool_text(&c->pool, error_first_cause(t->error, t->result));
-        return server->not_checked ? 0 : -ENOMEM;
 }
 
 static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server) {
-        int r;
-
-        r = judge_connections(c, t, server);
-        if (r < 0)
-                return r;
+        judge_connections(c, t, server);
 
         keep_earlier_problem(c->work, server);
         if (t->result < 0 || !c->reads_endpoints)
@@ -220,7 +198,7 @@ static char *build_script(const ServerCheck *c) {
         const EngineNotes notes = NOTES(c->work, engine_notes);
         const char *admin = NULL;
 
-        if (!connections || !c->reads_endpoints)
+        if (!c->reads_endpoints)
                 return TAKE_PTR(connections);
 
         FOREACH_ITEM (host, &notes, deephaven_before)
@@ -228,17 +206,14 @@ static char *build_script(const ServerCheck *c) {
                         admin = host->admin;
 
         endpoints = server_endpoints_script(admin);
-        return endpoints ? format("%s; %s", connections, endpoints) : NULL;
+        return format("%s; %s", connections, endpoints);
 }
 
 /* Plan.run_on_node has a deadline for each login, and all logins run at the same time. */
 static int test_servers(ServerCheck *c) {
         _cleanup_free_ char *command = build_script(c);
-        _cleanup_free_ ServerTest *tests = calloc(c->n_servers, sizeof(ServerTest));
+        _cleanup_free_ ServerTest *tests = xcalloc(c->n_servers, sizeof(ServerTest));
         int r = 0;
-
-        if (!command || !tests)
-                return -ENOMEM;
 
         work_progress(c->work, "testing the connections to etcd from %zu other server%s", c->n_servers,
                       c->n_servers == 1 ? "" : "s");
@@ -371,7 +346,7 @@ static void add_endpoints_task(const ClientServer *server, Tasks *tasks) {
                 format("Update the client directories on %s (%s), which do not list %s: copy their files endpoints "
                        "and cacert from " DH_CLIENT_DIR " on a member. Then restart Deephaven on that server at "
                        "your next maintenance",
-                       server->host, names ?: "?", members ?: "?"),
+                       server->host, names, members),
                 /* command= */ NULL);
 }
 
@@ -385,24 +360,23 @@ void client_servers_add_tasks(Work *w, Tasks *tasks) {
 
         if (notes.tolerance && (strv_length(notes.tolerance->problems) > 0 || notes.tolerance->not_checked))
                 tasks_add(tasks, "check-clients",
-                          strdup("The job could not confirm that all members and clients work. To check them"),
-                          strdup("dhetcd doctor"));
+                          xstrdup("The job could not confirm that all members and clients work. To check them"),
+                          xstrdup("dhetcd doctor"));
 
         FOREACH_ITEM (server, &notes, client_servers)
                 if (strv_length(server->unlisted) > 0)
                         add_endpoints_task(server, tasks);
 
         FOREACH_ITEM (server, &notes, client_servers)
-                STRV_FOREACH (endpoint, server->unreachable)
-                        if (strv_append_once(&hosts, server->host) < 0 || strv_append_once(&endpoints, *endpoint) < 0)
-                                return;
+                STRV_FOREACH (endpoint, server->unreachable) {
+                        strv_append_once(&hosts, server->host);
+                        strv_append_once(&endpoints, *endpoint);
+                }
         if (!hosts)
                 return;
 
         from = strv_join_and(hosts);
         to = strv_join_and(endpoints);
-        if (!from || !to)
-                return;
 
         /* There is no command, because it is unknown which firewall or router blocks the connections. */
         tasks_add(tasks, "client-unreachable",

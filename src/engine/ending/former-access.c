@@ -39,7 +39,7 @@ static int revoke_on(const Work *w, Host *h, const char *address, Error **reterr
         request = revoke_key_request_write(&(RevokeKeyRequest){ .address = address });
         if (host_call_add(request, &(HostCall){ .job = w->job }) < 0) {
                 json_decref(request);
-                return -ENOMEM;
+                return -EILSEQ;
         }
 
         r = host_client_call(h->client, HOST_METHOD(RevokeKey), request, CALL_TIMEOUT, &json, reterr);
@@ -53,7 +53,7 @@ static int revoke_on(const Work *w, Host *h, const char *address, Error **reterr
         return answer.changed;
 }
 
-static int revoke_on_hosts(Work *w, const char *address, Revocation *ret) {
+static void revoke_on_hosts(Work *w, const char *address, Revocation *ret) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 _cleanup_free_ Error *why = NULL;
                 int r;
@@ -64,32 +64,29 @@ static int revoke_on_hosts(Work *w, const char *address, Revocation *ret) {
                 r = revoke_on(w, h, address, &why);
                 if (r == -EREMOTEIO && !ret->cause)
                         ret->cause = TAKE_PTR(why);
-                if (r < 0 && strv_append(&ret->missed, h->address) < 0)
-                        return -ENOMEM;
-                if (r > 0 && strv_append(&ret->revoked, h->address) < 0)
-                        return -ENOMEM;
+                if (r < 0)
+                        strv_append(&ret->missed, h->address);
+                if (r > 0)
+                        strv_append(&ret->revoked, h->address);
         }
-        return 0;
 }
 
 /* A job does not talk to nodes that wait for their addition, but they accept the key too. */
-static int add_waiting_nodes(Work *w, char *const *members, const char *address, Revocation *ret) {
+static void add_waiting_nodes(Work *w, char *const *members, const char *address, Revocation *ret) {
         _cleanup_(login_file_done) LoginFile file = LOGIN_FILE_NONE;
         _cleanup_(login_keys_done) LoginKeys keys = {};
         _cleanup_(history_done) History history = {};
 
         if (login_file_open(login_account(w->config), /* create= */ false, &file, NULL) < 0 ||
             login_keys_parse(file.text, &keys) < 0 || history_load(HISTORY_PATH, &history, NULL) < 0)
-                return 0;
+                return;
 
         FOREACH_ITEM (key, &keys, items) {
                 if (streq(key->address, address) || strv_contains(members, key->address) ||
                     work_find_host(w, key->address) || !login_key_waits(key, &history))
                         continue;
-                if (strv_append(&ret->missed, key->address) < 0)
-                        return -ENOMEM;
+                strv_append(&ret->missed, key->address);
         }
-        return 0;
 }
 
 static void leave_timers(Work *w, Tasks *left) {
@@ -101,7 +98,7 @@ static void leave_timers(Work *w, Tasks *left) {
         if (facts.backup.nightly || (facts.nights && facts.nights->doctor_timer))
                 tasks_add_on(left, old->address, "timers",
                              format("Disable the timers of the former member %s", old->address),
-                             strdup("systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
+                             xstrdup("systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
 }
 
 static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
@@ -109,22 +106,20 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
         _cleanup_free_ char *revoked = NULL, *missed = NULL;
         const char *old = w->request->old;
 
-        (void) (revoke_on_hosts(w, old, &result) < 0);
+        revoke_on_hosts(w, old, &result);
         if (!result.revoked && !result.cause && !was_set_up())
                 return;
 
-        (void) (add_waiting_nodes(w, members, old, &result) < 0);
+        add_waiting_nodes(w, members, old, &result);
         revoked = strv_join(result.revoked, ", ");
         missed = strv_join(result.missed, ", ");
         if (result.revoked)
-                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "The ssh key of %s was revoked on %s", old,
-                           revoked ?: "?");
+                work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "The ssh key of %s was revoked on %s", old, revoked);
         if (result.cause)
                 work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "The ssh key of %s may still give access to %s", old,
                            result.cause);
         if (result.missed)
-                tasks_add(left, "revoke",
-                          format("Revoke the ssh key of %s, which %s may still accept", old, missed ?: "?"),
+                tasks_add(left, "revoke", format("Revoke the ssh key of %s, which %s may still accept", old, missed),
                           format("dhetcd setup --remove %s", old));
         leave_timers(w, left);
 }
@@ -137,20 +132,19 @@ static void leave_kept_keys(Work *w, char *const *members, Tasks *left) {
         _cleanup_free_ char *words = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->number > 0 && !strv_contains(members, h->address) && strv_append(&gone, h->address) < 0)
-                        return;
+                if (h->number > 0 && !strv_contains(members, h->address))
+                        strv_append(&gone, h->address);
 
         /* The roster of a rescue has only the survivor. */
         (void) (history_load(HISTORY_PATH, &history, NULL) < 0);
         FOREACH_ITEM (host, &history.last, hosts)
-                if (streq(host->left_by, w->job) && !strv_contains(members, host->address) &&
-                    strv_append_once(&gone, host->address) < 0)
-                        return;
+                if (streq(host->left_by, w->job) && !strv_contains(members, host->address))
+                        strv_append_once(&gone, host->address);
 
         words = strv_join(gone, " ");
-        if (gone && words)
+        if (gone)
                 tasks_add(left, "revoke",
-                          strdup("Revoke the ssh keys of the hosts that have left, unless they will be added again"),
+                          xstrdup("Revoke the ssh keys of the hosts that have left, unless they will be added again"),
                           format("dhetcd setup --remove %s", words));
 }
 
@@ -170,12 +164,12 @@ static void leave_missing_keys(Work *w, char *const *members, Tasks *left) {
 
                 FOREACH_ITEM (key, &keys, items)
                         has_key = has_key || streq(key->address, *node);
-                if (!has_key && strv_contains(members, *node) && strv_append(&missing, *node) < 0)
-                        return;
+                if (!has_key && strv_contains(members, *node))
+                        strv_append(&missing, *node);
         }
 
         words = strv_join(missing, " ");
-        if (missing && words)
+        if (missing)
                 tasks_add(left, "setup",
                           format("This host has no ssh key of %s from setup; a removal revokes it. To run jobs there",
                                  words),

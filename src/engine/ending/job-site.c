@@ -38,31 +38,25 @@ static bool member_is_down(const char *address, void *work) {
         return false;
 }
 
-static int gather(Work *w, bool unfinished, JobSite *site) {
+static void gather(Work *w, bool unfinished, JobSite *site) {
         _cleanup_(membership_record_done) MembershipRecord removed = {};
         const SiteQueries queries = { match_cnf, member_is_down, w, &removed };
-        int r;
 
-        r = nodes_removed_by_jobs(&removed);
-        if (r < 0)
-                return r;
+        nodes_removed_by_jobs(&removed);
 
-        r = site_gather(&site->facts, unfinished ? &site->run : NULL, &queries, &site->pool);
-        if (r < 0)
-                return r;
+        site_gather(&site->facts, unfinished ? &site->run : NULL, &queries, &site->pool);
 
         if (!unfinished || w->request->kind->runs_installer)
                 site->facts.options = w->request->options;
         if (unfinished)
                 site->facts.options.expect = site->run.options.expect;
-        return 0;
 }
 
 /* ---- refusals ---- */
 
-int job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret) {
+void job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret) {
         *ret = (JobSite){ .facts = { .members = members, .dir = dir } };
-        return gather(w, installation_is_unfinished(&ret->run), ret);
+        gather(w, installation_is_unfinished(&ret->run), ret);
 }
 
 static bool needs_installer(const Work *w, const View *v) {
@@ -112,7 +106,7 @@ static Advice *advise_replacement_with_installer(Work *w, const SiteFacts *site)
                 /* host= */ NULL,
                 PURPOSE("The installer can prepare the new node, but may stop Deephaven. If %s is permanently "
                         "lost, and the site can do without its other roles (%s), run",
-                        old, roles ?: "?"),
+                        old, roles),
                 &command);
 }
 
@@ -124,8 +118,9 @@ void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
                 return;
         if (!w->request->old || !work_old_member(w) || !needs_installer(w, v))
                 return;
-        if (member_addresses(w, &members) < 0 || job_site_gather_with(w, members, /* dir= */ NULL, &site) < 0)
+        if (member_addresses(w, &members) < 0)
                 return;
+        job_site_gather_with(w, members, /* dir= */ NULL, &site);
 
         (void) fail(refusal, -ENOENT, "%s", *refusal, advise_replacement_with_installer(w, &site.facts));
 }
@@ -133,20 +128,18 @@ void job_site_advise_replacement(Work *w, const View *v, Error **refusal) {
 /* ---- summaries ---- */
 
 /* The job has updated the client files of its own hosts, but not those of the other nodes. */
-static int find_outdated_hosts(const Work *w, JobSite *site) {
+static void find_outdated_hosts(const Work *w, JobSite *site) {
         _cleanup_strv_ char **outside = NULL, **hosts = NULL;
 
-        if (list_nodes_outside_job(w, &outside) == -ENOMEM)
-                return -ENOMEM;
+        (void) (list_nodes_outside_job(w, &outside) < 0);
 
         STRV_FOREACH (host, outside)
-                if (!strv_contains(site->facts.gone, *host) && strv_append(&hosts, *host) < 0)
-                        return -ENOMEM;
+                if (!strv_contains(site->facts.gone, *host))
+                        strv_append(&hosts, *host);
         if (!hosts)
-                return 0;
+                return;
 
         site->facts.outdated = pool_texts(&site->pool, hosts);
-        return site->facts.outdated ? 0 : -ENOMEM;
 }
 
 /* After a takeover, the installer and the record of its run are on the job's former host. */
@@ -168,28 +161,27 @@ static bool find_unfinished_run(Work *w, const Aftermath *job, JobSite *site) {
         return true;
 }
 
-static int add_members(Work *w, JobSite *site) {
+static void add_members(Work *w, JobSite *site) {
         char **members = NULL;
 
         if (member_addresses(w, &members) < 0 || !members)
-                return 0;
+                return;
 
         site->facts.members = pool_take_strv(&site->pool, members);
-        return site->facts.members ? 0 : -ENOMEM;
 }
 
 static bool follows_failed_replacement(JobSite *site) {
         SiteFacts facts = {};
 
-        return site_read_history(&facts, /* run= */ NULL, &site->pool) >= 0 && facts.successor;
+        site_read_history(&facts, /* run= */ NULL, &site->pool);
+        return facts.successor;
 }
 
-int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
+void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         const Aftermath job = job_aftermath(w);
         bool back = txn_is_back(w->transaction), unfinished, affected;
         bool not_added = job_adds_members(w->request->kind) && back && !work_is_reverted(w);
         SiteFacts *facts = &ret->facts;
-        int r;
 
         *ret = (JobSite){};
         unfinished = find_unfinished_run(w, &job, ret);
@@ -198,15 +190,12 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         affected = (complete || w->request->kind->runs_installer) && state != TXN_STUCK &&
                    (job.changed_members || job.edited_cnf || job.installer_awaits_nodes || job.restored_backup);
         if (!affected && !unfinished && !(not_added && complete && follows_failed_replacement(ret)))
-                return 0;
+                return;
 
-        if (state != TXN_STUCK) {
-                r = add_members(w, ret);
-                if (r < 0)
-                        return r;
-        }
+        if (state != TXN_STUCK)
+                add_members(w, ret);
         if (job.installer_ran && !unfinished)
-                return 0;
+                return;
 
         facts->after_job = true;
         facts->members_changed = affected && job.changed_members;
@@ -215,9 +204,7 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         if (not_added && (unfinished || facts->edited_by_job))
                 facts->requested = w->request->nodes;
 
-        r = gather(w, unfinished, ret);
-        if (r < 0)
-                return r;
+        gather(w, unfinished, ret);
 
         /* The operator has chosen other nodes since that replacement. */
         if (not_added && facts->successor &&
@@ -226,6 +213,6 @@ int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
 
         ret->relevant = affected || unfinished || facts->successor;
         if (!facts->members || !facts->members_changed)
-                return 0;
-        return find_outdated_hosts(w, ret);
+                return;
+        find_outdated_hosts(w, ret);
 }

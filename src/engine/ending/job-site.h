@@ -17,10 +17,10 @@ typedef struct JobSite {
 void job_site_done(JobSite *site);
 
 /* For a refusal. `dir` may be NULL. The result borrows `members` and `dir`. */
-int job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret) _must_check_;
+void job_site_gather_with(Work *w, char *const *members, const char *dir, JobSite *ret);
 
 /* If a replacement is refused because its new node lacks Deephaven or etcd, adds the steps that install them. */
 void job_site_advise_replacement(Work *w, const View *v, Error **refusal);
 
 /* For the summary. The arguments are those of TxnOps.ending. */
-int job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) _must_check_;
+void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret);

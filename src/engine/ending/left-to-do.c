@@ -100,7 +100,7 @@ static int note_steps(Work *w, const NextSteps *steps) {
 
                 log_event(EVENT_LEFT_TO_DO, LOG_NOTICE,
                           &(EventContext){ .job = w->job, .job_units = w->request->units },
-                          "Left to do after job %s: %s", w->job, text ?: task->text);
+                          "Left to do after job %s: %s", w->job, text);
         }
 
         /* A rollback replaces the lists of the job's first end. */
@@ -118,12 +118,7 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
         _cleanup_(tasks_done) Tasks tasks = {};
         int r;
 
-        if (!path)
-                return -ENOMEM;
-
-        r = job_site_gather(w, state, complete, &site);
-        if (r < 0)
-                return r;
+        job_site_gather(w, state, complete, &site);
 
         if (state != TXN_STUCK)
                 list_further_tasks(w, site.facts.members, complete, &tasks);
@@ -144,15 +139,11 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
                 .installer_outdated = notes.older_installer,
         };
 
-        r = job_outcome_complete(&job, &site.pool);
-        if (r < 0)
-                return r;
+        job_outcome_complete(&job, &site.pool);
 
-        r = next_steps_find(
+        next_steps_find(
                 &(Situation){ &job, site.relevant ? &site.facts : NULL, notes.etcd_trouble, notes.deephaven, &tasks },
                 &steps);
-        if (r < 0)
-                return r;
 
         r = note_installation(w, state, &steps.unfinished);
         if (r < 0 || state == TXN_STUCK) /* dhetcdd finds the steps of a stuck job, since they change with each retry */

@@ -131,7 +131,7 @@ void remains_note(Work *w) {
                                       format("The job continued without %s, so that host may be out of date. Once it "
                                              "is back, run",
                                              h->address),
-                                      strdup("dhetcd doctor"));
+                                      xstrdup("dhetcd doctor"));
         }
         add_kept_files(w, &remains);
 

@@ -36,7 +36,7 @@ static void endpoints_check_done(EndpointsCheck *c) {
 /* The name of the admin user comes from another host, and might be root's on this one. */
 char *server_endpoints_script(const char *admin) {
         if (!monit_word_is_plain(admin))
-                return strdup("true");
+                return xstrdup("true");
         return format("cd /; test \"$(id -u %s)\" -gt 0 && sudo -n -u %s sh -c '" PRINT_ENDPOINTS "'", admin, admin);
 }
 
@@ -63,11 +63,10 @@ static int list_addresses(const CnfNodes *nodes, const char *endpoints, char ***
                 literal = cnf_address(host, buffer);
                 if (!literal && (!node || !node->addresses))
                         complete = false;
-                if (literal && strv_append_once(ret, literal) < 0)
-                        return -ENOMEM;
+                if (literal)
+                        strv_append_once(ret, literal);
                 STRV_FOREACH (address, node ? node->addresses : NULL)
-                        if (strv_append_once(ret, *address) < 0)
-                                return -ENOMEM;
+                        strv_append_once(ret, *address);
         }
         return complete;
 }
@@ -81,8 +80,8 @@ static int compare_directory(EndpointsCheck *c, const char *name, const char *en
                 return r;
 
         FOREACH_ITEM (member, c, members)
-                if (!strv_contains(addresses, member->address) && strv_append(&unlisted, member->address) < 0)
-                        return -ENOMEM;
+                if (!strv_contains(addresses, member->address))
+                        strv_append(&unlisted, member->address);
         if (unlisted && r == 0) {
                 c->any_undecided = true;
                 return 0;
@@ -94,11 +93,11 @@ static int compare_directory(EndpointsCheck *c, const char *name, const char *en
 
         c->any_compared = true;
         STRV_FOREACH (member, unlisted)
-                if (strv_append_once(&c->unlisted, *member) < 0)
-                        return -ENOMEM;
+                strv_append_once(&c->unlisted, *member);
         if (!unlisted || strv_length(c->directories) == DIRECTORIES_MAX)
                 return 0;
-        return strv_append_once(&c->directories, shell_word(SHORT(name), "?"));
+        strv_append_once(&c->directories, shell_word(SHORT(name), "?"));
+        return 0;
 }
 
 static const char *find_gap(const EndpointsCheck *c, const char *output) {
@@ -114,10 +113,7 @@ static const char *find_gap(const EndpointsCheck *c, const char *output) {
 int server_endpoints_judge(const PortTarget *members, size_t n_members, const CnfNodes *nodes, const char *output,
                            Pool **pool, ClientServer *server) {
         _cleanup_(endpoints_check_done) EndpointsCheck c = { members, n_members, nodes };
-        _cleanup_free_ char *copy = strdup(output);
-
-        if (!copy)
-                return -ENOMEM;
+        _cleanup_free_ char *copy = xstrdup(output);
 
         for (char *rest = copy; rest;) {
                 char *endpoints = strsep(&rest, "\r\n");
@@ -142,5 +138,5 @@ int server_endpoints_judge(const PortTarget *members, size_t n_members, const Cn
         strv_sort(c.unlisted);
         server->unlisted = pool_texts(pool, c.unlisted);
         server->directories = pool_texts(pool, c.directories);
-        return server->unlisted && server->directories ? 0 : -ENOMEM;
+        return 0;
 }

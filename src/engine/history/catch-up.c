@@ -49,9 +49,7 @@ static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan
                 return r;
 
         json_decref(TAKE_PTR(w->reporter.warnings)); /* warnings go to the journal only */
-        w->job = strdup(job);
-        if (!w->job)
-                return -ENOMEM;
+        w->job = xstrdup(job);
 
         if (plan->plan.hosts) {
                 r = work_take_roster(w, &plan->plan, "the job's plan", reterr);
@@ -68,9 +66,7 @@ static int open_work(const CatchUp *c, const char *job, const PortablePlan *plan
         }
         host_set_lost(host, false);
         host_client_set_entry(host->client, history_last_id(c->history));
-        r = host_client_set_coordinator(host->client, coordinator);
-        if (r < 0)
-                return r;
+        host_client_set_coordinator(host->client, coordinator);
 
         *ret = TAKE_PTR(w);
         *ret_host = host;
@@ -263,7 +259,7 @@ static int add_certificates(const History *history, Work *w) {
                                 continue;
                         h->facts.tls = tls_facts_copy(&(TlsFacts){ .client = *host->tls }, &h->facts.pool);
                         if (!h->facts.tls)
-                                return -ENOMEM;
+                                return -EILSEQ;
                         lacking--;
                 }
         }
@@ -274,12 +270,9 @@ static int by_member_name(const void *a, const void *b) {
         return strverscmp(((const RosterHost *) a)->name ?: "", ((const RosterHost *) b)->name ?: "");
 }
 
-static int plan_last_state(const HistoryEntry *last, PortablePlan *ret) {
+static void plan_last_state(const HistoryEntry *last, PortablePlan *ret) {
         RosterHost *hosts = pool_calloc(&ret->pool, last->n_hosts, sizeof(RosterHost));
         size_t n = 0;
-
-        if (!hosts)
-                return -ENOMEM;
 
         FOREACH_ITEM (host, last, hosts)
                 if (host->left_by || (host->member && host->name && host->peer_url))
@@ -295,7 +288,6 @@ static int plan_last_state(const HistoryEntry *last, PortablePlan *ret) {
                         };
         qsort(hosts, n, sizeof(RosterHost), by_member_name);
         ret->plan = (RosterRecord){ .cluster_id = last->cluster_id, .hosts = hosts, .n_hosts = n };
-        return 0;
 }
 
 /* In the state "new", whoever starts a member that was left out would found an empty cluster without passwords. */
@@ -315,7 +307,7 @@ static int configure_host(const CatchUp *c, Work *w, Host *h, Error **reterr) {
         int r;
 
         if (!values)
-                return -ENOMEM;
+                return -EILSEQ;
         r = add_certificates(c->history, w);
         if (r < 0)
                 return r;
@@ -392,9 +384,7 @@ static int carry_out_order(CatchUp *c, const char *job, Error **reterr) {
         else
                 lock.instead_of = c->facts.lock.job;
 
-        r = plan_last_state(&c->history->last, &plan);
-        if (r < 0)
-                return r;
+        plan_last_state(&c->history->last, &plan);
 
         r = open_work(c, job, &plan, lock.coordinator, &w, &h, reterr);
         if (r < 0)
@@ -455,8 +445,6 @@ int exchange_catch_up(Exchange *x, Error **reterr) {
 
         /* A host repeats the result of a step that it has made before, so each entry has a step of its own. */
         c.step = format(STEP_CATCH_UP "-%u", c.history->n);
-        if (!c.step)
-                return -ENOMEM;
 
         c.verdict = c.history == &p->source->history ? p->verdict : ORDER_NONE;
         c.self = peer_in_entry(p, &c.history->last) ?: &unnamed;
@@ -471,7 +459,6 @@ int exchange_catch_up(Exchange *x, Error **reterr) {
                 r = end_locking_job(&c, reterr);
                 if (r < 0)
                         return r;
-
         } else if (c.facts.lock.job && !streq(c.facts.lock.job, ordering_job(&c)))
                 return fail(reterr, -EBUSY, "job %s is still at work", c.facts.lock.job);
 

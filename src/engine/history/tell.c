@@ -44,8 +44,8 @@ static char *advise_on_files(const char *address, const char *job, const char *s
         _cleanup_free_ char *snapshot =
                 format("%s/%s/" SNAPSHOTS_FOLDER "/%s" SNAPSHOT_MADE, DHETCD_HOST_DIR, job, step ?: "");
 
-        if (!step || !snapshot || path_exists(snapshot) <= 0)
-                return strdup("");
+        if (!step || path_exists(snapshot) <= 0)
+                return xstrdup("");
         return format("\nTo put its previous files back, run on %s: " DHETCD_LIBEXEC_DIR "/dhetcd-host put-back %s %s",
                       address, job, step);
 }
@@ -62,12 +62,9 @@ void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *fact
                             *files = advise_on_files(host->address, host->left_by, step);
         const char *aside = shell_word(find_retired_data(facts, host->left_by), NULL);
         const char *suffix = aside ? strstr(aside, ".dhetcd-") : NULL;
-        _cleanup_free_ char *kept = suffix ? format(" The data is kept in %s.", aside) : strdup("");
+        _cleanup_free_ char *kept = suffix ? format(" The data is kept in %s.", aside) : xstrdup("");
         _cleanup_free_ char *move =
-                suffix ? format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside) : strdup("");
-
-        if (!job || !files || !kept || !move)
-                return;
+                suffix ? format("mv -T %s %.*s && ", aside, (int) (suffix - aside), aside) : xstrdup("");
 
         /* The folder of the data or the snapshot shows that the order was carried out. */
         if (!facts->has_config || streq(facts->unit.unit_file_state, "enabled") || (!suffix && !*files))
@@ -85,30 +82,27 @@ void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *fact
 void tell_of_update(const History *h, const char *job, const char *address, const char *step) {
         _cleanup_free_ char *name = name_job(h, job), *files = advise_on_files(address, job, step);
 
-        if (name && files)
-                tell(EVENT_HOST_RESTORED, job, address,
-                     format("%s returned, and its config.yaml and client directories were updated to the present "
-                            "members.\n"
-                            "This was ordered by %s.%s",
-                            address, name, files));
+        tell(EVENT_HOST_RESTORED, job, address,
+             format("%s returned, and its config.yaml and client directories were updated to the present "
+                    "members.\n"
+                    "This was ordered by %s.%s",
+                    address, name, files));
 }
 
 void tell_of_job_end(const History *h, const char *job, const char *address, const char *deed, const char *undo) {
         _cleanup_free_ char *name = name_job(h, job);
 
-        if (name)
-                tell(EVENT_HOST_RESTORED, job, address,
-                     format("%s returned, and %s job %s.\nIt still had the lock of %s, which has ended. %s", address,
-                            deed, job, name, undo ?: "See: dhetcd history"));
+        tell(EVENT_HOST_RESTORED, job, address,
+             format("%s returned, and %s job %s.\nIt still had the lock of %s, which has ended. %s", address, deed, job,
+                    name, undo ?: "See: dhetcd history"));
 }
 
 void tell_of_unproven_order(const History *h, const EntryHost *host) {
         _cleanup_free_ char *name = name_job(h, host->left_by);
 
-        if (name)
-                tell(EVENT_HOST_LEFT_OUT, host->left_by, host->address,
-                     format("%s returned with etcd's data, but is no longer a member.\n"
-                            "Nothing was changed, since no order of %s is known to apply to that data.\n"
-                            "If it must not serve, run on %s: " STOP_FOR_GOOD,
-                            host->address, name, host->address));
+        tell(EVENT_HOST_LEFT_OUT, host->left_by, host->address,
+             format("%s returned with etcd's data, but is no longer a member.\n"
+                    "Nothing was changed, since no order of %s is known to apply to that data.\n"
+                    "If it must not serve, run on %s: " STOP_FOR_GOOD,
+                    host->address, name, host->address));
 }

@@ -57,15 +57,10 @@ static int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret
         ret->work = w;
         ret->items = pool_calloc(&ret->pool, n, sizeof(ProcessHost));
         ret->facts = pool_calloc(&ret->pool, n, sizeof(DeephavenFacts));
-        if (!ret->items || !ret->facts)
-                return -ENOMEM;
 
         for (ret->n = 0; ret->n < n; ret->n++) {
                 const char *address = pool_strdup(&ret->pool, addresses[ret->n]);
                 int r;
-
-                if (!address)
-                        return -ENOMEM;
 
                 ret->items[ret->n] = (ProcessHost){ .address = address, .wanted = true };
                 ret->facts[ret->n] = (DeephavenFacts){ .host = address, .silent = true, .error = "it was not queried" };
@@ -81,17 +76,13 @@ int process_hosts_open_noted(Work *w, ProcessHosts *ret) {
         _cleanup_strv_ char **addresses = NULL;
 
         FOREACH_ITEM (host, &notes, deephaven_before)
-                if (strv_append(&addresses, host->host ?: "?") < 0)
-                        return -ENOMEM;
+                strv_append(&addresses, host->host ?: "?");
         return process_hosts_open(w, addresses, ret);
 }
 
 static int call_wanted_hosts(ProcessHosts *hosts, void (*function)(void *call)) {
-        _cleanup_free_ ProcessCall *calls = calloc(hosts->n + 1, sizeof(ProcessCall));
+        _cleanup_free_ ProcessCall *calls = xcalloc(hosts->n + 1, sizeof(ProcessCall));
         size_t n = 0;
-
-        if (!calls)
-                return -ENOMEM;
 
         for (size_t i = 0; i < hosts->n; i++)
                 if (hosts->items[i].wanted)
@@ -246,8 +237,7 @@ int processes_note_roster(Work *w, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 if (!h->this_host && !host_facts_known(&h->facts))
                         continue;
-                if (strv_append_once(&addresses, h->address) < 0)
-                        return -ENOMEM;
+                strv_append_once(&addresses, h->address);
         }
 
         r = process_hosts_ask_first(w, addresses, strv_length(addresses), /* admin= */ NULL, &hosts);

@@ -187,8 +187,8 @@ static const char *verb_to_advise(const DeephavenProcess *now) {
         return process_is_alive(now) ? "status" : "start";
 }
 
-static int list_service(const Comparison *c, size_t host, const DeephavenProcess *service, Pool **pool,
-                        DeephavenNote *note) {
+static void list_service(const Comparison *c, size_t host, const DeephavenProcess *service, Pool **pool,
+                         DeephavenNote *note) {
         const DeephavenFacts *facts = c->now + host;
         const DeephavenProcess *before = deephaven_find_process(c->before + host, service->name);
         const DeephavenProcess *now = deephaven_find_process(facts, service->name);
@@ -206,7 +206,7 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
                 note->running += ran && !before->other_type && now && now->running;
                 note->recovered +=
                         !ran && !service->other_type && now && now->running && (before || c->before[host].monit_down);
-                return 0;
+                return;
         }
 
         if (now) {
@@ -220,19 +220,16 @@ static int list_service(const Comparison *c, size_t host, const DeephavenProcess
         note->down[note->n_down++] = down;
         if (ran && !streq(down.condition, SERVICE_AS_BEFORE))
                 note->missing[note->n_missing++] = down;
-        return pool_take(pool, (char *) down.command) ? 0 : -ENOMEM;
+        pool_take(pool, (char *) down.command);
 }
 
-static int list_services(const Comparison *c, size_t host, ProcessRank rank, Pool **pool, DeephavenNote *note) {
-        int r = 0;
-
+static void list_services(const Comparison *c, size_t host, ProcessRank rank, Pool **pool, DeephavenNote *note) {
         FOREACH_ITEM (process, c->before + host, processes)
                 if (process_rank(process->name) == rank)
-                        RET_GATHER(r, list_service(c, host, process, pool, note));
+                        list_service(c, host, process, pool, note);
         FOREACH_ITEM (process, c->now + host, processes)
                 if (process_rank(process->name) == rank && !deephaven_find_process(c->before + host, process->name))
-                        RET_GATHER(r, list_service(c, host, process, pool, note));
-        return r;
+                        list_service(c, host, process, pool, note);
 }
 
 static bool has_unknown_service(const Comparison *c, size_t host) {
@@ -243,7 +240,7 @@ static bool has_unknown_service(const Comparison *c, size_t host) {
 }
 
 /* A node that had no Deephaven has to run it only once the installation is complete. */
-static int list_unchecked(const Comparison *c, size_t host, Pool **pool, DeephavenNote *note) {
+static void list_unchecked(const Comparison *c, size_t host, Pool **pool, DeephavenNote *note) {
         const DeephavenFacts *before = c->before + host, *now = c->now + host;
         const char *error = before->error || !c->installer_ran ? before->error : now->error;
         ProcessNote unchecked = { .host = before->host, .status = error ?: "dh_monit was not found", .unknown = true };
@@ -255,7 +252,6 @@ static int list_unchecked(const Comparison *c, size_t host, Pool **pool, Deephav
         if (c->installer_ran && !now->answered && may_have_deephaven(now) && !has_unknown_service(c, host) &&
             (c->is_installed || may_have_deephaven(before)))
                 note->unasked[note->n_unasked++] = unchecked;
-        return error && !unchecked.command ? -ENOMEM : 0;
 }
 
 typedef struct PidChanges {
@@ -367,7 +363,7 @@ static const char *find_state(const Comparison *c, const DeephavenNote *note) {
         return DEEPHAVEN_UNKNOWN;
 }
 
-static int note_upgrade(const Comparison *c, Pool **pool, DeephavenNote *note) {
+static void note_upgrade(const Comparison *c, Pool **pool, DeephavenNote *note) {
         _cleanup_strv_ char **hosts = NULL;
 
         for (size_t i = 0; i < c->n; i++) {
@@ -375,22 +371,19 @@ static int note_upgrade(const Comparison *c, Pool **pool, DeephavenNote *note) {
 
                 if (!c->installer_ran || !from || !to || streq(from, to))
                         continue;
-                if (strv_append(&hosts, c->before[i].host) < 0)
-                        return -ENOMEM;
+                strv_append(&hosts, c->before[i].host);
 
                 note->upgrade.from = note->upgrade.from ?: basename(from);
                 note->upgrade.to = note->upgrade.to ?: basename(to);
         }
         if (!hosts)
-                return 0;
+                return;
 
         note->upgrade.hosts = pool_texts(pool, hosts);
-        return note->upgrade.hosts ? 0 : -ENOMEM;
 }
 
-int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
+void processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
         size_t n_services = 0;
-        int r;
 
         assert(ret);
 
@@ -405,20 +398,13 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
                 .outdated = pool_calloc(pool, n_services, sizeof(ProcessNote)),
                 .outdated_known = c->n > 0,
         };
-        if (!ret->missing || !ret->down || !ret->unchecked || !ret->unasked || !ret->outdated)
-                return -ENOMEM;
 
         for (ProcessRank rank = 0; rank < _RANK_END; rank++)
-                for (size_t i = 0; i < c->n; i++) {
-                        r = list_services(c, i, rank, pool, ret);
-                        if (r < 0)
-                                return r;
-                }
+                for (size_t i = 0; i < c->n; i++)
+                        list_services(c, i, rank, pool, ret);
 
         for (size_t i = 0; i < c->n; i++) {
-                r = list_unchecked(c, i, pool, ret);
-                if (r < 0)
-                        return r;
+                list_unchecked(c, i, pool, ret);
 
                 list_outdated(c, i, ret);
         }
@@ -426,7 +412,7 @@ int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) {
         ret->configuration_server_down = configuration_server_is_down(c);
         ret->extent = find_extent(c, ret);
         ret->state = find_state(c, ret);
-        return note_upgrade(c, pool, ret);
+        note_upgrade(c, pool, ret);
 }
 
 /* ---- putting back ---- */

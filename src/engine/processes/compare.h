@@ -43,7 +43,7 @@ void processes_compare_looks(const DeephavenFacts *first, DeephavenFacts *second
 bool process_began_with_installer(const Comparison *c, size_t host, const DeephavenProcess *now);
 
 /* Fills in all of the note but `started`, `not_started`, `downtime` and `needs_restart`. It borrows from the facts. */
-int processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret) _must_check_;
+void processes_compare(const Comparison *c, Pool **pool, DeephavenNote *ret);
 
 typedef enum PutBack { PUT_BACK_NOTHING, PUT_BACK_MONITOR, PUT_BACK_START } PutBack;
 

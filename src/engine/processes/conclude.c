@@ -30,7 +30,7 @@ static void conclusion_done(Conclusion *c) {
 /* The list includes what an earlier worker of this job has started. */
 static void list_started(ServiceWatch *s, DeephavenNote *note) {
         note->started = pool_calloc(&s->hosts.pool, s->n_handled, sizeof(ProcessNote));
-        if (!note->started || !s->answers.installer_ran)
+        if (!s->answers.installer_ran)
                 return;
 
         for (size_t i = 0; i < s->hosts.n; i++)
@@ -108,15 +108,10 @@ static int note_conclusion(Conclusion *c, bool is_final) {
         ServiceWatch *s = &c->watch;
         Work *w = s->work;
         DeephavenNote note;
-        int r;
 
-        r = processes_compare(&s->answers, &s->hosts.pool, &note);
-        if (r < 0)
-                return r;
+        processes_compare(&s->answers, &s->hosts.pool, &note);
 
-        r = processes_add_unasked_servers(w, &s->hosts.pool, &note);
-        if (r < 0)
-                return r;
+        processes_add_unasked_servers(w, &s->hosts.pool, &note);
 
         note.needs_restart = c->restarts.urgent;
         note.n_needs_restart = c->restarts.n_urgent;
@@ -180,7 +175,7 @@ static int look_and_start(Conclusion *c, TxnState state, bool skip_silent) {
                 s->notes_running =
                         facts.keeps_version == FACT_YES && facts.installer_ended && !start_facts_find_veto(&facts);
         } else if (s->answers.installer_ran)
-                c->not_started = strdup("only a job that also adds the nodes starts services");
+                c->not_started = xstrdup("only a job that also adds the nodes starts services");
 
         r = service_watch_ask_first(s, skip_silent);
         if (r < 0)

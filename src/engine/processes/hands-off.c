@@ -32,7 +32,7 @@ void services_forbid_start(Work *w, const char *reason) {
 static bool worker_is_being_stopped(Work *w) {
         _cleanup_free_ char *unit = format(DHETCD_JOB_UNIT, w->job);
 
-        return work_is_interrupted(w) || (unit && unit_is_being_stopped(unit) && !work_is_canceled_outright(w));
+        return work_is_interrupted(w) || (unit_is_being_stopped(unit) && !work_is_canceled_outright(w));
 }
 
 void services_heed_stop(Work *w) {

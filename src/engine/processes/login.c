@@ -22,7 +22,7 @@
 
 int login_read_answer(const char *output, DeephavenFacts *facts) {
         const char *begin = strstr(output, VERSION_MARK), *pids = begin ? strstr(begin, PID_MARK) : NULL;
-        _cleanup_free_ char *text = pids ? strndup(begin + 1, (size_t) (pids - begin) - 1) : NULL;
+        _cleanup_free_ char *text = pids ? xstrndup(begin + 1, (size_t) (pids - begin) - 1) : NULL;
         char *of_monit = text, *version = strsep(&of_monit, "\n");
         int r;
 
@@ -48,10 +48,7 @@ int login_read_answer(const char *output, DeephavenFacts *facts) {
 
 /* The login shell may be csh or fish, which share little more than the quoting with sh. Caller frees. */
 static char *command_for_any_shell(const char *script) {
-        char *command = malloc(sizeof("sh -c ''") + strlen(script) * strlen("'\\''")), *end;
-
-        if (!command)
-                return NULL;
+        char *command = xmalloc(sizeof("sh -c ''") + strlen(script) * strlen("'\\''")), *end;
 
         end = stpcpy(command, "sh -c '");
         for (const char *c = script; *c; c++) {
@@ -67,9 +64,6 @@ static char *command_for_any_shell(const char *script) {
 int login_run(Work *w, const char *node, const char *script, char **ret_output, Error **reterr) {
         _cleanup_free_ char *command = command_for_any_shell(script);
 
-        if (!command)
-                return -ENOMEM;
-
         return w->plan->run_on_node(w, node, command, ret_output, reterr);
 }
 
@@ -83,8 +77,6 @@ static int run_as_admin(Work *w, const char *node, const char *admin, const char
                 return fail(reterr, -ENODATA, "the account for dh_monit could not be checked on the job's host");
 
         script = format(PRINT_SHUTDOWN BEGIN_AS_ADMIN "%s", admin, admin, commands);
-        if (!script)
-                return -ENOMEM;
 
         r = login_run(w, node, script, ret_output, reterr);
         if (r == HAS_NO_ADMIN)
@@ -106,14 +98,12 @@ int login_ask(Work *w, const char *node, const char *admin, DeephavenFacts *fact
         return login_read_answer(output, facts);
 }
 
-static int append_calls(char ***calls, const char *verb, char *const *names) {
+static void append_calls(char ***calls, const char *verb, char *const *names) {
         STRV_FOREACH (name, names) {
                 _cleanup_free_ char *call = format("m %s %s", verb, SHELL_QUOTED(*name));
 
-                if (!call || strv_append(calls, call) < 0)
-                        return -ENOMEM;
+                strv_append(calls, call);
         }
-        return 0;
 }
 
 /* The next answer of monit tells whether a call has worked. */
@@ -121,10 +111,9 @@ int login_start(Work *w, const char *node, const char *admin, const StartProcess
         _cleanup_free_ char *commands = NULL, *output = NULL;
         _cleanup_strv_ char **calls = NULL;
 
-        if (append_calls(&calls, "start", request->names) < 0 ||
-            append_calls(&calls, "monitor", request->monitored) < 0)
-                return -ENOMEM;
+        append_calls(&calls, "start", request->names);
+        append_calls(&calls, "monitor", request->monitored);
 
         commands = strv_join(calls, "; ");
-        return commands ? run_as_admin(w, node, admin, commands, &output, reterr) : -ENOMEM;
+        return run_as_admin(w, node, admin, commands, &output, reterr);
 }

@@ -48,7 +48,7 @@ bool processes_may_start(const StartFacts *facts, const Comparison *hosts, char 
         const char *obstacle = find_obstacle(facts);
 
         if (obstacle) {
-                *ret_why = strdup(obstacle);
+                *ret_why = xstrdup(obstacle);
                 return false;
         }
 

@@ -58,7 +58,7 @@ static int add_host_task(const View *v, const DeephavenFacts *node, RestartReaso
                              format("The client files on %s lack the new CA. Copy " DH_PACKAGE
                                     " from a member to the same path on that host, and unpack it",
                                     node->host),
-                             strdup(UNPACK_CLIENT_FILES));
+                             xstrdup(UNPACK_CLIENT_FILES));
         tasks_add_on(tasks, node->host, "restart",
                      format("Restart the Deephaven processes on %s: %s started before %s", node->host, group.list,
                             restart_reason_text(reason)),
@@ -119,7 +119,7 @@ static void sort_process(const View *v, const DeephavenFacts *node, const Deepha
                 s->doubtful.items[s->doubtful.n++] = note;
 }
 
-static int sort_processes(const View *v, unsigned own, Pool **pool, Sorted *ret) {
+static void sort_processes(const View *v, unsigned own, Pool **pool, Sorted *ret) {
         size_t n = 0;
 
         for (size_t i = 0; view_node(v, i); i++)
@@ -130,8 +130,6 @@ static int sort_processes(const View *v, unsigned own, Pool **pool, Sorted *ret)
                 .behind.items = pool_calloc(pool, n, sizeof(ProcessNote)),
                 .doubtful.items = pool_calloc(pool, n, sizeof(ProcessNote)),
         };
-        if (!ret->urgent.items || !ret->behind.items || !ret->doubtful.items)
-                return -ENOMEM;
 
         for (size_t i = 0; view_node(v, i); i++)
                 FOREACH_ITEM (process, view_node(v, i), processes)
@@ -141,10 +139,7 @@ static int sort_processes(const View *v, unsigned own, Pool **pool, Sorted *ret)
         for (ProcessNote *note = ret->urgent.items; note < ret->urgent.items + ret->urgent.n; note++) {
                 note->host = pool_strdup(pool, note->host);
                 note->name = pool_strdup(pool, note->name);
-                if (!note->host || !note->name)
-                        return -ENOMEM;
         }
-        return 0;
 }
 
 /* ---- what is not known ---- */
@@ -201,7 +196,7 @@ static void add_blind_restart(const DeephavenFacts *node, const char *admin, Res
                 monit_command(admin, "restart all", /* name= */ NULL));
 }
 
-static int add_unchecked_task(const View *v, char *const *gone, Responsibility own, Tasks *tasks) {
+static void add_unchecked_task(const View *v, char *const *gone, Responsibility own, Tasks *tasks) {
         bool is_urgent = !own.only_continued && (own.reasons & ~(unsigned) MEMBER_REASONS);
         const char *admin = NULL, *id = own.only_continued ? "restart-check" : "restart";
         _cleanup_free_ char *list = NULL, *text = NULL;
@@ -219,16 +214,14 @@ static int add_unchecked_task(const View *v, char *const *gone, Responsibility o
                 some_are_silent = some_are_silent || !node->outside;
                 if (is_urgent && admin && node->outside && !view_member_at(v, node->host))
                         add_blind_restart(node, admin, own, tasks);
-                else if (strv_append_once(&hosts, node->host) < 0)
-                        return -ENOMEM;
+                else
+                        strv_append_once(&hosts, node->host);
         }
         if (!hosts && view_node(v, 0))
-                return 0;
+                return;
 
-        list = hosts ? strv_join(hosts, ", ") : strdup("all hosts");
-        text = list ? describe_unchecked(list, own) : NULL;
-        if (!text)
-                return -ENOMEM;
+        list = hosts ? strv_join(hosts, ", ") : xstrdup("all hosts");
+        text = describe_unchecked(list, own);
 
         if (admin && !some_are_silent && strv_length(hosts) == 1)
                 tasks_add_on(tasks, hosts[0], id, format("%s. List them first", text),
@@ -238,7 +231,6 @@ static int add_unchecked_task(const View *v, char *const *gone, Responsibility o
                           monit_command(admin, "status", /* name= */ NULL));
         else
                 tasks_add(tasks, id, TAKE_PTR(text), NULL);
-        return 0;
 }
 
 /* ---- the report ---- */
@@ -259,12 +251,13 @@ int restart_report_build(const View *v, bool changed_members, char *const *gone,
                 if (r < 0)
                         return r;
         }
-        if (own.reasons == 0)
-                return a_restart_is_overdue(v) ? add_unchecked_task(v, gone, own, &ret->tasks) : 0;
+        if (own.reasons == 0) {
+                if (a_restart_is_overdue(v))
+                        add_unchecked_task(v, gone, own, &ret->tasks);
+                return 0;
+        }
 
-        r = sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
-        if (r < 0)
-                return r;
+        sort_processes(v, own.reasons, &ret->tasks.pool, &sorted);
 
         ret->urgent = sorted.urgent.n > 0 ? sorted.urgent.items : NULL;
         ret->n_urgent = sorted.urgent.n;
@@ -277,7 +270,8 @@ int restart_report_build(const View *v, bool changed_members, char *const *gone,
                                  sorted.foreign_behind ? "those that use etcd" : "them", behind),
                           NULL);
         add_doubtful_task(&sorted.doubtful, own, &ret->tasks);
-        return add_unchecked_task(v, gone, own, &ret->tasks);
+        add_unchecked_task(v, gone, own, &ret->tasks);
+        return 0;
 }
 
 /* ---- the view at the end of a job ---- */
@@ -297,87 +291,66 @@ static ViewHost *add_host(const Work *w, View *v, const char *address) {
         return h;
 }
 
-static int add_answer(const Work *w, const Comparison *answers, size_t index, View *v) {
+static void add_answer(const Work *w, const Comparison *answers, size_t index, View *v) {
         const DeephavenFacts *now = answers->now + index;
         DeephavenFacts *facts = &add_host(w, v, answers->before[index].host)->deephaven;
 
         *facts = *now;
         facts->pool = NULL;
         facts->processes = pool_calloc(&v->pool, now->n_processes, sizeof(DeephavenProcess));
-        if (!facts->processes)
-                return -ENOMEM;
 
         for (size_t i = 0; i < now->n_processes; i++) {
                 facts->processes[i] = now->processes[i];
                 facts->processes[i].reinstalled = process_began_with_installer(answers, index, now->processes + i);
         }
-        return 0;
 }
 
 /* A host that has missed a job is not queried, because the summary must not wait for a machine that is off. */
-static int add_hosts_of_history(const Work *w, const HistoryEntry *last, const HistoryState *state, View *v) {
+static void add_hosts_of_history(const Work *w, const HistoryEntry *last, const HistoryState *state, View *v) {
         FOREACH_ITEM (host, last, hosts) {
                 _cleanup_free_ char *url = address_url(host->address, DH_ETCD_CLIENT_PORT);
-                ViewMember *m;
-                int r;
 
                 if (host->member || host_is_awaited(state, host))
                         add_host(w, v, host->address);
                 if (!host->member)
                         continue;
-                if (!url)
-                        return -ENOMEM;
 
-                r = view_assume_member(v, host->name, host->peer_url ?: url, url, &m);
-                if (r < 0)
-                        return r;
+                view_assume_member(v, host->name, host->peer_url ?: url, url);
         }
-        return 0;
 }
 
-static int open_view(const Work *w, const Comparison *answers, const History *history, const HistoryState *state,
-                     View *v) {
-        int r;
-
+static void open_view(const Work *w, const Comparison *answers, const History *history, const HistoryState *state,
+                      View *v) {
         v->job.id = w->job;
-        v->hosts = calloc(answers->n + w->roster.n_hosts + history->last.n_hosts + 1, sizeof(ViewHost));
-        if (!v->hosts)
-                return -ENOMEM;
+        v->hosts = xcalloc(answers->n + w->roster.n_hosts + history->last.n_hosts + 1, sizeof(ViewHost));
 
-        for (size_t i = 0; i < answers->n; i++) {
-                r = add_answer(w, answers, i, v);
-                if (r < 0)
-                        return r;
-        }
+        for (size_t i = 0; i < answers->n; i++)
+                add_answer(w, answers, i, v);
         FOREACH_HOST (h, w, HOSTS_ALL)
                 add_host(w, v, h->address);
 
-        r = add_hosts_of_history(w, &history->last, state, v);
-        if (r < 0)
-                return r;
+        add_hosts_of_history(w, &history->last, state, v);
 
-        return view_follow_history(v, history);
+        view_follow_history(v, history);
 }
 
 /* Lists the former members that have been unreachable since they left, and that the report leaves out. If a restart is
  * urgent, such a host is still reported as long as it may be in use: this job has left it out, or cluster.cnf is not
  * known to have dropped it. */
-static int list_gone_hosts(const Work *w, const HistoryEntry *last, const HistoryState *state, bool is_urgent,
-                           char ***ret) {
+static void list_gone_hosts(const Work *w, const HistoryEntry *last, const HistoryState *state, bool is_urgent,
+                            char ***ret) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
 
         FOREACH_ITEM (host, last, hosts) {
                 if (host->member || !host_is_awaited(state, host))
                         continue;
                 if (is_urgent && !nodes && installed_cnf_nodes(&nodes, NULL) < 0)
-                        return 0;
+                        return;
                 if (is_urgent &&
                     (streq(host->left_by, w->job) || nodes->n == 0 || cnf_nodes_find(nodes, host->address)))
                         continue;
-                if (strv_append(ret, host->address) < 0)
-                        return -ENOMEM;
+                strv_append(ret, host->address);
         }
-        return 0;
 }
 
 static int add_further_nodes(const Work *w, const Comparison *answers, View *v) {
@@ -413,13 +386,10 @@ int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, 
         if (txn_is_back(w->transaction) && !changed_members)
                 return 0;
 
-        if (history_load(HISTORY_PATH, &history, NULL) == -ENOMEM)
-                return -ENOMEM;
+        (void) (history_load(HISTORY_PATH, &history, NULL) < 0);
         (void) (history_state_load(HISTORY_STATE_PATH, &state, NULL) < 0);
 
-        r = open_view(w, answers, &history, &state, &v);
-        if (r < 0)
-                return r;
+        open_view(w, answers, &history, &state, &v);
 
         reasons = find_responsibility(&v, changed_members).reasons;
         if (reasons != 0 || a_restart_is_overdue(&v)) {
@@ -428,9 +398,7 @@ int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, 
                         return r;
         }
 
-        r = list_gone_hosts(w, &history.last, &state, /* is_urgent= */ reasons != MEMBER_REASONS, &gone);
-        if (r < 0)
-                return r;
+        list_gone_hosts(w, &history.last, &state, /* is_urgent= */ reasons != MEMBER_REASONS, &gone);
 
         r = restart_report_build(&v, changed_members, gone, ret);
         if (r < 0)

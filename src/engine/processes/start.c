@@ -57,7 +57,7 @@ static void choose_whole_host(Starter *x, size_t index, ProcessRank rank) {
         host->start.all = host->wanted = true;
 }
 
-static int choose_services(Starter *x, size_t index, ProcessRank rank) {
+static void choose_services(Starter *x, size_t index, ProcessRank rank) {
         ServiceWatch *s = x->watch;
         const DeephavenFacts *before = s->answers.before + index, *now = s->hosts.facts + index;
         _cleanup_strv_ char **names = NULL, **monitored = NULL;
@@ -76,8 +76,7 @@ static int choose_services(Starter *x, size_t index, ProcessRank rank) {
                         continue;
                 }
 
-                if (strv_append(action == PUT_BACK_MONITOR ? &monitored : &names, process->name) < 0)
-                        return -ENOMEM;
+                strv_append(action == PUT_BACK_MONITOR ? &monitored : &names, process->name);
                 if (action == PUT_BACK_MONITOR && !process->active && process_is_alive(process))
                         x->why_not = x->why_not ?: format("monit may have %s in passive mode", process->name);
 
@@ -87,10 +86,9 @@ static int choose_services(Starter *x, size_t index, ProcessRank rank) {
         host->wanted = names || monitored;
         host->start.names = pool_texts(&s->hosts.pool, names);
         host->start.monitored = pool_texts(&s->hosts.pool, monitored);
-        return 0;
 }
 
-static int choose_on_host(Starter *x, size_t index, ProcessRank rank) {
+static void choose_on_host(Starter *x, size_t index, ProcessRank rank) {
         ServiceWatch *s = x->watch;
         const DeephavenFacts *before = s->answers.before + index, *now = s->hosts.facts + index;
         const char *obstacle = find_host_obstacle(s, index);
@@ -102,14 +100,15 @@ static int choose_on_host(Starter *x, size_t index, ProcessRank rank) {
         if (obstacle) {
                 if (processes_are_alive(before) || (before->error && now->answered))
                         x->why_not = x->why_not ?: format("of %s: %s", host->address, obstacle);
-                return 0;
+                return;
         }
 
-        if (!now->monit_down)
-                return choose_services(x, index, rank);
+        if (!now->monit_down) {
+                choose_services(x, index, rank);
+                return;
+        }
 
         choose_whole_host(x, index, rank);
-        return 0;
 }
 
 /* ---- starting ---- */
@@ -138,11 +137,8 @@ static int start_rank(Starter *x, ProcessRank rank) {
         int r;
 
         x->n_chosen = 0;
-        for (size_t i = 0; i < s->hosts.n; i++) {
-                r = choose_on_host(x, i, rank);
-                if (r < 0)
-                        return r;
-        }
+        for (size_t i = 0; i < s->hosts.n; i++)
+                choose_on_host(x, i, rank);
         if (x->n_chosen == 0)
                 return 0;
 
@@ -179,7 +175,7 @@ static bool person_has_taken_charge(Starter *x) {
         if (!reason)
                 return false;
 
-        x->why_not = x->why_not ?: strdup(reason);
+        x->why_not = x->why_not ?: xstrdup(reason);
         return true;
 }
 
@@ -257,9 +253,7 @@ int services_start(ServiceWatch *s, bool has_waited, char **ret_why) {
         _cleanup_(starter_done) Starter x = { .watch = s };
         int r;
 
-        x.chosen = calloc(service_watch_count(s) + 1, sizeof(HandledService));
-        if (!x.chosen)
-                return -ENOMEM;
+        x.chosen = xcalloc(service_watch_count(s) + 1, sizeof(HandledService));
 
         r = start_in_order(&x, has_waited);
         if (r < 0)

@@ -35,8 +35,8 @@ static const char *ask_etcd(Work *w, char ***silent, json_t *errors) {
                 return ETCD_UNKNOWN;
 
         FOREACH_VIEW_MEMBER (m, &v)
-                if (is_silent(w, &v, m) && strv_append(silent, m->address) < 0)
-                        return ETCD_UNKNOWN;
+                if (is_silent(w, &v, m))
+                        strv_append(silent, m->address);
 
         if (v.cluster.source != LIST_OF_QUORUM)
                 return ETCD_DOWN;
@@ -57,8 +57,7 @@ static const char *ask_other_host(Work *w, char ***silent) {
         FOREACH_ITEM (m, &cluster, members) {
                 if (streq(m->role, "learner") || m->answers || streq(m->health, "no leader"))
                         continue;
-                if (strv_append(silent, m->address) < 0)
-                        return ETCD_UNKNOWN;
+                strv_append(silent, m->address);
         }
 
         if (cluster.lost)
@@ -115,7 +114,7 @@ void etcd_note_trouble(Work *w) {
                 ProcessNote note = { *address, "etcd", "it does not serve", command };
                 const char *error = json_get_string(errors, *address);
 
-                if (!trouble.members || streq(trouble.state, ETCD_UNKNOWN))
+                if (streq(trouble.state, ETCD_UNKNOWN))
                         continue;
                 if (error)
                         note = (ProcessNote){ *address, "etcd", error, "dhetcd doctor", .condition = SERVICE_FAILING };

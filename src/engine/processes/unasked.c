@@ -29,11 +29,8 @@ static bool has_stopped_service(const DeephavenNote *note) {
 }
 
 /* Appends a copy of `entry`. The strings are copied too, because the originals are freed with the other job's log. */
-static int append_entry(Pool **pool, ProcessNote **list, size_t *n, const ProcessNote *entry) {
+static void append_entry(Pool **pool, ProcessNote **list, size_t *n, const ProcessNote *entry) {
         ProcessNote *longer = pool_calloc(pool, *n + 1, sizeof(ProcessNote));
-
-        if (!longer)
-                return -ENOMEM;
 
         for (size_t i = 0; i < *n; i++)
                 longer[i] = (*list)[i];
@@ -47,41 +44,33 @@ static int append_entry(Pool **pool, ProcessNote **list, size_t *n, const Proces
                 .unknown = entry->unknown,
                 .other_type = entry->other_type,
         };
-        if (!longer[*n].host)
-                return -ENOMEM;
 
         *list = longer;
         (*n)++;
-        return 0;
 }
 
 /* `earlier` is the note of the job with the ID `job`, or NULL if that note must not be relied on. */
-static int add_server(const DeephavenFacts *server, const char *job, const DeephavenNote *earlier, Pool **pool,
-                      DeephavenNote *note) {
+static void add_server(const DeephavenFacts *server, const char *job, const DeephavenNote *earlier, Pool **pool,
+                       DeephavenNote *note) {
         _cleanup_(process_notes_done) ProcessNotes stopped =
                 deephaven_note_select(earlier, SERVICE_STOPPED, server->host);
         _cleanup_free_ char *status = format("as of job %s; not checked again, because " NOT_CHECKED, job);
         _cleanup_free_ char *command = monit_command(server->admin, "summary", /* name= */ NULL);
 
-        if (!status || !command)
-                return -ENOMEM;
-        if (stopped.n_items == 0)
-                return append_entry(
+        if (stopped.n_items == 0) {
+                append_entry(
                         pool, &note->unchecked, &note->n_unchecked,
                         &(ProcessNote){ server->host, .status = NOT_CHECKED, .command = command, .unknown = true });
+                return;
+        }
 
         FOREACH_ITEM (service, &stopped, items) {
-                int r;
-
                 service->status = status;
-                r = append_entry(pool, &note->down, &note->n_down, service);
-                if (r < 0)
-                        return r;
+                append_entry(pool, &note->down, &note->n_down, service);
         }
-        return 0;
 }
 
-int processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *note) {
+void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *note) {
         _cleanup_(installer_run_done) InstallerRun run = {};
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *dir = NULL;
@@ -90,15 +79,13 @@ int processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *not
         JobNotes job = {};
 
         if (w->request->kind->runs_installer || !job_adds_members(w->request->kind))
-                return 0;
+                return;
         if (!installation_is_unfinished(&run) || !job_id_is_valid(run.job))
-                return 0;
+                return;
 
         dir = format(DHETCD_JOBS_DIR "/%s", run.job);
-        if (!dir)
-                return -ENOMEM;
         if (txn_log_read(dir, &records, NULL, NULL) < 0) /* The job may have been pruned. */
-                return 0;
+                return;
 
         record_read_members(engine_notes_type(), find_logged_note, records, pool, &engine);
         record_read_members(job_notes_type(), find_logged_note, records, pool, &job);
@@ -107,14 +94,9 @@ int processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *not
         earlier = has_stopped_service(note) ? job.deephaven : NULL;
 
         FOREACH_ITEM (server, &engine, deephaven_before) {
-                int r;
-
                 if (!server->host || is_known_to_job(w, server->host))
                         continue;
 
-                r = add_server(server, run.job, earlier, pool, note);
-                if (r < 0)
-                        return r;
+                add_server(server, run.job, earlier, pool, note);
         }
-        return 0;
 }

@@ -9,4 +9,4 @@
 
 /* Adds the servers that the job of the unfinished installation has queried, and this job has not. The note gets the
  * services that were stopped there when that job ended, or else an entry that says that the server was not checked. */
-int processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *note) _must_check_;
+void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *note);

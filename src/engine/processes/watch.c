@@ -82,11 +82,8 @@ int service_watch_note_handled(ServiceWatch *s, const HandledService *services, 
 
 /* A pending start does not count, because monit forgets it when it is reloaded. */
 static int note_running_services(ServiceWatch *s) {
-        _cleanup_free_ HandledService *running = calloc(service_watch_count(s) + 1, sizeof(HandledService));
+        _cleanup_free_ HandledService *running = xcalloc(service_watch_count(s) + 1, sizeof(HandledService));
         size_t n = 0;
-
-        if (!running)
-                return -ENOMEM;
 
         for (size_t i = 0; i < s->hosts.n; i++)
                 FOREACH_ITEM (process, s->answers.before + i, processes) {
@@ -209,7 +206,7 @@ int service_watch_look_again(ServiceWatch *s) {
         int r;
 
         work_progress(s->work, "checking that Deephaven's processes keep running");
-        r = first ? service_watch_pause(s, SECOND_LOOK) : -ENOMEM;
+        r = service_watch_pause(s, SECOND_LOOK);
         if (r <= 0)
                 return r;
 

@@ -100,7 +100,7 @@ static void announce(Work *w, TxnState state) {
                             *how = result ? format(": its worker ended with \"%s\" (%s)", result, status ?: "?") : NULL;
 
         work_event(w, EVENT_TXN_RECOVERING, state == TXN_STUCK ? LOG_INFO : LOG_WARNING, NULL,
-                   "Recovering the %s, which was left %s%s", what ?: w->job, txn_state_to_string(state), how ?: "");
+                   "Recovering the %s, which was left %s%s", what, txn_state_to_string(state), how ?: "");
 }
 
 /* Answers whose job it is. Returns 0 if this worker goes on; else as the engine. */

@@ -47,8 +47,8 @@ static int find_later(const Work *w, Later *l) {
                 if (r < 0)
                         return r;
 
-                if (streq(e.kind, ENTRY_ROLLBACK) && strv_append(&reverted, e.job) < 0)
-                        return -ENOMEM;
+                if (streq(e.kind, ENTRY_ROLLBACK))
+                        strv_append(&reverted, e.job);
                 if (strv_contains(reverted, e.job) || (e.back && !entry_changes_members(&e)))
                         continue;
 
@@ -85,10 +85,8 @@ static int advise_removal(const Work *w, const Error *why, const HistoryEntry *l
         _cleanup_strv_ char **nodes = NULL, **all = entry_members(last);
 
         STRV_FOREACH (node, w->request->nodes)
-                if (is_member_now(w, *node, last, members) && strv_append(&nodes, *node) < 0)
-                        return -ENOMEM;
-        if (!why)
-                return -ENOMEM;
+                if (is_member_now(w, *node, last, members))
+                        strv_append(&nodes, *node);
         if (!nodes)
                 return fail(reterr, -EUCLEAN, "%s. None of the job's nodes is a member any more", why,
                             advise("For details, run", "dhetcd history"));
@@ -97,8 +95,6 @@ static int advise_removal(const Work *w, const Error *why, const HistoryEntry *l
                             advise("For details, run", "dhetcd history"));
 
         commands = strv_join(nodes, " && dhetcd remove ");
-        if (!commands)
-                return -ENOMEM;
         return fail(reterr, -EUCLEAN, "%s", why,
                     advise("To take the job's nodes out of the cluster as it is now", "dhetcd remove %s", commands));
 }

@@ -35,8 +35,8 @@ int lost_host_set_listed(Work *w, const Host *host, bool listed, Error **reterr)
                 return 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if ((h == host ? listed : lost_host_is_listed(w, h)) && strv_append(&list, h->address) < 0)
-                        return -ENOMEM;
+                if (h == host ? listed : lost_host_is_listed(w, h))
+                        strv_append(&list, h->address);
         return NOTE(w, engine_notes, lost, list, reterr);
 }
 

@@ -44,9 +44,6 @@ int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **rete
         _cleanup_free_ Error *text = error_new("%s took the job over and ended it: %s", by, note.outcome);
         int r;
 
-        if (!text)
-                return -ENOMEM;
-
         work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
                    "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", by, w->job,
                    note.outcome);
@@ -107,9 +104,7 @@ static int end_by_history(Work *w, const Recovery *how, Error **reterr) {
         Fate fate;
         int r;
 
-        r = history_read_own(&history, &status);
-        if (r < 0)
-                return r;
+        history_read_own(&history, &status);
 
         r = history_find_job(&history, w->job, base && history_has(&history, base) ? entry_number(base) : 0, &own);
         if (r < 0)
@@ -168,8 +163,8 @@ int overtaken_check(Work *w, const Recovery *how, bool ask, Error **reterr) {
 
         if (ask || !is_current_in_this_boot(w)) {
                 FOREACH_HOST (h, w, HOSTS_ALL)
-                        if ((booted || !host_is_lost(h)) && strv_append(&addresses, h->address) < 0)
-                                return -ENOMEM;
+                        if (booted || !host_is_lost(h))
+                                strv_append(&addresses, h->address);
                 r = exchange_for_job(w, addresses, /* all= */ false, &x, reterr);
                 if (r < 0)
                         return r;

@@ -37,9 +37,7 @@ static int find_changed_hosts(Work *w, View *v, char **ret_changes, Error **rete
                         continue;
 
                 list = strv_join(differences, "; ");
-                *ret_changes = format("%s was changed after the node was added: %s", h->address, list ?: "");
-                if (!*ret_changes)
-                        return -ENOMEM;
+                *ret_changes = format("%s was changed after the node was added: %s", h->address, list);
         }
         return 0;
 }
@@ -80,15 +78,11 @@ static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) 
                 (void) fail(&effects, -EUCLEAN, "%s%s%s: %s", effects, n > 0 ? "; " : "", f->host ?: "the cluster",
                             f->evidence);
                 n++;
-                if (!effects)
-                        return -ENOMEM;
         }
         if (!effects)
                 return 0;
 
         removals = strv_join(w->request->nodes, " && dhetcd remove ");
-        if (!removals)
-                return -ENOMEM;
 
         return fail(reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
                     later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
@@ -102,23 +96,17 @@ static int check_after_undo(Work *w, View *v, json_t **ret_baseline, Error **ret
         InspectedHosts hosts;
         int r;
 
-        r = checks_run(v, MOMENT_ROLLBACK, /* baseline= */ NULL, &present);
-        if (r < 0)
-                return r;
+        checks_run(v, MOMENT_ROLLBACK, /* baseline= */ NULL, &present);
         if (json_is_object(w->roster.baseline) && json_object_update(present.baseline, w->roster.baseline) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
-        r = work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
-        if (r < 0)
-                return r;
+        work_inspected_hosts(w, HOSTS_PRESENT, &pool, &hosts);
 
         r = inspect_after_undo(&hosts, w->job, v);
         if (r < 0)
                 return r;
 
-        r = checks_run(v, MOMENT_ROLLBACK, present.baseline, &later);
-        if (r < 0)
-                return r;
+        checks_run(v, MOMENT_ROLLBACK, present.baseline, &later);
 
         r = refuse_harm(w, &later, reterr);
         if (r < 0)
@@ -238,9 +226,7 @@ int work_recover_revert_check(Work *w, const TxnLimits *limits, Error **reterr) 
 static int lock_and_check(Work *w, bool force, Error **reterr) {
         int r;
 
-        r = work_set_entry(w, NULL);
-        if (r < 0)
-                return r;
+        work_set_entry(w, NULL);
 
         r = lock_hosts(w, w->request->wait_timeout, reterr);
         FAILPOINT("revert", "probe", "locked");

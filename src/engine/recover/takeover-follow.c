@@ -26,10 +26,9 @@ static void followed_takeover_done(Takeover *t) {
         *t = (Takeover){};
 }
 
-static int store_string(char **where, const char *text) {
+static void store_string(char **where, const char *text) {
         free(*where);
-        *where = strdup(text);
-        return *where ? 0 : -ENOMEM;
+        *where = xstrdup(text);
 }
 
 /* Who has locked that host for this job, or NULL. */
@@ -54,19 +53,17 @@ static int ask_others(Work *w, Takeover *t, Error **reterr) {
                 r = host_recall(h->client, w->job, CALL_TIMEOUT, &records, &why);
                 if (r < 0) {
                         (void) fail_with(&silent, r, why);
-                        if (!silent)
-                                return -ENOMEM;
                         continue;
                 }
                 by = coordinator_of(w, &records); /* who has it locked goes on with it, however it had ended */
                 outcome = by ? NULL : records.outcome;
                 by = by ?: records.by;
                 if (by && !streq(by, own)) {
-                        r = store_string(&t->by, by);
-                        if (r >= 0 && outcome)
-                                return store_string(&t->outcome, outcome);
-                        if (r < 0)
-                                return r;
+                        store_string(&t->by, by);
+                        if (outcome) {
+                                store_string(&t->outcome, outcome);
+                                return 0;
+                        }
                 }
                 known = known || records.known;
         }
@@ -132,7 +129,7 @@ int takeover_follow(Work *w, const Recovery *how, Error **reterr) {
                 _cleanup_free_ Error *why = NULL;
                 int r = follow_once(w, how, &why);
 
-                if (r >= 0 || r == -ENOMEM)
+                if (r >= 0)
                         return r;
                 if (now_boot() >= deadline)
                         return txn_end(w->transaction, TXN_STUCK, CAUSE(why, r), reterr);

@@ -67,8 +67,8 @@ static int take_locks(Work *w, Evidence *ret, Error **reterr) {
         bool any = false;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (host_is_lost(h) && strv_append(&lost, h->address) < 0)
-                        return -ENOMEM;
+                if (host_is_lost(h))
+                        strv_append(&lost, h->address);
         FOREACH_HOST (h, w, HOSTS_PRESENT) {
                 _cleanup_(take_lock_answer_done) TakeLockAnswer answer = {};
                 int r = host_take_lock(h->client, w->job, lost, own, CALL_TIMEOUT, &answer, reterr);
@@ -121,9 +121,6 @@ static int take_over_once(Work *w, Error **reterr) {
         size_t unread;
         int r;
 
-        if (!why)
-                return -ENOMEM;
-
         FAILPOINT("takeover", "fence", "before-intent");
         /* Once the former host is fenced it may come back: it waits for the outcome. */
         if (!NOTES(w, engine_notes).fencing) {
@@ -173,9 +170,6 @@ static int take_over_once(Work *w, Error **reterr) {
 static int stuck(Work *w, const Error *why, Error **reterr) {
         _cleanup_free_ Error *text = error_new("not all hosts of the job are reachable: %s", why);
 
-        if (!text)
-                return -ENOMEM;
-
         return txn_end(w->transaction, TXN_STUCK, text, reterr);
 }
 
@@ -193,7 +187,7 @@ static int take_over(Work *w, const TxnLimits *limits, Error **reterr) {
                         return 0;
                 if (r == -EPERM)
                         return txn_end(w->transaction, TXN_REFUSED, CAUSE(why, r), reterr);
-                if (r == -ENOMEM || now_boot() >= deadline)
+                if (now_boot() >= deadline)
                         return stuck(w, CAUSE(why, r), reterr);
                 work_progress(w, "retrying: %s", error_text(why, r));
                 r = work_sleep(w, limits->pause_usec);
@@ -219,9 +213,7 @@ int takeover_prepare(Work *w, const Recovery *how, Error **reterr) {
                 return takeover_follow(w, how, reterr);
 
         free(w->taken_over_from);
-        w->taken_over_from = strdup(from);
-        if (!w->taken_over_from)
-                return -ENOMEM;
+        w->taken_over_from = xstrdup(from);
         if (!former_host(w))
                 return fail(reterr, -EBADMSG, "%s is not a host of job %s", from, w->job);
 

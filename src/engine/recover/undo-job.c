@@ -40,7 +40,7 @@ static int release_undone(Work *w, Host *h, Error **reterr) {
 static int remove_package(const Work *w) {
         _cleanup_free_ char *path = work_package_path(w);
 
-        return path ? unlink_durable(path) : -ENOMEM;
+        return unlink_durable(path);
 }
 
 int undo_hosts(Work *w, Error **reterr) {

@@ -12,7 +12,7 @@
 
 /* This query needs no login. A restored member has another ID than the roster has. */
 static bool has_leader(Work *w, const Host *h) {
-        _cleanup_free_ char *endpoint = h->client_url ? strndup(h->client_url, strcspn(h->client_url, "#")) : NULL;
+        _cleanup_free_ char *endpoint = h->client_url ? xstrndup(h->client_url, strcspn(h->client_url, "#")) : NULL;
 
         return endpoint && w->etcd && etcd_has_leader(w->etcd, endpoint, LIVENESS_TIMEOUT, NULL) > 0;
 }
@@ -56,8 +56,6 @@ static int note_given_up(Work *w, const Host *h, const Error *why) {
         else
                 text = error_new("the job has ended without its step %s: %s", w->step->name, why,
                                  advise("To diagnose the cluster, run", "dhetcd doctor"));
-        if (!text)
-                return -ENOMEM;
 
         return NOTE_ERROR(w, engine_notes, given_up, text, NULL);
 }

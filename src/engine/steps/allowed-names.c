@@ -14,13 +14,13 @@ static const char *common_name(const Certificates *chain, char ret[static NAME_S
         return ret;
 }
 
-int allowed_names_add(char ***names, const Certificates *chain) {
+void allowed_names_add(char ***names, const Certificates *chain) {
         char buffer[NAME_SIZE];
         const char *name = common_name(chain, buffer);
 
         if (chain->n == 0 || strv_contains(*names, name))
-                return 0;
-        return strv_append(names, name);
+                return;
+        strv_append(names, name);
 }
 
 static const char *present_name(const Host *h, char ret[static NAME_SIZE]) {
@@ -69,15 +69,12 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
 
                 if (json_has_string(allowed, *name) || streq(*name, present_name(h, own))) /* it need not list itself */
                         continue;
-                if (strv_append(&refused, strpbrk(*name, "'/\\&") ? "NAME" : *name) < 0)
-                        return -ENOMEM;
+                strv_append(&refused, strpbrk(*name, "'/\\&") ? "NAME" : *name);
         }
         if (!refused)
                 return 0;
 
         list = strv_join(refused, ", ");
-        if (!list)
-                return -ENOMEM;
 
         text_make_printable(list);
         return fail(reterr, -EKEYREJECTED,

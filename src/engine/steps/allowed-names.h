@@ -7,7 +7,7 @@
 #include "engine/work.h"
 
 /* Adds the common name of a chain's first certificate to a list, if there is such a certificate. */
-int allowed_names_add(char ***names, const Certificates *chain) _must_check_;
+void allowed_names_add(char ***names, const Certificates *chain);
 
 /* Fails if a member would refuse one of the names. With `restarts`, the advised command also restarts that member. */
 int allowed_names_check(const Work *w, char *const *names, bool restarts, Error **reterr) _must_check_;

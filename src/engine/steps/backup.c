@@ -138,8 +138,8 @@ static int choose_folder(const Work *w, Saving *s, Error **reterr) {
         if (w->config->backup_directory)
                 return backup_store_make_folder(BACKUP_STORE(w->config), w->job, &s->folder, reterr);
 
-        s->folder = strdup(w->dir);
-        return s->folder ? 0 : -ENOMEM;
+        s->folder = xstrdup(w->dir);
+        return 0;
 }
 
 /* A backup outside its job's folder has a link there. */
@@ -147,8 +147,6 @@ static int link_from_job(const Work *w, const Saving *s, Error **reterr) {
         _cleanup_free_ char *link = format("%s/" BACKUP_SNAPSHOT, w->dir);
         int r;
 
-        if (!link)
-                return -ENOMEM;
         if (streq(link, s->path))
                 return 0;
 
@@ -164,7 +162,7 @@ static int save_configuration(Work *w, const Saving *s) {
         int r;
 
         r = configuration_save(w, s->folder, &s->about, s->before.cluster_id, &why);
-        if (r == -ECANCELED || r == -ENOMEM)
+        if (r == -ECANCELED)
                 return r;
         if (r < 0)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
@@ -176,8 +174,6 @@ static int fill_folder(Work *w, Saving *s, Error **reterr) {
         int r;
 
         s->path = pool_format(&s->pool, "%s/" BACKUP_SNAPSHOT, s->folder);
-        if (!s->path)
-                return -ENOMEM;
 
         r = cluster_persist(w, save_data, s, reterr);
         if (r < 0)
@@ -198,8 +194,6 @@ static int fill_folder(Work *w, Saving *s, Error **reterr) {
                 return 0;
 
         s->path = pool_format(&s->pool, "%s/%s/" BACKUP_SNAPSHOT, BACKUP_HOME(w->config), s->about.job);
-        if (!s->path)
-                return -ENOMEM;
         return backup_store_commit(BACKUP_STORE(w->config), s->about.job, reterr);
 }
 

@@ -28,10 +28,8 @@ static int plan_member(Work *w, const ViewMember *m, Error **reterr) {
 int choose_all_members(Work *w, Examined *x, Error **reterr) {
         const View *v = &x->view;
         size_t n = v->cluster.n_members;
-        _cleanup_free_ ViewMember *sorted = calloc(n, sizeof(ViewMember));
+        _cleanup_free_ ViewMember *sorted = xcalloc(n, sizeof(ViewMember));
 
-        if (!sorted)
-                return -ENOMEM;
         memcpy(sorted, v->cluster.members, n * sizeof(ViewMember));
         qsort(sorted, n, sizeof(ViewMember), by_name);
 
@@ -52,7 +50,8 @@ int choose_this_host(Work *w, const HostFacts *own, Error **reterr) {
                 if (r < 0)
                         return r;
         }
-        return work_set_voters(w);
+        work_set_voters(w);
+        return 0;
 }
 
 unsigned node_number_of(const char *name) {
@@ -103,9 +102,7 @@ int choose_member(Work *w, const EtcdMember *m, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = etcd_member_endpoint(m, &endpoint);
-        if (r < 0)
-                return r;
+        etcd_member_endpoint(m, &endpoint);
 
         return work_add_host(w, address, m->name, node_number_of(m->name), m->peer_urls[0], endpoint, m->id, &h);
 }
@@ -125,9 +122,7 @@ int choose_old_member(Work *w, const EtcdMember *m) {
         Host *h;
         int r;
 
-        r = etcd_member_endpoint(m, &endpoint);
-        if (r < 0)
-                return r;
+        etcd_member_endpoint(m, &endpoint);
 
         r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
         if (r < 0)

@@ -190,8 +190,10 @@ static int find_cluster_id(Work *w, Examined *x, Error **reterr) {
         id = id ?: x->own.cluster_id;
         if (!id && first)
                 id = first->facts.cluster_id;
-        if (id)
-                return roster_set_cluster_id(&w->roster, id);
+        if (id) {
+                roster_set_cluster_id(&w->roster, id);
+                return 0;
+        }
 
         r = examine_require_hosts(w, x, reterr);
         if (r < 0)

@@ -12,22 +12,20 @@
 
 /* Also of one that is lost: it is a member. */
 static char **addresses_of_nodes(Work *w) {
-        _cleanup_strv_ char **list = calloc(1, sizeof(char *));
+        _cleanup_strv_ char **list = xcalloc(1, sizeof(char *));
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->number > 0 && !host_leaves(h) && strv_append(&list, h->address) < 0)
-                        return NULL;
+                if (h->number > 0 && !host_leaves(h))
+                        strv_append(&list, h->address);
         return TAKE_PTR(list);
 }
 
 /* On the host of a member that leaves, an endpoint on the loopback interface is that member. */
-static int add_loopback_names(MembershipRecord *membership) {
+static void add_loopback_names(MembershipRecord *membership) {
         static const char *const loopback[] = { "localhost", "127.0.0.1", "::1" };
 
         for (size_t i = 0; i < ELEMENTSOF(loopback); i++)
-                if (node_add_name(membership, membership->left, loopback[i]) < 0)
-                        return -ENOMEM;
-        return 0;
+                node_add_name(membership, membership->left, loopback[i]);
 }
 
 /* A request, with the JSON that it borrows. */
@@ -51,13 +49,13 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         r = nodes_membership(w, check ? NODES_REHEARSAL : NODES_AFTER_JOB, &ret->membership);
         if (r < 0)
                 return r;
-        if (host_leaves(h) && add_loopback_names(&ret->membership) < 0)
-                return -ENOMEM;
+        if (host_leaves(h))
+                add_loopback_names(&ret->membership);
 
         if (h->number > 0 && !host_leaves(h)) {
                 ret->values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
                 if (!ret->values)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
 
         ret->request = (ConfigureRequest){ .membership = &ret->membership, .values = ret->values };
@@ -70,7 +68,7 @@ static int make_request(Work *w, const Host *h, bool check, Finish *ret) {
         ret->request.check = check;
         ret->request.renew = h->joins > 0;
         ret->request.made = h->this_host ? step_generate.name : NULL;
-        return ret->clients ? 0 : -ENOMEM;
+        return 0;
 }
 
 int finish_request(Work *w, const Host *h, json_t **ret) {
@@ -82,7 +80,7 @@ int finish_request(Work *w, const Host *h, json_t **ret) {
                 return r;
 
         *ret = configure_request_write(&f.request);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 int finish_host(Work *w, Host *h, const char *trial, Error **reterr) {

@@ -38,8 +38,8 @@ static char **all_nodes(const Work *w) {
         _cleanup_strv_ char **nodes = NULL;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (h->number > 0 && strv_append(&nodes, h->address) < 0)
-                        return NULL;
+                if (h->number > 0)
+                        strv_append(&nodes, h->address);
         return TAKE_PTR(nodes);
 }
 
@@ -49,7 +49,7 @@ static int package_covers(Work *w, const PackageInfo *package, Error **reterr) {
         _cleanup_strv_ char **nodes = all_nodes(w);
 
         if (!nodes)
-                return -ENOMEM;
+                return -ENOENT;
         if (strv_length(package->nodes) == 0) /* only the packager can tell, when the new nodes unpack it */
                 return 1;
         if (!streq(package->cluster_id, w->roster.cluster_id))
@@ -71,7 +71,7 @@ static int call_generator(Work *w, Error **reterr) {
         int r;
 
         if (!nodes)
-                return -ENOMEM;
+                return -ENOENT;
 
         r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
@@ -111,8 +111,8 @@ static int check_names_of_new_nodes(const Work *w, const PackageTls *tls, Error 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const PackageNode *node = package_tls_find(tls, h->address);
 
-                if (h->role == ROLE_JOINING && node && allowed_names_add(&names, &node->peer) < 0)
-                        return -ENOMEM;
+                if (h->role == ROLE_JOINING && node)
+                        allowed_names_add(&names, &node->peer);
         }
         return allowed_names_check(w, names, /* restarts= */ true, reterr);
 }
@@ -144,9 +144,6 @@ static int generate_apply(void *world, Error **reterr) {
         _cleanup_free_ char *from = generated_path(w), *to = work_package_path(w);
         _cleanup_(package_info_freep) PackageInfo *package = NULL;
         int r;
-
-        if (!from || !to)
-                return -ENOMEM;
 
         r = on_hosts(w, is_member, describe_host, reterr);
         if (r < 0)
@@ -194,12 +191,11 @@ int deliver_package(Work *w, Host *h, Error **reterr) {
         size_t size;
         int r;
 
-        r = path ? read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size) : -ENOMEM;
+        r = read_file(path, PACKAGE_SIZE_MAX, /* follow= */ false, &data, &size);
         if (r < 0)
                 return fail_to_read(reterr, r, path, PACKAGE_SIZE_MAX);
-        r = digest_bytes(data, size, digest);
-        if (r >= 0)
-                r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
+        digest_bytes(data, size, digest);
+        r = host_deliver(h->client, w->job, data, size, digest, CALL_TIMEOUT, reterr);
         explicit_bzero(data, size);
         return r;
 }

@@ -11,25 +11,21 @@ static bool is_loopback(const char *host) {
         return streq(host, "localhost") || streq(host, "::1") || strncmp(host, "127.", 4) == 0;
 }
 
-int node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
+void node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
         size_t n = strv_length(node->names);
         char **names = pool_calloc(&m->pool, n + 2, sizeof(char *));
-
-        if (!names)
-                return -ENOMEM;
 
         for (size_t i = 0; i < n; i++)
                 names[i] = node->names[i];
         names[n] = pool_text(&m->pool, name);
         node->names = names;
-        return names[n] ? 0 : -ENOMEM;
 }
 
-static int add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
+static void add_name(MembershipRecord *m, NodeRecord *node, const char *name) {
         if (!name || !*name || is_loopback(name) || strv_contains(node->names, name))
-                return 0;
+                return;
 
-        return node_add_name(m, node, name);
+        node_add_name(m, node, name);
 }
 
 /* Returns { NAME: ADDRESS } for the host names among this host's endpoints. A host edits its files without a network,
@@ -51,24 +47,22 @@ static json_t *resolve_endpoints(void) {
         return resolved;
 }
 
-static int make_room(MembershipRecord *m, size_t n) {
+static void make_room(MembershipRecord *m, size_t n) {
         m->members = pool_calloc(&m->pool, n, sizeof(NodeRecord));
         m->left = pool_calloc(&m->pool, n, sizeof(NodeRecord));
-        return m->members && m->left ? 0 : -ENOMEM;
 }
 
-/* Returns the new node, or NULL on OOM. */
 static NodeRecord *add_node(MembershipRecord *m, const char *address, bool left, json_t *resolved) {
         NodeRecord *node = left ? m->left + m->n_left++ : m->members + m->n_members++;
         const char *name;
         json_t *value;
 
         json_object_foreach (resolved, name, value)
-                if (streq(json_string_value(value), address) && add_name(m, node, name) < 0)
-                        return NULL;
+                if (streq(json_string_value(value), address))
+                        add_name(m, node, name);
 
         node->address = pool_strdup(&m->pool, address);
-        return node->address ? node : NULL;
+        return node;
 }
 
 /* A member may advertise several client URLs. Endpoints get the one at its own address, or else the first that is not
@@ -77,9 +71,7 @@ static int add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
         _cleanup_strv_ char **urls = NULL;
         int r;
 
-        r = add_name(m, node, h->facts.hostname ?: h->hostname);
-        if (r < 0)
-                return r;
+        add_name(m, node, h->facts.hostname ?: h->hostname);
 
         r = endpoints_split(h->client_url ?: "", &urls);
         if (r < 0)
@@ -92,36 +84,31 @@ static int add_urls(MembershipRecord *m, NodeRecord *node, const Host *h) {
                 if (host_from_url(*url, host, &port) < 0 || is_loopback(host))
                         continue;
 
-                r = add_name(m, node, host);
-                if (r < 0)
-                        return r;
+                add_name(m, node, host);
                 if (node->url && !streq(host, h->address))
                         continue;
 
                 node->url = pool_strdup(&m->pool, *url);
-                if (!node->url)
-                        return -ENOMEM;
         }
         return 0;
 }
 
 /* This host's CAFile= may have the CA that a member's own files lack. */
-static int complete_anchor(const Work *w, Pool **pool, PortFacts *port) {
+static void complete_anchor(const Work *w, Pool **pool, PortFacts *port) {
         _cleanup_certificates_ Certificates chain = {}, configured = {};
         _cleanup_free_ char *text = NULL;
         X509 *anchor;
 
         if (!w->config->etcd_ca_file || !streq(port->anchor, ""))
-                return 0;
+                return;
         if (read_file(w->config->etcd_ca_file, PEM_SIZE_MAX, /* follow= */ true, &text, NULL) < 0 ||
             certificates_parse(text, &configured, NULL) < 0 || certificates_parse(port->chain, &chain, NULL) < 0)
-                return 0;
+                return;
         anchor = certificates_find_anchor(&configured, &chain);
         if (!anchor)
-                return 0;
+                return;
 
         port->anchor = pool_take(pool, certificates_format(&(Certificates){ &anchor, 1 }));
-        return port->anchor ? 0 : -ENOMEM;
 }
 
 static int add_tls(const Work *w, MembershipRecord *m, NodeRecord *node, const Host *h) {
@@ -132,9 +119,10 @@ static int add_tls(const Work *w, MembershipRecord *m, NodeRecord *node, const H
 
         node->tls = tls = tls_facts_copy(h->facts.tls, &m->pool);
         if (!tls)
-                return -ENOMEM;
+                return -EILSEQ;
 
-        return complete_anchor(w, &m->pool, &tls->client);
+        complete_anchor(w, &m->pool, &tls->client);
+        return 0;
 }
 
 /* Returns whether the facts have each certificate that others may have to verify. */
@@ -150,9 +138,7 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
         int r;
 
         *ret = (MembershipRecord){ .certificates_known = moment == NODES_AFTER_JOB };
-        r = make_room(ret, w->roster.n_hosts);
-        if (r < 0)
-                return r;
+        make_room(ret, w->roster.n_hosts);
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 bool gone = host_leaves(h) && moment != NODES_DURING_JOB;
@@ -162,8 +148,6 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
                         continue;
 
                 node = add_node(ret, h->address, gone, resolved);
-                if (!node)
-                        return -ENOMEM;
                 node->joins = h->joins > 0;
 
                 r = add_urls(ret, node, h);
@@ -181,7 +165,7 @@ int nodes_membership(const Work *w, NodesMoment moment, MembershipRecord *ret) {
         return 0;
 }
 
-int nodes_removed_by_jobs(MembershipRecord *ret) {
+void nodes_removed_by_jobs(MembershipRecord *ret) {
         _cleanup_(history_done) History history = {};
         _cleanup_json_ json_t *resolved = NULL;
         int r;
@@ -189,11 +173,10 @@ int nodes_removed_by_jobs(MembershipRecord *ret) {
         *ret = (MembershipRecord){};
         r = history_load(HISTORY_PATH, &history, NULL);
         if (r < 0) /* A check reports a damaged history. */
-                return r == -ENOMEM ? r : 0;
 
-        r = make_room(ret, history.last.n_hosts);
-        if (r < 0)
-                return r;
+                return;
+
+        make_room(ret, history.last.n_hosts);
 
         FOREACH_ITEM (host, &history.last, hosts) {
                 _cleanup_(history_entry_done) HistoryEntry entry = {};
@@ -203,10 +186,8 @@ int nodes_removed_by_jobs(MembershipRecord *ret) {
                         continue;
 
                 resolved = resolved ?: resolve_endpoints();
-                if (!add_node(ret, host->address, /* left= */ true, resolved))
-                        return -ENOMEM;
+                add_node(ret, host->address, /* left= */ true, resolved);
         }
-        return 0;
 }
 
 static bool has_left(const MembershipRecord *m, const char *address) {
@@ -227,13 +208,9 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
                 entries = NULL;
 
         *ret = (MembershipRecord){};
-        r = make_room(ret, w->roster.n_hosts + (entries ? entries->n : 0));
-        if (r < 0)
-                return r;
+        make_room(ret, w->roster.n_hosts + (entries ? entries->n : 0));
 
         node = add_node(ret, own->address, /* left= */ false, resolved);
-        if (!node)
-                return -ENOMEM;
 
         r = add_urls(ret, node, own);
         if (r < 0)
@@ -251,16 +228,14 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) {
                     host_from_url(entries->items[i].peer_url, host, &port) < 0 ||
                     !name_has_one_address(host, address) || streq(address, own->address))
                         continue;
-                if (!add_node(ret, address, /* left= */ true, resolved))
-                        return -ENOMEM;
+                add_node(ret, address, /* left= */ true, resolved);
         }
 
         /* A node of an unfinished addition has the later nodes in its clients' endpoints, but not in config.yaml. */
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 if (h->role != ROLE_LEFT || has_left(ret, h->address))
                         continue;
-                if (!add_node(ret, h->address, /* left= */ true, resolved))
-                        return -ENOMEM;
+                add_node(ret, h->address, /* left= */ true, resolved);
         }
         return 0;
 }

@@ -20,7 +20,7 @@ int nodes_of_survivor(const Work *w, const Host *own, MembershipRecord *ret) _mu
 
 /* Returns a membership without members, in which the hosts that jobs have removed have left, according to this host's
  * history. */
-int nodes_removed_by_jobs(MembershipRecord *ret) _must_check_;
+void nodes_removed_by_jobs(MembershipRecord *ret);
 
 /* Adds a name by which endpoints may call a node of the membership. */
-int node_add_name(MembershipRecord *m, NodeRecord *node, const char *name) _must_check_;
+void node_add_name(MembershipRecord *m, NodeRecord *node, const char *name);

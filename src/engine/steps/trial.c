@@ -125,26 +125,19 @@ static bool is_inconclusive(const TrialAnswer *answer) {
 static int refuse_unknown(const Host *h, const TrialAnswer *answer, Error **reterr) {
         _cleanup_free_ char *why = text_limit(answer->why ?: "no reason is known", WHY_SIZE_MAX, /* printable= */ true);
 
-        if (!why)
-                return -ENOMEM;
-
         return fail(reterr, -ETIME,
                     "%s: the trial of its etcd has no result: %s. That host may be short of memory, or busy",
                     h->address, why, advise_text("Repeat the command when it is not"));
 }
 
-static int warn_of_member(Work *w, const Host *h, const TrialAnswer *answer) {
+static void warn_of_member(Work *w, const Host *h, const TrialAnswer *answer) {
         _cleanup_free_ char *why = text_limit(answer->why ?: "no reason is known", WHY_SIZE_MAX, /* printable= */ true);
-
-        if (!why)
-                return -ENOMEM;
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, h,
                    "%s: etcd did not start in a trial (%s). The trial may differ from " DH_ETCD_UNIT
                    ", so this does not stop the job",
                    h->address, why,
                    advise_on(h->address, "To see how the unit starts etcd, run", "systemctl cat " DH_ETCD_UNIT));
-        return 0;
 }
 
 static int refuse_member(const Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
@@ -158,8 +151,6 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
                       answer->started ? "does not serve the root client" : "does not start",
                       answer->why ?: "no reason is known", answer->rejection ? "; it logs: " : "",
                       answer->rejection ?: "");
-        if (!text)
-                return -ENOMEM;
         text_make_printable(text);
 
         if (!general && !own)
@@ -170,22 +161,18 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
 /* ---- its clients and peers ---- */
 
 /* The verification's own checks judge the survey, against the same baseline. */
-static int find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, Error **ret) {
+static void find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, Error **ret) {
         ViewHost host = { .this_host = h->this_host, .role = h->role, .facts = h->facts, .survey = *survey };
         _cleanup_(findings_done) Findings findings = {};
         Moment moment = w->plan->verification->moment;
-        int r;
 
         (void) snprintf(host.address, sizeof(host.address), "%s", h->address);
-        r = checks_run(&(View){ .hosts = &host, .n_hosts = 1 }, moment, w->roster.baseline, &findings);
-        if (r < 0)
-                return r;
+        checks_run(&(View){ .hosts = &host, .n_hosts = 1 }, moment, w->roster.baseline, &findings);
 
         for (Finding *f = findings.first; f && !*ret; f = f->next)
                 if ((streq(f->check->id, "client-broken") || f->check->host == check_logins_unknown) &&
                     finding_refuses(f, moment))
                         *ret = TAKE_PTR(f->evidence);
-        return 0;
 }
 
 static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
@@ -203,15 +190,13 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
         else if (strv_length(survey.failures) > 0)
                 fault = error_new("not everything could be checked: %s", survey.failures[0]);
         else {
-                r = find_broken_client(w, h, &survey, &fault);
-                if (r < 0 || !fault)
-                        return r;
+                find_broken_client(w, h, &survey, &fault);
+                if (!fault)
+                        return 0;
         }
 
         if (answer->rejection)
                 (void) fail(&fault, -EUCLEAN, "%s; etcd logs: %s", fault, answer->rejection);
-        if (!fault)
-                return -ENOMEM;
 
         error_make_printable(fault);
         return fail(reterr, -EUCLEAN, "%s: in a trial of its etcd, %s", h->address, fault,
@@ -220,8 +205,10 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
 }
 
 static int judge_member(Work *w, const Trial *kind, const Host *h, const TrialAnswer *answer, Error **reterr) {
-        if (kind->unlocked && !answer->started && (is_inconclusive(answer) || !answer->represents_unit))
-                return warn_of_member(w, h, answer);
+        if (kind->unlocked && !answer->started && (is_inconclusive(answer) || !answer->represents_unit)) {
+                warn_of_member(w, h, answer);
+                return 0;
+        }
         if (kind->writes && has_ignored_request(answer))
                 return refuse_member(w, kind, h, answer, reterr);
         if (is_inconclusive(answer))
@@ -256,8 +243,7 @@ static int find_logins(Trials *t, const json_t *present, Error **reterr) {
                 return 0;
 
         json_object_foreach ((json_t *) t->kind->passwords, folder, login)
-                if (strv_append(&t->without_login, folder) < 0)
-                        return -ENOMEM;
+                strv_append(&t->without_login, folder);
 
         t->root = client_login_of(strv_contains(t->without_login, ROOT_FOLDER) ? t->kind->passwords : present,
                                   ROOT_FOLDER);
@@ -272,9 +258,7 @@ int trial_pass(Work *w, const Trial *trial, Error **reterr) {
         _cleanup_json_ json_t *present = client_logins_read();
         int r, result = 0;
 
-        t.answers = calloc(t.n, sizeof(TrialAnswer));
-        if (!t.answers)
-                return -ENOMEM;
+        t.answers = xcalloc(t.n, sizeof(TrialAnswer));
 
         r = find_logins(&t, present, reterr);
         if (r < 0)

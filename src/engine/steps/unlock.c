@@ -29,8 +29,8 @@ static int note_members(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (etcd_members_find_peer(members, h->peer_url) && strv_append(&list, h->address) < 0)
-                        return -ENOMEM;
+                if (etcd_members_find_peer(members, h->peer_url))
+                        strv_append(&list, h->address);
         return NOTE(w, job_notes, members, list, reterr);
 }
 
@@ -49,8 +49,8 @@ static int write_changes_file(Work *w, const char *path, Error **reterr) {
         _cleanup_json_ json_t *changes = json_object();
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (h->changes && json_object_set(changes, h->address, h->changes) < 0)
-                        return -ENOMEM;
+                if (h->changes)
+                        json_object_set(changes, h->address, h->changes);
         return json_file_write(path, changes, reterr);
 }
 
@@ -58,8 +58,8 @@ static int note_result(Work *w, Error **reterr) {
         _cleanup_free_ char *path = format("%s/" DHETCD_CHANGES_FILE, w->dir);
         int r, k;
 
-        if (!path || path_exists(path) != 0)
-                return path ? 0 : -ENOMEM;
+        if (path_exists(path) != 0)
+                return 0;
         r = note_members(w, reterr);
         k = on_hosts(w, NULL, ask_changes, r < 0 ? NULL : reterr);
         if (r >= 0)

@@ -98,13 +98,10 @@ static int find_lasting(Work *w, const Verification *how, Error **ret_found, Err
         r = work_retry(w, &retry, judge_outcome, &verdict, &found);
         if (verdict.obstacle < 0)
                 return fail_with(reterr, verdict.obstacle, verdict.why);
-        if (r == -ENOMEM || r == -ECANCELED || r == -ESHUTDOWN)
+        if (r == -ECANCELED || r == -ESHUTDOWN)
                 return r;
-        if (r < 0) {
+        if (r < 0)
                 *ret_found = error_copy(CAUSE(found, r));
-                if (!*ret_found)
-                        return -ENOMEM;
-        }
 
         return note_tolerance(w, &verdict.view, reterr);
 }
@@ -168,7 +165,7 @@ int verify_rollback(Work *w, Error **reterr) {
 
         work_progress(w, "verifying members, data and clients");
         r = work_retry(w, &retry, find_lasting_after_rollback, &found, &why);
-        if (r == -ESHUTDOWN || r == -ENOMEM)
+        if (r == -ESHUTDOWN)
                 return r;
 
         if (r < 0)
@@ -209,7 +206,7 @@ void verify_after_installer(Work *w) {
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "The checks after the installer did not pass: %s",
                    found ?: CAUSE(why, r));
         for (size_t i = 0; found && i < found->n_reasons; i++)
-                RET_GATHER(r, strv_append(&problems, found->reasons[i].text));
+                strv_append(&problems, found->reasons[i].text);
 
         note = *NOTES(w, job_notes).tolerance;
         note.problems = problems;

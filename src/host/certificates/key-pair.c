@@ -49,9 +49,8 @@ int read_pem_copy(const char *copy, char **ret, Error **reterr) {
 }
 
 static bool belong_together(const char *cert, const char *key) {
-        _cleanup_(BIO_free_allp) BIO *bio = BIO_new_mem_buf(key, -1);
-        _cleanup_(EVP_PKEY_freep) EVP_PKEY *private =
-                bio ? PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD) : NULL;
+        _cleanup_(BIO_free_allp) BIO *bio = check_alloc(BIO_new_mem_buf(key, -1));
+        _cleanup_(EVP_PKEY_freep) EVP_PKEY *private = PEM_read_bio_PrivateKey(bio, NULL, NULL, NO_PASSWORD);
         _cleanup_certificates_ Certificates chain = {};
         bool together = private && certificates_parse(cert, &chain, NULL) >= 0 && chain.n > 0 &&
                         X509_check_private_key(chain.items[0], private) == 1;
@@ -70,11 +69,8 @@ static char *certificates_in(const char *text) {
 /* Finds a file in the copies without following it: it is a link for a while. */
 static int copy_of(const Stage *s, const char *path, char **ret, Error **reterr) {
         const char *name = strrchr(path, '/');
-        _cleanup_free_ char *dir = strndup(path, (size_t) (name - path)), *copy = NULL;
+        _cleanup_free_ char *dir = xstrndup(path, (size_t) (name - path)), *copy = NULL;
         int r;
-
-        if (!dir)
-                return -ENOMEM;
 
         r = stage_path(s, dir, &copy, reterr);
         if (r < 0)
@@ -83,7 +79,7 @@ static int copy_of(const Stage *s, const char *path, char **ret, Error **reterr)
                 return fail(reterr, -EXDEV, "%s was replaced by a link during the job", dir);
 
         *ret = format("%s%s", copy, name);
-        return *ret ? 0 : -ENOMEM;
+        return 0;
 }
 
 int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, Pool **pool, KeyPair *ret,
@@ -113,7 +109,7 @@ int key_pair_open(const Stage *s, const char *cert_copy, const char *key_copy, P
                 .key = pool_strdup(pool, key_path),
                 .old = pool_strdup(pool, old),
         };
-        return ret->cert && ret->key && ret->old ? 0 : -ENOMEM;
+        return 0;
 }
 
 int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **pool, Error **reterr) {
@@ -124,7 +120,7 @@ int key_pair_set_new(KeyPair *pair, const char *cert, const char *key, Pool **po
 
         pair->new_cert = pool_strdup(pool, chain);
         pair->new_key = pool_strdup(pool, key);
-        return pair->new_cert && pair->new_key ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* ---- one line of the table ---- */
@@ -142,7 +138,7 @@ static int write_key_file(const char *copy, const char *key, const char *cert) {
         bool ends_line = *key && key[strlen(key) - 1] == '\n';
 
         text = format("%s%s%s", key, cert && !ends_line ? "\n" : "", cert ?: "");
-        return text ? replace_file_durable(copy, text, strlen(text)) : -ENOMEM;
+        return replace_file_durable(copy, text, strlen(text));
 }
 
 static int link_certificate(const char *copy, const char *key_path) {
@@ -153,8 +149,6 @@ static int link_certificate(const char *copy, const char *key_path) {
 static int unlink_certificate(const Line *line, const KeyPair *pair, const char *copy, const char *text) {
         _cleanup_free_ char *original = format("%s/files%s", line->before_link, pair->cert);
 
-        if (!original)
-                return -ENOMEM;
         if (unlink(copy) < 0 || link(original, copy) < 0)
                 return -errno;
         return replace_file_durable(copy, text, strlen(text));
@@ -168,7 +162,7 @@ static char *certificates_after(const KeyPair *pair, unsigned line, const char *
                 return read_pem_copy(cert, &cert_text, NULL) < 0 ? NULL : certificates_in(cert_text);
 
         all = format("%s%s", pair->new_cert, pair->trusted ? key_text : "");
-        return all ? certificates_in(all) : NULL;
+        return certificates_in(all);
 }
 
 static int change_files(const Line *line, const KeyPair *pair, const char *cert, const char *key, const char *present) {
@@ -238,16 +232,13 @@ static int change_pairs(const Call *c, const Stage *s, Error **reterr) {
 static char *snapshot_of_line(const Call *c, unsigned line, const char *suffix) {
         _cleanup_free_ char *step = format("%s-%u%s", c->step, line, suffix);
 
-        return step ? call_snapshot(c, step) : NULL;
+        return call_snapshot(c, step);
 }
 
 static int run_line(const Call *c, const KeyPair *pairs, size_t n_pairs, unsigned line, Error **reterr) {
         _cleanup_free_ char *step = format("%s-%u", c->step, line), *before_link = snapshot_of_line(c, LINK, "");
         const Line userdata = { .number = line, .pairs = pairs, .n_pairs = n_pairs, .before_link = before_link };
         Call one = *c;
-
-        if (!step || !before_link)
-                return -ENOMEM;
 
         one.step = step;
         one.userdata = &userdata;
@@ -265,8 +256,6 @@ int key_pairs_swap(const Call *c, const KeyPair *pairs, size_t n_pairs, Error **
                 _cleanup_free_ char *made = snapshot_of_line(c, line, SNAPSHOT_MADE);
                 char digest[DIGEST_HEX_SIZE];
 
-                if (!made)
-                        return -ENOMEM;
                 if (snapshot_describe(made, digest, NULL, NULL) >= 0)
                         first = line;
         }

@@ -40,8 +40,6 @@ static char *renewal_path(const Call *c) {
 int renewal_find(const Call *c, Renewal *ret, Error **reterr) {
         _cleanup_free_ char *path = renewal_path(c);
 
-        if (!path)
-                return -ENOMEM;
         return renewal_load(path, ret, reterr);
 }
 
@@ -199,8 +197,6 @@ static int unpack_server(const Call *c, const Stage *s, Error **reterr) {
         const char *const argv[] = { program, "etcd", "unpackage-server", c->request.renew.number, NULL };
         _cleanup_free_ char *package = call_package_path(c);
 
-        if (!package)
-                return -ENOMEM;
         return script_run(c, &(Script){ .name = "unpackage-server", .argv = argv, .package = package, .stage = s },
                           reterr);
 }
@@ -252,11 +248,9 @@ static int prepare_member(const Call *c, const Stage *s, const ClientFolders *fo
         if (!peer.cert) /* the member keeps auto-tls */
                 free(TAKE_PTR(new->peer.cert_file));
         tls = member_tls_describe(new, /* ca_file= */ NULL, pool);
-        if (!tls)
-                return -ENOMEM;
 
         renewal->answer.tls = pool_take_json(pool, tls_facts_write(tls));
-        return renewal->answer.tls ? 0 : -ENOMEM;
+        return renewal->answer.tls ? 0 : -EILSEQ;
 }
 
 /* ---- the clients ---- */
@@ -316,9 +310,6 @@ static int open_folder(const Stage *s, const char *folder, const char *suffix, P
                             *key_copy = NULL;
         int r;
 
-        if (!cert || !key)
-                return -ENOMEM;
-
         r = stage_path_of_account(s, cert, &cert_copy, NULL);
         if (r < 0)
                 return r;
@@ -347,8 +338,6 @@ static int prepare_folder(const Call *c, const Stage *s, const PackageArchive *p
                 r = open_folder(s, folder, ".pem", &renewal->pool, &pair);
         if (r == -ENOENT)
                 return 0;
-        if (r == -ENOMEM)
-                return r;
         if (r < 0 || !is_utf8(pair.cert) || !is_utf8(pair.key))
                 return 1;
 
@@ -375,8 +364,6 @@ static int prepare_clients(const Call *c, const Stage *s, const ClientFolders *f
 
         renewal->answer.kept = kept;
         renewal->clients = pool_calloc(&renewal->pool, folders->n, sizeof(KeyPair));
-        if (!path || !kept || !renewal->clients)
-                return -ENOMEM;
 
         r = package_archive_read_file(path, &package, reterr);
         if (r < 0)
@@ -401,8 +388,6 @@ static int list_losses(Renewal *renewal, Error **reterr) {
         size_t n = renewal->n_member + renewal->n_clients;
         char **losses = pool_calloc(&renewal->pool, n + 1, sizeof(char *));
 
-        if (!losses)
-                return -ENOMEM;
         renewal->answer.losses = losses;
 
         for (size_t i = 0; i < n; i++) {
@@ -418,9 +403,7 @@ static int list_losses(Renewal *renewal, Error **reterr) {
                 if (!lost)
                         continue;
 
-                *losses = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
-                if (!*losses++)
-                        return -ENOMEM;
+                *losses++ = pool_format(&renewal->pool, "%s (%s)", pair->cert, lost);
         }
 
         return 0;
@@ -435,8 +418,6 @@ int renewal_prepare(const Call *c, const Stage *s, Error **reterr) {
         renewal.before.members = c->request.renew.membership->members;
         renewal.before.n_members = c->request.renew.membership->n_members;
         renewal.member = pool_calloc(&renewal.pool, 2, sizeof(KeyPair)); /* one for each port */
-        if (!renewal.member || !path)
-                return -ENOMEM;
 
         r = client_folders_read(s, &folders, reterr);
         if (r < 0)

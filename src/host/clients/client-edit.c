@@ -68,8 +68,6 @@ static int update_prepare(const Call *c, const ConfigureRequest *request, Update
 
         if (request->clients) {
                 path = call_package_path(c);
-                if (!path)
-                        return -ENOMEM;
                 r = package_archive_read_file(path, &u->delivered, reterr);
                 if (r < 0)
                         return r;
@@ -82,7 +80,7 @@ static int update_prepare(const Call *c, const ConfigureRequest *request, Update
         }
 
         u->separator = package_separator(u->delivered);
-        return u->separator ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* ---- one folder ---- */
@@ -143,8 +141,6 @@ static int edit_folder(const Update *u, const ClientFolder *f, FolderEdit *ret) 
                 if (!f->cacerts[i].text)
                         continue;
                 r = trust_edit_apply(&u->trust, f->cacerts[i].text, ret->cacerts + i, ret->changes + i, NULL);
-                if (r == -ENOMEM) /* a file that does not parse was broken before, and stays as it is */
-                        return r;
         }
         return 0;
 }
@@ -226,8 +222,6 @@ static int replace_package(const Call *c, Update *u, const char *own, Error **re
         size_t size, present_size = 0;
         int r;
 
-        if (!delivered)
-                return -ENOMEM;
         r = package_update(u->delivered, &u->membership, reterr);
         if (r < 0)
                 return r;
@@ -263,7 +257,7 @@ static int edit_package(const Update *u, const char *own, Error **reterr) {
 
 /* A removal or a rescue does not fail for a package that was broken before, only for a host that cannot write. */
 static int leave_package(const Call *c, const Update *u, int error, Error **reterr) {
-        if (error == -ENOMEM || error == -ENOSPC || error == -EIO)
+        if (error == -ENOSPC || error == -EIO)
                 return fail(reterr, error, "%s cannot be rewritten: %s", DH_PACKAGE, strerror(-error));
         if (!u->check)
                 call_event(c, EVENT_FILE_KEPT, LOG_WARNING,
@@ -332,10 +326,11 @@ int clients_update(const Call *c, const Stage *s, const ConfigureRequest *reques
 }
 
 /* json_string() refuses a text that is not UTF-8. */
-static int set_text(json_t *object, const char *key, const char *text) {
+static void set_text(json_t *object, const char *key, const char *text) {
         json_t *value = text ? json_string(text) : NULL;
 
-        return value && json_object_set_new(object, key, value) < 0 ? -ENOMEM : 0;
+        if (value)
+                json_object_set_new(object, key, value);
 }
 
 int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *request, json_t **ret, Error **reterr) {
@@ -344,8 +339,6 @@ int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *reque
         _cleanup_(update_done) Update u = {};
         int r;
 
-        if (!all)
-                return -ENOMEM;
         r = update_prepare(c, request, &u, reterr);
         if (r < 0)
                 return r;
@@ -361,9 +354,8 @@ int clients_preview(const Call *c, const Stage *s, const ConfigureRequest *reque
                 r = edit_folder(&u, f, &edit);
                 if (r < 0)
                         return r;
-                if (!files || set_text(files, "endpoints", edit.endpoints ?: f->endpoints.text) < 0 ||
-                    set_text(files, "cacert", edit.cacerts[0] ?: f->cacerts[0].text) < 0)
-                        return -ENOMEM;
+                set_text(files, "endpoints", edit.endpoints ?: f->endpoints.text);
+                set_text(files, "cacert", edit.cacerts[0] ?: f->cacerts[0].text);
                 (void) json_object_set(all, f->name, files); /* fails for a name that is not UTF-8 */
         }
 

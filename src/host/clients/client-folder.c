@@ -42,7 +42,7 @@ void client_folders_done(ClientFolders *folders) {
 }
 
 /* Returns the paths below which, or at which, the stage has the member's own files. */
-static int list_members_files(const Stage *s, char ***ret) {
+static void list_members_files(const Stage *s, char ***ret) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         const char *paths[] = { DH_ETCD_DIR, DH_ETCD_LATEST, NULL, NULL };
 
@@ -53,10 +53,9 @@ static int list_members_files(const Stage *s, char ***ret) {
         for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *copy = NULL;
 
-                if (paths[i] && stage_path(s, paths[i], &copy, NULL) >= 0 && strv_append(ret, copy) < 0)
-                        return -ENOMEM;
+                if (paths[i] && stage_path(s, paths[i], &copy, NULL) >= 0)
+                        strv_append(ret, copy);
         }
-        return 0;
 }
 
 /* What clients trust must not become what the member trusts, so no link into the member's files is written through. */
@@ -82,27 +81,22 @@ static void reader_done(Reader *reader) {
         strv_free(reader->of_member);
 }
 
-static int read_client_file(const Reader *reader, const char *folder, const char *name, size_t max, ClientFile *f) {
+static void read_client_file(const Reader *reader, const char *folder, const char *name, size_t max, ClientFile *f) {
         size_t size = 0;
         int r = 0;
 
         f->path = format("%s/%s/%s", DH_CLIENT_DIR, folder, name);
-        if (!f->path)
-                return -ENOMEM;
         if (reader->stage)
                 r = find_target(reader->stage, reader->of_member, f->path, &f->copy, &f->why);
         if (r == -ENOENT)
-                return 0;
+                return;
 
         if (f->copy)
                 r = read_file(f->copy, max, /* follow= */ false, &f->text, &size);
         else
                 r = untrusted_path_read(f->path, max, &f->text, &size, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (f->text && strlen(f->text) != size)
                 free(TAKE_PTR(f->text));
-        return 0;
 }
 
 /* A directory that is not there, or is none, has no names. */
@@ -128,8 +122,6 @@ static int read_cacerts(const Reader *reader, ClientFolder *f, Error **reterr) {
         bool named = false;
         int r;
 
-        if (!path)
-                return -ENOMEM;
         r = list_names(reader, path, &names, reterr);
         if (r < 0)
                 return r;
@@ -141,9 +133,7 @@ static int read_cacerts(const Reader *reader, ClientFolder *f, Error **reterr) {
 
                 if (f->n_cacerts == CLIENT_CACERTS_MAX || (named && !is_cacert_name(*name)))
                         continue;
-                r = read_client_file(reader, f->name, *name, PEM_SIZE_MAX, file);
-                if (r < 0)
-                        return r;
+                read_client_file(reader, f->name, *name, PEM_SIZE_MAX, file);
                 if (named || (file->text && trust_is_bundle(file->text))) {
                         f->n_cacerts++;
                         continue;
@@ -160,14 +150,12 @@ int client_folders_read(const Stage *s, ClientFolders *ret, Error **reterr) {
         _cleanup_strv_ char **names = NULL;
         int r;
 
-        if (s && list_members_files(s, &reader.of_member) < 0)
-                return -ENOMEM;
+        if (s)
+                list_members_files(s, &reader.of_member);
         r = list_names(&reader, DH_CLIENT_DIR, &names, reterr);
         if (r < 0)
                 return r;
-        ret->items = calloc(strv_length(names) + 1, sizeof(ClientFolder));
-        if (!ret->items)
-                return -ENOMEM;
+        ret->items = xcalloc(strv_length(names) + 1, sizeof(ClientFolder));
 
         STRV_FOREACH (name, names) {
                 ClientFolder *f;
@@ -175,15 +163,9 @@ int client_folders_read(const Stage *s, ClientFolders *ret, Error **reterr) {
                 if (**name == '.')
                         continue;
                 f = ret->items + ret->n++;
-                f->name = strdup(*name);
-                if (!f->name)
-                        return -ENOMEM;
-                r = read_client_file(&reader, *name, "endpoints", ENDPOINTS_SIZE_MAX, &f->endpoints);
-                if (r < 0)
-                        return r;
-                r = read_client_file(&reader, *name, "authority", AUTHORITY_SIZE_MAX, &f->authority);
-                if (r < 0)
-                        return r;
+                f->name = xstrdup(*name);
+                read_client_file(&reader, *name, "endpoints", ENDPOINTS_SIZE_MAX, &f->endpoints);
+                read_client_file(&reader, *name, "authority", AUTHORITY_SIZE_MAX, &f->authority);
                 r = read_cacerts(&reader, f, reterr);
                 if (r < 0)
                         return r;
@@ -227,8 +209,7 @@ void client_folders_add_obstacles(Obstacles *list) {
         if (host_roots(&roots, NULL) < 0 || list_names(&(Reader){}, DH_CLIENT_DIR, &names, NULL) < 0)
                 return;
         host.roots = roots;
-        if (list_members_files(&host, &of_member) < 0)
-                return;
+        list_members_files(&host, &of_member);
 
         STRV_FOREACH (name, names)
                 for (size_t i = 0; i < ELEMENTSOF(files) && found < OBSTACLES_MAX && **name != '.'; i++) {
@@ -239,7 +220,7 @@ void client_folders_add_obstacles(Obstacles *list) {
                         int r;
 
                         /* A target in /tmp or /home may be hidden by the sandbox, so only the link has to exist. */
-                        if (!path || lstat(path, &st) < 0)
+                        if (lstat(path, &st) < 0)
                                 continue;
                         r = find_target(&host, of_member, path, &target, &why);
                         if (r >= 0 || r == -ENOENT)

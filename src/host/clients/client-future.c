@@ -22,12 +22,10 @@ static int keep_copies(const Call *c, const Stage *s, Error **reterr) {
                             *inside = NULL;
         int r;
 
-        if (!future || !copies)
-                return -ENOMEM;
+        if (!copies)
+                return -errno;
         unfinished = format("%s.new", future);
         inside = format("%s.new%s", future, copies);
-        if (!unfinished || !inside)
-                return -ENOMEM;
 
         r = remove_tree(future);
         RET_GATHER(r, remove_tree(unfinished));
@@ -94,8 +92,6 @@ int clients_future_open(const Call *c, Stage *ret, Error **reterr) {
         int r;
 
         ret->copies = future_path(c);
-        if (!ret->copies)
-                return -ENOMEM;
         if (path_exists(ret->copies) <= 0)
                 return 0;
 

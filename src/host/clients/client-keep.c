@@ -17,36 +17,32 @@ void kept_clients_done(KeptClients *kept) {
 }
 
 static int keep_path(KeptClients *kept, const char *at, const char *text) {
-        KeptFile *grown = reallocarray(kept->files, kept->n + 1, sizeof(KeptFile)), *f;
+        KeptFile *grown = xreallocarray(kept->files, kept->n + 1, sizeof(KeptFile)), *f;
         char target[PATH_MAX];
         ssize_t n;
 
-        if (!grown)
-                return -ENOMEM;
         kept->files = grown;
         f = kept->files + kept->n++;
-        *f = (KeptFile){ .at = strdup(at) };
-        if (!f->at)
-                return -ENOMEM;
+        *f = (KeptFile){ .at = xstrdup(at) };
         if (lstat(at, &f->st) < 0)
                 return -errno;
         if (!S_ISLNK(f->st.st_mode)) {
-                f->text = strdup(text);
-                return f->text ? 0 : -ENOMEM;
+                f->text = xstrdup(text);
+                return 0;
         }
 
         n = readlink(at, target, sizeof(target));
         if (n < 0)
                 return -errno;
-        f->link = strndup(target, (size_t) n);
-        return f->link ? 0 : -ENOMEM;
+        f->link = xstrndup(target, (size_t) n);
+        return 0;
 }
 
 /* Returns the copy of the directory that a path of the host is in. */
 static int copy_of_parent(const Stage *s, const char *path, char **ret) {
-        _cleanup_free_ char *parent = strndup(path, (size_t) (strrchr(path, '/') - path));
+        _cleanup_free_ char *parent = xstrndup(path, (size_t) (strrchr(path, '/') - path));
 
-        return parent ? stage_path(s, parent, ret, NULL) : -ENOMEM;
+        return stage_path(s, parent, ret, NULL);
 }
 
 /* Keeps the file's entry in its folder, and if that is a link its target too. */
@@ -57,8 +53,6 @@ static int keep_file(const Stage *s, const ClientFile *f, KeptClients *kept, Err
         if (!f->text || copy_of_parent(s, f->path, &folder) < 0)
                 return 0;
         entry = format("%s%s", folder, strrchr(f->path, '/'));
-        if (!entry)
-                return -ENOMEM;
 
         r = keep_path(kept, entry, f->text);
         if (r >= 0 && f->copy && !streq(f->copy, entry))
@@ -117,11 +111,9 @@ static int put_back(const KeptFile *f) {
 
 int clients_put_back(const Stage *s, const KeptClients *kept, Error **reterr) {
         for (const KeptFile *f = kept->files; f < kept->files + kept->n; f++) {
-                _cleanup_free_ char *folder = strndup(f->at, (size_t) (strrchr(f->at, '/') - f->at)), *real = NULL;
+                _cleanup_free_ char *folder = xstrndup(f->at, (size_t) (strrchr(f->at, '/') - f->at)), *real = NULL;
                 int r;
 
-                if (!folder)
-                        return -ENOMEM;
                 /* The packager may have removed a folder, or put a link in its place. */
                 if (copy_of_parent(s, f->at + strlen(s->copies), &real) < 0 || !streq(real, folder))
                         continue;

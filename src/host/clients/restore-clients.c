@@ -32,7 +32,7 @@ static void folder_file_done(FolderFile *f) {
 static bool read_folder_file(const Stage *s, const char *folder, const char *name, FolderFile *ret) {
         _cleanup_free_ char *path = format("%s/%s/%s", DH_CLIENT_DIR, folder, name), *below = NULL;
 
-        if (!path || stage_path_below(s, DH_CLIENT_DIR, path, &below, NULL) < 0 ||
+        if (stage_path_below(s, DH_CLIENT_DIR, path, &below, NULL) < 0 ||
             stage_path_of_account(s, path, &ret->copy, NULL) < 0 ||
             read_file(ret->copy, FILE_SIZE_MAX, /* follow= */ false, &ret->text, NULL) < 0)
                 return false;
@@ -49,8 +49,6 @@ static int replace_first_line(const FolderFile *f, const char *value, Error **re
         _cleanup_free_ char *text = format("%s%s", value, f->text + f->line);
         int r;
 
-        if (!text)
-                return -ENOMEM;
         r = streq(text, f->text) ? 0 : replace_file_durable(f->copy, text, strlen(text));
         explicit_bzero(text, strlen(text));
         if (r < 0)
@@ -94,13 +92,10 @@ static int set_cluster_id(const Stage *s, const char *folder, const ConfigureReq
 static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
         _cleanup_free_ char *folder = NULL, *text = NULL;
         const char *password, *name;
-        int r;
 
         if (!package_entry_is_file(e) || !streq(package_client_file(e), "password"))
                 return 0;
-        folder = strndup(e->path, strlen(e->path) - strlen("/password"));
-        if (!folder)
-                return -ENOMEM;
+        folder = xstrndup(e->path, strlen(e->path) - strlen("/password"));
 
         name = strrchr(folder, '/');
         password = client_login_of(passwords, name ? name + 1 : folder).password;
@@ -108,12 +103,8 @@ static int set_packaged_password(PackageEntry *e, const json_t *passwords) {
                 return 0;
 
         text = format("%s%s", password, e->data + strcspn(e->data, "\r\n"));
-        if (!text)
-                return -ENOMEM;
-        r = package_entry_set_data(e, text, strlen(text));
+        package_entry_set_data(e, text, strlen(text));
         explicit_bzero(text, strlen(text));
-        if (r < 0)
-                return r;
 
         return 1;
 }

@@ -19,9 +19,6 @@ static int run_closer_unit(const Call *c, uid_t uid, const char *urls, Error **r
         _cleanup_free_ char *owner = format("%u", (unsigned) uid);
         int r;
 
-        if (!own || !owner)
-                return -ENOMEM;
-
         const TransientUnit u = {
                 .name = CLOSER_UNIT,
                 .description = "Closing the client connections of the stopping etcd",
@@ -59,8 +56,6 @@ static int start_if_needed(const Call *c, Error **reterr) {
                 return r;
 
         urls = format("%s,%s", config->listen_client_urls ?: DEFAULT_URLS, config->listen_client_http_urls ?: "");
-        if (!urls)
-                return -ENOMEM;
 
         /* Every version waits at a port that has no TLS, or only gRPC. */
         if (c->request.call.stops_at_once && !config->listen_client_http_urls && !strstr(urls, "http://"))

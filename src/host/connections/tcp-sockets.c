@@ -109,7 +109,6 @@ void tcp_sockets_done(TcpSockets *list) {
 
 /* Returns 1 if more messages follow. */
 static int read_diag_message(const struct nlmsghdr *m, TcpSockets *list) {
-        TcpSocket *items;
         int error = 0;
 
         /* Both messages begin with 0 or a negative errno. */
@@ -121,12 +120,8 @@ static int read_diag_message(const struct nlmsghdr *m, TcpSockets *list) {
         if (!list || m->nlmsg_type != SOCK_DIAG_BY_FAMILY || m->nlmsg_len < NLMSG_LENGTH(sizeof(TcpSocket)))
                 return -EBADMSG;
 
-        items = reallocarray(list->items, list->n + 1, sizeof(TcpSocket));
-        if (!items)
-                return -ENOMEM;
-
-        list->items = items;
-        memcpy(items + list->n++, NLMSG_DATA(m), sizeof(TcpSocket));
+        list->items = xreallocarray(list->items, list->n + 1, sizeof(TcpSocket));
+        memcpy(list->items + list->n++, NLMSG_DATA(m), sizeof(TcpSocket));
         return 1;
 }
 

@@ -57,15 +57,15 @@ static bool user_is_plausible(const char *s) {
 }
 
 /* The scripts run as root, and the output of dh_users is untrusted. Anything but the name of an account is ignored. */
-static int add_account_variable(AdminUser *admin, const char *assignment) {
+static void add_account_variable(AdminUser *admin, const char *assignment) {
         const char *equals = assignment + strspn(assignment, VARIABLE_CHARACTERS);
 
         if (*equals != '=' || !user_is_plausible(equals + 1))
-                return 0;
+                return;
         if (fnmatch("DH_*_USER=*", assignment, 0) != 0 && fnmatch("DH_*_GROUP=*", assignment, 0) != 0)
-                return 0;
+                return;
 
-        return strv_append(&admin->variables, assignment);
+        strv_append(&admin->variables, assignment);
 }
 
 void admin_user_done(AdminUser *a) {
@@ -79,12 +79,11 @@ static int read_known_admin(const AdminUserAnswer *known, AdminUser *ret) {
         if (!known)
                 return 0;
 
-        *ret = (AdminUser){ .name = strdup(known->user), .uid = known->uid, .gid = known->gid };
+        *ret = (AdminUser){ .name = xstrdup(known->user), .uid = known->uid, .gid = known->gid };
         STRV_FOREACH (assignment, known->variables)
-                if (add_account_variable(ret, *assignment) < 0)
-                        return -ENOMEM;
+                add_account_variable(ret, *assignment);
 
-        return ret->name ? 1 : -ENOMEM;
+        return 1;
 }
 
 static bool has_content(const char *path) {
@@ -173,10 +172,8 @@ static int run_reader(sd_bus *bus, const char *user, char *const *hidden, Readin
 }
 
 static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) {
-        _cleanup_free_ char *variables = strdup(reading->variables);
+        _cleanup_free_ char *variables = xstrdup(reading->variables);
 
-        if (!variables)
-                return -ENOMEM;
         if (!user_is_plausible(reading->name))
                 return fail(
                         reterr, -ENODATA, "%s does not set DH_ADMIN_USER to a valid user name", DH_USERS_FILE,
@@ -187,15 +184,13 @@ static int take_reading(const Reading *reading, AdminUser *ret, Error **reterr) 
                             reading->name, DH_USERS_FILE, advise("To check it, run", "id %s", reading->name));
 
         for (const char *const *path = reading->used; *path; path++)
-                if (strv_append(&ret->used_files, *path) < 0)
-                        return -ENOMEM;
+                strv_append(&ret->used_files, *path);
 
         for (char *rest = variables; rest;)
-                if (add_account_variable(ret, strsep(&rest, " ")) < 0)
-                        return -ENOMEM;
+                add_account_variable(ret, strsep(&rest, " "));
 
-        ret->name = strdup(reading->name);
-        return ret->name ? 0 : -ENOMEM;
+        ret->name = xstrdup(reading->name);
+        return 0;
 }
 
 /* ---- files that are closed to other accounts ---- */
@@ -227,9 +222,7 @@ static int list_secrets(char ***ret, Error **reterr) {
                 if (!real)
                         continue;
 
-                r = strv_append(&secrets, real);
-                if (r < 0)
-                        return r;
+                strv_append(&secrets, real);
         }
         if (!secrets)
                 return fail(reterr, -ENOENT, "%s was not found", DHETCD_STATE_DIR);
@@ -328,5 +321,5 @@ int admin_user_run(const Call *c, json_t **ret, Error **reterr) {
         };
 
         *ret = admin_user_answer_write(&answer);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -30,11 +30,9 @@ static bool may_be_secret(const char *line) {
 }
 
 static int hide_secrets(json_t *change) {
-        _cleanup_free_ char *diff = strdup(json_get_string(change, "diff") ?: "");
+        _cleanup_free_ char *diff = xstrdup(json_get_string(change, "diff") ?: "");
         char *end;
 
-        if (!diff)
-                return -ENOMEM;
         for (char *line = diff; (end = strchr(line, '\n')); line = end + 1) {
                 *end = '\0';
                 if (may_be_secret(line))
@@ -51,7 +49,7 @@ int changes_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_json_ json_t *changes = NULL;
         json_t *change;
         size_t i;
-        int r = last ? first_snapshot(c, &first, reterr) : -ENOMEM;
+        int r = first_snapshot(c, &first, reterr);
 
         if (r >= 0)
                 r = snapshot_diff(first, last, shown, &changes, reterr);
@@ -60,7 +58,7 @@ int changes_run(const Call *c, json_t **ret, Error **reterr) {
         drop_start_block(changes);
         json_array_foreach (changes, i, change)
                 if (hide_secrets(change) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         *ret = changes_answer_write(&(ChangesAnswer){ .changes = changes });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

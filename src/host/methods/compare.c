@@ -7,16 +7,14 @@
 #include "snapshot.h"
 #include "txn/snapshot.h"
 
-static int add_difference(char ***list, const char *what, const char *was, const char *is) {
+static void add_difference(char ***list, const char *what, const char *was, const char *is) {
         _cleanup_free_ char *text = NULL;
 
         if (streq(was, is))
-                return 0;
+                return;
 
         text = format("%s was %s and is now %s", what, *was ? was : "missing", *is ? is : "missing");
-        if (!text)
-                return -ENOMEM;
-        return strv_append(list, text);
+        strv_append(list, text);
 }
 
 static int add_unit_differences(const Call *c, const SnapshotNote *note, char ***list, Error **reterr) {
@@ -27,11 +25,10 @@ static int add_unit_differences(const Call *c, const SnapshotNote *note, char **
         if (r < 0)
                 return r;
 
-        r = add_difference(list, DH_ETCD_UNIT, note->active, snapshot_run_state(&unit));
-        if (r < 0)
-                return r;
+        add_difference(list, DH_ETCD_UNIT, note->active, snapshot_run_state(&unit));
 
-        return add_difference(list, "the unit file of " DH_ETCD_UNIT, note->enabled, unit.unit_file_state);
+        add_difference(list, "the unit file of " DH_ETCD_UNIT, note->enabled, unit.unit_file_state);
+        return 0;
 }
 
 int compare_run(const Call *c, json_t **ret, Error **reterr) {
@@ -39,9 +36,6 @@ int compare_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(snapshot_note_done) SnapshotNote note = {};
         _cleanup_strv_ char **differences = NULL;
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         r = snapshot_compare(path, &differences, reterr);
         if (r < 0)
@@ -55,13 +49,11 @@ int compare_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = places_compare(&note.places, &differences);
-        if (r < 0)
-                return r;
+        places_compare(&note.places, &differences);
 
         STRV_FOREACH (text, differences)
                 text_make_printable(*text); /* a file's name need not be UTF-8 */
 
         *ret = compare_answer_write(&(CompareAnswer){ .differences = differences });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -65,5 +65,5 @@ int configure_run(const Call *c, json_t **ret, Error **reterr) {
                 call_event(c, EVENT_HOST_CHANGED, LOG_INFO, "%i configuration file%s of this host changed", changed,
                            changed == 1 ? "" : "s");
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed > 0 });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

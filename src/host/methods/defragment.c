@@ -50,8 +50,6 @@ static int defrag_prepare(const Call *c, Defrag *d, Error **reterr) {
                 return r;
 
         r = restore_program_find(NULL, &d->program, NULL);
-        if (r == -ENOMEM)
-                return r;
         if (r < 0)
                 return fail(reterr, r,
                             "no etcdutl (for etcd 3.4: etcdctl) that matches this host's version of etcd was found",
@@ -61,8 +59,8 @@ static int defrag_prepare(const Call *c, Defrag *d, Error **reterr) {
         if (r < 0)
                 return r;
 
-        d->user = strdup(unit.user && *unit.user ? unit.user : "root");
-        return d->user ? 0 : -ENOMEM;
+        d->user = xstrdup(unit.user && *unit.user ? unit.user : "root");
+        return 0;
 }
 
 static int run_defrag_unit(const Call *c, const Defrag *d, bool check, Error **reterr) {
@@ -71,9 +69,6 @@ static int run_defrag_unit(const Call *c, const Defrag *d, bool check, Error **r
         _cleanup_free_ char *unit = format(DEFRAG_UNIT, c->job, c->step),
                             *own = format(METHOD_UNIT, c->job, c->step, c->method);
         int r;
-
-        if (!unit || !own)
-                return -ENOMEM;
 
         /* Even if somebody removes the block, a start of etcd waits for this unit. */
         const TransientUnit u = {
@@ -102,9 +97,6 @@ static int remove_copy(const Call *c, const char *step, const void *record, Erro
         _cleanup_close_ int fd = -EBADF;
         char at[PATH_MAX];
         int r;
-
-        if (!unit)
-                return -ENOMEM;
 
         (void) (unit_run_verb(c->bus, "StopUnit", unit, UNIT_GRACE, NULL) < 0); /* it has mostly ended */
         fd = untrusted_path_open(path);

@@ -42,7 +42,7 @@ static uint64_t clients_changed_at(void) {
 /* Returns when a process began, in CLOCK_REALTIME; 0 if that is unknown. */
 static uint64_t process_began_at(unsigned pid) {
         _cleanup_free_ char *path = format("/proc/%u/stat", pid);
-        _cleanup_close_ int fd = path ? open(path, O_RDONLY | O_CLOEXEC) : -EBADF;
+        _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC);
         char text[STAT_SIZE_MAX] = "";
         const char *field;
         uint64_t ticks;
@@ -126,5 +126,5 @@ int describe_deephaven_run(const Call *c, json_t **ret, Error **reterr) {
         facts.shutdown_usec = scheduled_shutdown_of_this_host();
         facts.now_usec = now_real();
         *ret = deephaven_facts_write(&facts);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

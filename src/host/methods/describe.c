@@ -69,17 +69,17 @@ static void add_identity(HostFacts *facts) {
 
 /* Returns the free space of the file system that the path is on, or would be; -1 if that cannot be found out. */
 static int64_t free_bytes(const char *path) {
-        _cleanup_free_ char *at = strdup(path);
+        _cleanup_free_ char *at = xstrdup(path);
         struct statvfs s;
         char *slash;
 
-        while (at && statvfs(at, &s) < 0) {
+        while (statvfs(at, &s) < 0) {
                 slash = strrchr(at, '/');
                 if (errno != ENOENT || !slash || streq(at, "/"))
                         return -1;
                 slash[slash == at] = '\0';
         }
-        return at ? (int64_t) s.f_bavail * (int64_t) s.f_frsize : -1;
+        return (int64_t) s.f_bavail * (int64_t) s.f_frsize;
 }
 
 /* ---- the vendor's files ---- */
@@ -89,12 +89,11 @@ static void add_scripts(HostFacts *facts) {
         _cleanup_free_ Error *refused = NULL;
         _cleanup_(config_freep) Config *config = NULL;
 
-        if (config_load_lenient(NULL, &config) >= 0) {
-                facts->scripts_write_elsewhere = config->script_write_paths;
-                facts->scripts_lack_permission = !config->scripts_writable_by_others;
-                facts->scripts_need_permission =
-                        config->scripts_writable_by_others && vendor_scripts_check_owners(NULL) == -EPERM;
-        }
+        config = config_load_lenient(NULL);
+        facts->scripts_write_elsewhere = config->script_write_paths;
+        facts->scripts_lack_permission = !config->scripts_writable_by_others;
+        facts->scripts_need_permission =
+                config->scripts_writable_by_others && vendor_scripts_check_owners(NULL) == -EPERM;
         if (latest)
                 facts->deephaven_version = pool_text(&facts->pool, strrchr(latest, '/') + 1);
         facts->vendor_scripts = pool_take_json(
@@ -157,10 +156,8 @@ static void add_authorities_of(char **pem, const char *path) {
             authorities_of(text, &found, NULL) < 0 || authorities_missing(*pem, found, &missing, NULL) < 0)
                 return;
         joined = format("%s%s", *pem, missing);
-        if (joined) {
-                free(*pem);
-                *pem = TAKE_PTR(joined);
-        }
+        free(*pem);
+        *pem = TAKE_PTR(joined);
 }
 
 const CertificateFacts *describe_certificates(Pool **pool, const char *of_peers, const char *of_clients,
@@ -169,7 +166,7 @@ const CertificateFacts *describe_certificates(Pool **pool, const char *of_peers,
         CertificateFacts *list = pool_calloc(pool, ELEMENTSOF(paths), sizeof(CertificateFacts));
 
         *ret_n = 0;
-        for (size_t i = 0; list && i < ELEMENTSOF(paths); i++) {
+        for (size_t i = 0; i < ELEMENTSOF(paths); i++) {
                 _cleanup_free_ char *text = NULL;
                 uint64_t from, until;
 
@@ -193,7 +190,7 @@ static char *search_certificates(const UnitState *unit) {
 
 static void add_trust(HostFacts *facts, const ConfigYaml *c, const UnitState *unit) {
         _cleanup_(config_freep) Config *config = NULL;
-        _cleanup_free_ char *pem = facts->config_error ? search_certificates(unit) : strdup("");
+        _cleanup_free_ char *pem = facts->config_error ? search_certificates(unit) : xstrdup("");
 
         if (c && config_load(NULL, &config, NULL, NULL) < 0)
                 config = NULL;
@@ -275,7 +272,7 @@ static json_t *data_directories(void) {
                 _cleanup_free_ char *path = format("%s/%s", DH_ETCD_DATA_PARENT, e->d_name);
                 DataDirectoryState state;
 
-                if (e->d_name[0] != '.' && path && data_directory_state(path, &state, NULL) >= 0)
+                if (e->d_name[0] != '.' && data_directory_state(path, &state, NULL) >= 0)
                         (void) json_object_set_new(
                                 list, e->d_name,
                                 record_write(
@@ -307,8 +304,8 @@ static MemberIdentity read_identity(const ConfigYaml *c) {
         if (!c || !c->data_dir)
                 return (MemberIdentity){};
 
-        path = c->wal_dir ? strdup(c->wal_dir) : format("%s/member/wal", c->data_dir);
-        return path ? wal_read_identity(path) : (MemberIdentity){};
+        path = c->wal_dir ? xstrdup(c->wal_dir) : format("%s/member/wal", c->data_dir);
+        return wal_read_identity(path);
 }
 
 static void add_config(HostFacts *facts, const UnitState *unit) {
@@ -352,7 +349,7 @@ static void assign(Proxy *p, const char *assignment) {
                 p->set = equals[1] != '\0';
         if (n == strlen("no_proxy") && strncasecmp(assignment, "no_proxy", n) == 0) {
                 free(p->exempt);
-                p->exempt = strdup(equals + 1);
+                p->exempt = xstrdup(equals + 1);
         }
 }
 
@@ -410,7 +407,7 @@ static void assign_from_drop_ins(Proxy *p, bool loaded) {
                 _cleanup_free_ char *path = format("%s/%s", DROP_INS, e->d_name);
                 const char *dot = strrchr(e->d_name, '.');
 
-                if (path && streq(dot, ".conf"))
+                if (streq(dot, ".conf"))
                         assign_from_file(p, path, loaded);
         }
 }
@@ -446,7 +443,7 @@ static int copy_into(HostFacts *facts, const RecordType *type, const void *recor
         const json_t *json = pool_take_json(&facts->pool, record_write(type, record));
 
         if (!json || !ret)
-                return -ENOMEM;
+                return -EILSEQ;
         return record_read(type, json, &facts->pool, ret, NULL);
 }
 
@@ -460,9 +457,7 @@ static int add_history(HostFacts *facts) {
         bool is_copy;
         int r;
 
-        r = history_read_own(&history, &status);
-        if (r < 0)
-                return r;
+        history_read_own(&history, &status);
 
         /* A copy of a member's machine has the history of the original cluster, until its first job. */
         self = entry_own_host(last);
@@ -485,10 +480,10 @@ static int add_history(HostFacts *facts) {
         }
 
         FOREACH_ITEM (host, last, hosts) {
-                if (host->left_out && strv_append(&left_out, host->address) < 0)
-                        return -ENOMEM;
-                if (host->left_by && host_is_awaited(&status.state, host) && strv_append(&awaited, host->address) < 0)
-                        return -ENOMEM;
+                if (host->left_out)
+                        strv_append(&left_out, host->address);
+                if (host->left_by && host_is_awaited(&status.state, host))
+                        strv_append(&awaited, host->address);
         }
         if (self && self->member)
                 facts->awaited = pool_texts(&facts->pool, awaited);
@@ -558,10 +553,10 @@ static int read_etcd_unit(const Call *c, UnitState *ret, Error **reterr) {
 
         free(ret->active_state);
         free(ret->sub_state);
-        ret->active_state = strdup("activating");
-        ret->sub_state = strdup("start");
+        ret->active_state = xstrdup("activating");
+        ret->sub_state = xstrdup("start");
         ret->ready_usec = ret->left_usec = 0;
-        return ret->active_state && ret->sub_state ? 0 : -ENOMEM;
+        return 0;
 }
 
 static void add_account(HostFacts *facts, const UnitState *u) {
@@ -640,5 +635,5 @@ int describe_run(const Call *c, json_t **ret, Error **reterr) {
         }
 
         *ret = host_facts_write(&facts);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -171,9 +171,7 @@ static int give_secrets(uid_t guessed, uid_t etcd, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = config_settings_files(settings, &paths);
-        if (r < 0)
-                return r;
+        paths = config_settings_files(settings);
 
         json_object_foreach (paths, id, path) {
                 r = give_secret(json_string_value(path), guessed, etcd, reterr);
@@ -190,9 +188,6 @@ static int correct_data_owner(const Call *c, const DataPlace *data, Error **rete
         ServiceAccount etcd;
         struct stat st;
         int r;
-
-        if (!scratch)
-                return -ENOMEM;
 
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r < 0 || !unit_user(&unit))
@@ -245,9 +240,6 @@ int enable_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, SCRIPT);
         _cleanup_(transfer_watch_done) TransferWatch watch = {};
         int r;
-
-        if (!unit)
-                return -ENOMEM;
 
         /* A job that was abandoned may have left its block. */
         r = member_unblock(c, reterr);

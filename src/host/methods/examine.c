@@ -46,7 +46,7 @@ static JobFacts describe_job(Pool **pool, const char *id) {
         _cleanup_(txn_records_freep) TxnRecords *log = NULL;
         _cleanup_(job_record_done) JobRecord job = {};
 
-        if (!path || job_record_load(path, &job, NULL) < 0 || !job.state)
+        if (job_record_load(path, &job, NULL) < 0 || !job.state)
                 return (JobFacts){ pool_strdup(pool, id), "unreadable", "" };
 
         *strrchr(path, '/') = '\0';
@@ -60,10 +60,10 @@ static void add_open_jobs(HostFacts *facts) {
         JobFacts *list = pool_calloc(&facts->pool, JOBS_MAX, sizeof(JobFacts));
         struct dirent *e;
 
-        while (list && d && (e = readdir(d)) && facts->n_open_jobs < JOBS_MAX) {
+        while (d && (e = readdir(d)) && facts->n_open_jobs < JOBS_MAX) {
                 _cleanup_free_ char *open = format("%s/%s/open", DHETCD_JOBS_DIR, e->d_name);
 
-                if (job_id_is_valid(e->d_name) && open && path_exists(open) > 0)
+                if (job_id_is_valid(e->d_name) && path_exists(open) > 0)
                         list[facts->n_open_jobs++] = describe_job(&facts->pool, e->d_name);
         }
         facts->open_jobs = list;
@@ -88,7 +88,7 @@ static void add_data_owners(HostFacts *facts, const ConfigYaml *c) {
         _cleanup_free_ char *real = NULL;
 
         facts->data_owners = pool_calloc(&facts->pool, OWNERS_MAX, sizeof(OwnerFacts));
-        if (facts->data_owners && c && c->data_dir && untrusted_path_resolve(c->data_dir, &real, NULL) >= 0)
+        if (c && c->data_dir && untrusted_path_resolve(c->data_dir, &real, NULL) >= 0)
                 /* After a failure, the entries that were found so far count. */
                 (void) (data_owner_each(real, add_owner, facts, NULL) < 0);
 }
@@ -130,8 +130,6 @@ static void add_logins(HostFacts *facts) {
 
         (void) (history_load(HISTORY_PATH, &history, NULL) < 0); /* another fact reports a damaged history */
         facts->logins = pool_calloc(&facts->pool, keys.n_items + history.last.n_hosts, sizeof(LoginFacts));
-        if (!facts->logins)
-                return;
 
         FOREACH_ITEM (key, &keys, items)
                 facts->logins[facts->n_logins++] =
@@ -166,7 +164,7 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
                                 .fault = entry->fault,
                                 .waits_for = entry->waits_for ? pool_texts(pool, entry->waits_for) : NULL,
                                 .persistent = entry->persistent };
-        if (!name || timer_read_state(bus, name, &timer) < 0)
+        if (timer_read_state(bus, name, &timer) < 0)
                 timer = (TimerState){ .active = true };
 
         if (!entry->timer && schedule_due(entry, now, /* asked= */ false, &due) > 0 && due.first + OVERDUE_USEC < now &&
@@ -184,7 +182,7 @@ static bool judge_schedule(sd_bus *bus, const ScheduleEntry *entry, Pool **pool,
                 ret->state = "pending";
                 ret->date = pool_text(pool, entry->schedule.on);
         }
-        return ret->nodes && ret->date;
+        return ret->date;
 }
 
 static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
@@ -201,8 +199,6 @@ static int add_schedules(sd_bus *bus, Pool **pool, NightFacts *nights) {
                 return r;
 
         list = pool_calloc(pool, all.n_items, sizeof(ScheduleFacts));
-        if (!list)
-                return -ENOMEM;
 
         FOREACH_ITEM (entry, &all, items)
                 if (judge_schedule(bus, entry, pool, list + nights->n_schedules))
@@ -220,8 +216,8 @@ static void add_root_client(HostFacts *facts) {
         for (size_t i = 0; i < ELEMENTSOF(files); i++) {
                 _cleanup_free_ char *path = format("%s/%s", DH_ROOT_CLIENT_DIR, files[i]);
 
-                if (path && path_exists(path) <= 0)
-                        (void) (strv_append(&lacks, files[i]) < 0);
+                if (path_exists(path) <= 0)
+                        strv_append(&lacks, files[i]);
         }
         facts->root_client_lacks = pool_texts(&facts->pool, lacks);
 }
@@ -232,11 +228,7 @@ static int add_nights(sd_bus *bus, HostFacts *facts, StoredBackups *all) {
         const StoredBackup *good, *verified, *night;
         int r;
 
-        if (!nights)
-                return -ENOMEM;
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
 
         r = backup_store_list(BACKUP_STORE(config), all);
         if (r < 0)
@@ -275,11 +267,11 @@ static void add_ignored_settings(HostFacts *facts, const ConfigYaml *yaml) {
         (void) (config_load(NULL, &config, &all, NULL) < 0);
         (void) (notify_conf_read(&notify) < 0);
         STRV_FOREACH (line, notify.ignored)
-                (void) (strv_append(&all, *line) < 0);
+                strv_append(&all, *line);
         STRV_FOREACH (line, yaml ? yaml->ignored : NULL) {
                 _cleanup_free_ char *text = format(DH_ETCD_CONFIG ": %s", *line);
 
-                (void) (text && strv_append(&all, text) < 0);
+                strv_append(&all, text);
         }
         facts->ignored_settings = pool_texts(&facts->pool, all);
 }
@@ -314,5 +306,5 @@ int examine_run(const Call *c, json_t **ret, Error **reterr) {
                                       config ? config->client.trusted_ca_file : NULL, &facts.n_authority_files);
 
         *ret = host_facts_write(&facts);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

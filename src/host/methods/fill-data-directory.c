@@ -22,7 +22,7 @@ int fill_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         DataPlace p;
         int r;
 
-        r = tag ? data_place_find_own(&p, reterr) : -ENOMEM;
+        r = data_place_find_own(&p, reterr);
         if (r >= 0)
                 r = unit_read_state(c->bus, DH_ETCD_UNIT, &unit, reterr);
         if (r >= 0 && unit_has_processes(&unit))
@@ -36,10 +36,6 @@ int fill_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         if (state != DATA_DIRECTORY_EMPTY)
                 return fail(reterr, -ENOTEMPTY, "%s is not an empty directory", p.path);
         movable = data_directory_movable(p.path);
-        if (!movable)
-                return -ENOMEM;
         aside = data_directory_aside(movable, tag);
-        if (!aside)
-                return -ENOMEM;
         return data_fill_copy(movable, aside, reterr);
 }

@@ -136,9 +136,6 @@ static int keep_package(const Call *c, const char *made, Error **reterr) {
         _cleanup_free_ char *folder = format("%s/" PACKAGE_FOLDER, c->dir), *path = call_package_path(c);
         int r;
 
-        if (!folder)
-                return -ENOMEM;
-
         r = mkdir_durable(folder, 0700);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));

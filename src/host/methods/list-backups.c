@@ -15,7 +15,7 @@ static void describe_by_log(Pool **pool, BackupDescription *d) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         BackupNote note;
 
-        if (!dir || txn_log_read(dir, &records, NULL, NULL) < 0)
+        if (txn_log_read(dir, &records, NULL, NULL) < 0)
                 return;
 
         FOREACH_ITEM (record, records, items) {
@@ -34,9 +34,7 @@ int list_backups_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
 
         r = backup_store_list(BACKUP_STORE(config), &all);
         if (r < 0)
@@ -48,5 +46,5 @@ int list_backups_run(const Call *c, json_t **ret, Error **reterr) {
                         describe_by_log(&all.pool, &b->about);
 
         *ret = stored_backups_write(&all);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

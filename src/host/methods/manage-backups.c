@@ -79,8 +79,6 @@ static int settle_file(const char *arrival, const char *folder, const char *name
         struct stat st;
         int r;
 
-        if (!from || !to)
-                return -ENOMEM;
         fd = open(from, O_RDONLY | O_NOFOLLOW | O_CLOEXEC);
         if (fd < 0 || fstat(fd, &st) < 0)
                 return fail(reterr, -errno, "the copy's %s has not arrived: %s", name, strerror(errno));
@@ -100,9 +98,6 @@ static int complete_copy(const char *arrival, const char *folder, const StoredBa
         uint64_t usec = now_real() - b->age_usec;
         const struct timespec stored = { (time_t) (usec / USEC_PER_SEC), (long) (usec % USEC_PER_SEC * 1000) };
         int r;
-
-        if (!snapshot)
-                return -ENOMEM;
 
         r = settle_file(arrival, folder, BACKUP_SNAPSHOT, reterr);
         if (r < 0)
@@ -133,11 +128,8 @@ static int complete_copy(const char *arrival, const char *folder, const StoredBa
  * of them have been checked. */
 static int replace_copy(const Call *c, const char *arrival, const StoredBackup *present, const StoredBackup *b,
                         Error **reterr) {
-        _cleanup_free_ char *path = strdup(present->path);
+        _cleanup_free_ char *path = xstrdup(present->path);
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         /* A transfer that has gone wrong must not overwrite what is left of the copy. */
         r = complete_copy(arrival, arrival, b, reterr);
@@ -157,9 +149,6 @@ static int keep_copy(const Call *c, const BackupStore *s, const StoredBackup *b,
         _cleanup_(pool_freep) Pool *pool = NULL;
         StoredBackup present;
         int r;
-
-        if (!arrival)
-                return -ENOMEM;
 
         if (backup_store_find(s, c->job, &pool, &present) >= 0) {
                 if (present.about.sha256 && !streq(present.about.sha256, b->about.sha256))
@@ -275,9 +264,7 @@ static int run_with_directory(const Call *c, const char *directory, json_t **ret
         if (r < 0)
                 return r;
 
-        request = json_to_text(c->json, JSON_COMPACT);
-        if (!unit || !optional || !request)
-                return -ENOMEM;
+        request = json_dumps(c->json, JSON_COMPACT);
 
         r = unit_io_open_input(unit, request, &input, reterr);
         if (r < 0)

@@ -23,9 +23,6 @@ static int start_election_unit(const Call *c, Error **reterr) {
         _cleanup_(unit_state_done) UnitState etcd = {};
         int r;
 
-        if (!own)
-                return -ENOMEM;
-
         r = unit_read_state(c->bus, DH_ETCD_UNIT, &etcd, reterr);
         if (r < 0)
                 return r;
@@ -53,8 +50,7 @@ static void report_election_failure(const Call *c) {
                 return;
 
         failure = unit_failure_text(ELECTION_UNIT, &state);
-        call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd had to wait for its election timeout: %s",
-                   failure ?: strerror(ENOMEM));
+        call_event(c, EVENT_ETCD_SLOW, LOG_NOTICE, "etcd had to wait for its election timeout: %s", failure);
 }
 
 static int run_verb(const Call *c, const char *verb, Error **reterr) {

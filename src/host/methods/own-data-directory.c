@@ -48,13 +48,13 @@ static int collect(int fd, const char *path, const struct stat *st, void *userda
                 return -EPERM;
         if (json_object_size(o->entries) >= CHANGES_MAX)
                 return -E2BIG;
-        return json_object_set_new(o->entries, path, ids_of(st)) < 0 ? -ENOMEM : 0;
+        return json_object_set_new(o->entries, path, ids_of(st)) < 0 ? -EILSEQ : 0;
 }
 
 /* Uses the descriptor, so that the file that was checked is the one that is changed. */
 static int give(int fd, uid_t uid, gid_t gid) {
         _cleanup_free_ char *path = format("/proc/self/fd/%d", fd);
-        _cleanup_close_ int file = path ? open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK) : -1;
+        _cleanup_close_ int file = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 
         if (fchownat(fd, "", uid, gid, AT_EMPTY_PATH) < 0)
                 return -errno;
@@ -111,8 +111,6 @@ static int note_owners(const Call *c, const DataPlace *p, json_t *entries, Error
                 return fail(reterr, -errno, "%s: %s", p->parent, strerror(errno));
 
         ids = ids_of(&st);
-        if (!ids)
-                return -ENOMEM;
 
         return call_note(c, &note_kind, &(OwnersNote){ p->path, p->parent, ids, entries }, reterr);
 }
@@ -122,9 +120,6 @@ int data_directory_give(const Call *c, const char *path, const ServiceAccount *e
         Owners o = { .call = c, .uid = etcd->uid, .entries = entries, .noted = noted };
         DataPlace p;
         int r;
-
-        if (!entries)
-                return -ENOMEM;
 
         r = data_place_find(path, &p, reterr);
         if (r < 0)

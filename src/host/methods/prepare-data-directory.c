@@ -53,9 +53,6 @@ int prepare_data_directory_run(const Call *c, json_t **ret, Error **reterr) {
         DataPlace p;
         int r;
 
-        if (!tag)
-                return -ENOMEM;
-
         r = data_place_find_own(&p, reterr);
         if (r < 0)
                 return r;

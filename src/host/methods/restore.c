@@ -55,14 +55,14 @@ static int make_command(const Call *c, const Backup *b, char ***ret, Error **ret
         r = restore_program_find(NULL, &program, reterr);
         if (r < 0)
                 return r;
-        return restore_program_command(&(RestoreCommand){ .program = program,
+        *ret = restore_program_command(&(RestoreCommand){ .program = program,
                                                           .snapshot = b->path,
                                                           .name = config->name,
                                                           .peer_url = config->initial_advertise_peer_urls,
                                                           .cluster = c->request.restore.cluster,
                                                           .token = c->request.restore.token,
-                                                          .bump = c->request.restore.bump },
-                                       ret);
+                                                          .bump = c->request.restore.bump });
+        return 0;
 }
 
 static int open_copy(const char *id, Backup **ret, Error **reterr) {
@@ -92,8 +92,6 @@ static int stage_data(const Call *c, Error **reterr) {
         DataPlace p;
         int r;
 
-        if (!delivered || !tag)
-                return -ENOMEM;
         r = etcd_account_find(c, DH_ETCD_CONFIG, &etcd, reterr);
         if (r < 0)
                 return r;
@@ -116,7 +114,7 @@ static int stage_data(const Call *c, Error **reterr) {
                 return r;
 
         if (setenv("ETCDCTL_API", "3", 1) < 0)
-                return -ENOMEM;
+                return -errno;
         r = call_note(c, &note_kind, &(SwapNote){ p.path, c->request.restore.keep_used }, reterr);
         if (r < 0)
                 return r;
@@ -140,8 +138,6 @@ static int swap_staged(const Call *c, const char *step, const void *record, Erro
         const char *path = note->path;
         int r;
 
-        if (!tag)
-                return -ENOMEM;
         if (data_directory_runs(path))
                 return fail(reterr, -EBUSY, "an etcd other than %s is running on %s", DH_ETCD_UNIT, path,
                             advise_text("Stop it"));
@@ -174,8 +170,6 @@ static int undo_swap(const Call *c, const char *step, const void *record, Error 
         const char *path = note->path;
         int r;
 
-        if (!tag)
-                return -ENOMEM;
         if (data_swap_has_begun(path, tag)) {
                 r = member_stop(c, BLOCK_UNTIL_BOOT, reterr);
                 if (r < 0)
@@ -201,8 +195,6 @@ static int finish_swap(const Call *c, const char *step, const void *record, Erro
         _cleanup_free_ char *tag = format("%s.%s", c->job, step);
         const char *path = note->path;
 
-        if (!tag)
-                return -ENOMEM;
         return data_swap_finish(path, tag, reterr);
 }
 

@@ -38,9 +38,7 @@ static int check_revoked(const Call *c, const LoginKey *removed, Error **reterr)
         _cleanup_(sshd_done) Sshd sshd = {};
         int r;
 
-        r = config_load_lenient(NULL, &config);
-        if (r < 0)
-                return r;
+        config = config_load_lenient(NULL);
         if (path_exists(LOGIN_IDENTITY_FILE) != 0 && !streq(login_account(config), LOGIN_ACCOUNT))
                 return fail(reterr, -EOPNOTSUPP, "dhetcdd may not change the home of %s", config->ssh_user);
 
@@ -100,5 +98,5 @@ int revoke_key_run(const Call *c, json_t **ret, Error **reterr) {
         }
 
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = removed });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -51,16 +51,14 @@ static int make_answer(const Call *c, const char *unit, char *const *lines, size
                                earlier >= JOURNAL_EARLIER_MAX ? "at least " : "", earlier,
                                earlier == 1 ? " is" : "s are", c->address, c->address, unit);
 
-                if (!text || strv_append(&all, text) < 0)
-                        return -ENOMEM;
+                strv_append(&all, text);
         }
 
         STRV_FOREACH (line, lines)
-                if (strv_append(&all, *line) < 0)
-                        return -ENOMEM;
+                strv_append(&all, *line);
 
         *ret = script_output_answer_write(&(ScriptOutputAnswer){ .lines = all });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 int script_output_run(const Call *c, json_t **ret, Error **reterr) {
@@ -77,9 +75,9 @@ int script_output_run(const Call *c, json_t **ret, Error **reterr) {
 
         if (!method)
                 return fail(reterr, -EINVAL, "unknown script '%s'", SHORT(script));
-        r = method_files(c->job, c->step, method, &files);
-        if (r >= 0 &&
-            path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
+        files = method_files(c->job, c->step, method);
+        r = 0;
+        if (path_exists(files.request) > 0) /* what was never begun has no lines, and they need not be waited for */
                 r = read_script_lines(unit, end_of_call(&files), &lines, &earlier, reterr);
         if (r < 0)
                 return r;

@@ -35,8 +35,8 @@ static int list_other_drop_ins(const Call *c, const char *node, const char *time
                 return r;
 
         STRV_FOREACH (path, unit.drop_ins)
-                if (!streq(*path, own) && strv_append(ret, *path) < 0)
-                        return -ENOMEM;
+                if (!streq(*path, own))
+                        strv_append(ret, *path);
         return 0;
 }
 
@@ -49,8 +49,6 @@ static int blame_drop_ins(const Call *c, const char *node, const char *timer, co
                 return fail_with(reterr, -EINVAL, cause);
 
         list = strv_join(drop_ins, ", ");
-        if (!list)
-                return -ENOMEM;
 
         return fail(reterr, -EINVAL, "Nothing was scheduled, because systemd did not arm %s for the requested time",
                     timer, advise_text("Remove the timer settings from %s and try again", list),
@@ -68,8 +66,6 @@ static int explain_start_failure(const Call *c, const char *timer, int error, co
                             advise("For details, run", "journalctl -e -u %s", timer));
 
         units = strv_join_and(awaited);
-        if (!units)
-                return -ENOMEM;
 
         return fail(reterr, error, "Nothing was scheduled, because systemd is waiting for %s before it starts %s",
                     units, timer,
@@ -188,8 +184,6 @@ static int remove_spent(const Call *c, const ScheduleList *all, char *const *nod
                 _cleanup_free_ char *timer = add_timer_name(entry->schedule.nodes[0]);
                 int r;
 
-                if (!timer)
-                        return -ENOMEM;
                 if (!schedule_is_spent(entry) || !shares_node(entry, nodes))
                         continue;
 
@@ -241,9 +235,8 @@ static void log_schedule(const char *node, const char *timer, const Schedule *sc
 
         log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE, &(EventContext){ .node = node, .unit = timer },
                   "The addition of etcd node%s %s is scheduled for '%s'%s%s%s%s, requested by %s",
-                  strv_length(schedule->nodes) > 1 ? "s" : "", nodes ?: "?", schedule->on,
-                  *schedule->until ? " until " : "", schedule->until, dir ? ", with the installer in " : "", dir ?: "",
-                  who ?: "?");
+                  strv_length(schedule->nodes) > 1 ? "s" : "", nodes, schedule->on, *schedule->until ? " until " : "",
+                  schedule->until, dir ? ", with the installer in " : "", dir ?: "", who ?: "?");
 }
 
 /* The instance of an administrator's timer may be a typo, and that timer must still be removable. */
@@ -268,8 +261,6 @@ int set_timer_run(const Call *c, json_t **ret, Error **reterr) {
              (address_check(node) < 0 || !add_timer_takes(schedule->on) || !streq(schedule->nodes[0], node))))
                 return fail(reterr, -EINVAL, "the node's address or the schedule's date is invalid");
         timer = add_timer_name(node);
-        if (!timer)
-                return -ENOMEM;
         if (lock < 0 || flock(lock, LOCK_EX) < 0) /* dhetcdd kills this process if it waits too long for the lock. */
                 return fail(reterr, -errno, "%s cannot be locked: %s", ADD_TIMERS_DIR, strerror(errno));
 

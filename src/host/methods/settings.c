@@ -100,9 +100,7 @@ static int read_settings(const char *text, size_t size, json_t **ret_values, jso
         r = config_settings_read(text, size, hostname, ret_values, reterr);
         if (r < 0)
                 return r;
-        r = config_settings_files(*ret_values, ret_paths);
-        if (r < 0)
-                return r;
+        *ret_paths = config_settings_files(*ret_values);
         if (json_object_size(*ret_paths) > FILES_MAX)
                 return fail(reterr, -E2BIG, "the settings of %s name more than %u files", DH_ETCD_CONFIG, FILES_MAX);
         return 0;
@@ -132,17 +130,16 @@ static int summarize(const ServiceAccount *etcd, const char *text, size_t size, 
                 if (r < 0)
                         (void) fail_prefix(reterr, r, "%s in %s", id, DH_ETCD_CONFIG);
                 else {
-                        r = digest_bytes(data, data_size, hex);
+                        digest_bytes(data, data_size, hex);
                         explicit_bzero(data, data_size);
-                        if (r < 0)
-                                return r;
                         (void) snprintf(shown, sizeof(shown), "sha256:%.12s", hex);
                 }
                 r = config_settings_set_file(values, id, shown);
                 if (r < 0)
                         return r;
         }
-        return config_settings_summarize(values, ret);
+        *ret = config_settings_summarize(values);
+        return 0;
 }
 
 void settings_add_facts(HostFacts *facts, const UnitState *unit, const char *config_text, size_t size) {
@@ -192,8 +189,8 @@ int settings_run(const Call *c, json_t **ret, Error **reterr) {
                         return fail(reterr, -EFBIG, "the files named in %s are larger than 640 KiB in total",
                                     DH_ETCD_CONFIG);
                 if (!encoded || json_object_set_new(files, id, json_string(encoded)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         *ret = settings_answer_write(&(SettingsAnswer){ .values = values, .files = files });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -62,15 +62,14 @@ static char *make_note(const Call *c, const UnitState *unit) {
         if (config_yaml_read(DH_ETCD_CONFIG, &config, NULL) >= 0)
                 path = config->data_dir;
 
-        if (places_inspect(c->job, path, &pool, &places) < 0)
-                return NULL;
+        places_inspect(c->job, path, &pool, &places);
 
         note = snapshot_note_write(&(SnapshotNote){
                 .active = snapshot_run_state(unit),
                 .enabled = unit->unit_file_state,
                 .places = places,
         });
-        return note ? json_to_text(note, JSON_COMPACT) : NULL;
+        return note ? json_dumps(note, JSON_COMPACT) : NULL;
 }
 
 int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
@@ -83,8 +82,8 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return r;
         note = make_note(c, &unit);
-        if (!path || !note)
-                return -ENOMEM;
+        if (!note)
+                return -EILSEQ;
         r = host_roots(&roots, reterr);
         if (r >= 0)
                 r = snapshot_take(path, roots, note, digest, reterr);
@@ -97,7 +96,7 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
 
         omitted = snapshot_omissions(path);
         *ret = snapshot_answer_write(&(SnapshotAnswer){ .digest = digest, .omitted = omitted });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 /* ---- reading ---- */
@@ -105,12 +104,12 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
 int first_snapshot(const Call *c, char **ret, Error **reterr) {
         _cleanup_free_ char *dir = format("%s/" SNAPSHOTS_FOLDER, c->dir);
         _cleanup_strv_ char **all = NULL;
-        int r = dir ? snapshot_list(dir, /* made= */ false, &all, reterr) : -ENOMEM;
+        int r = snapshot_list(dir, /* made= */ false, &all, reterr);
 
         if (r < 0 || !all)
                 return r < 0 ? r : -ENOENT;
-        *ret = strdup(all[strv_length(all) - 1]);
-        return *ret ? 0 : -ENOMEM;
+        *ret = xstrdup(all[strv_length(all) - 1]);
+        return 0;
 }
 
 int read_snapshot_note(const char *path, SnapshotNote *ret, Error **reterr) {

@@ -68,8 +68,8 @@ static int make_input(const Call *c, const Stage *kept, char **ret, Error **rete
         request.etcd_group = unit.group;
         request.etcd_groups = unit.groups;
         json = survey_request_write(&request);
-        *ret = json ? json_to_text(json, JSON_COMPACT) : NULL;
-        return *ret ? 0 : -ENOMEM;
+        *ret = json ? json_dumps(json, JSON_COMPACT) : NULL;
+        return *ret ? 0 : -EILSEQ;
 }
 
 /* `kept` has the copies that it sees in place of the host's files, or is NULL. */
@@ -111,19 +111,17 @@ static int add_syncs(DataSyncs *syncs, int started, Error **why, json_t *answer)
         part.syncs.path = pool_text(&part.pool, syncs->path);
 
         json = survey_answer_write(&part);
-        return json_object_update_missing(answer, json) < 0 ? -ENOMEM : 0;
+        return json_object_update_missing(answer, json) < 0 ? -EILSEQ : 0;
 }
 
 int survey_run(const Call *c, json_t **ret, Error **reterr) {
-        _cleanup_free_ char *output = malloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
+        _cleanup_free_ char *output = xmalloc(SURVEY_ANSWER_SIZE_MAX), *input = NULL;
         _cleanup_free_ Error *syncs_error = NULL;
         _cleanup_(data_syncs_done) DataSyncs syncs = DATA_SYNCS_NONE;
         _cleanup_(stage_done) Stage future = {};
         const Stage *kept;
         int started = 0, r;
 
-        if (!output)
-                return -ENOMEM;
         if (!c->request.survey.peers && !c->request.survey.clients)
                 return fail(reterr, -EINVAL, "the request has neither \"peers\" nor \"clients\"");
 

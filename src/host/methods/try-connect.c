@@ -76,12 +76,10 @@ static const char *word_of(int error) {
 }
 
 int connect_all(char *const *urls, unsigned n) {
-        _cleanup_free_ struct pollfd *fds = calloc(n, sizeof(struct pollfd));
-        _cleanup_free_ int *errors = calloc(n, sizeof(int));
+        _cleanup_free_ struct pollfd *fds = xcalloc(n, sizeof(struct pollfd));
+        _cleanup_free_ int *errors = xcalloc(n, sizeof(int));
         int r;
 
-        if (n > 0 && (!fds || !errors))
-                return -ENOMEM;
         for (unsigned i = 0; i < n; i++)
                 fds[i] = (struct pollfd){ .fd = begin_connect(urls[i], errors + i), .events = POLLOUT };
         r = wait_for_all(fds, errors, n);
@@ -115,8 +113,7 @@ int try_connect_run(const Call *c, json_t **ret, Error **reterr) {
         if (r < 0)
                 return fail(reterr, r, "connections cannot be tested from this host: %s", CAUSE(why, r));
         for (char *line = strtok_r(text, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest))
-                if (strv_append(&results, line) < 0)
-                        return -ENOMEM;
+                strv_append(&results, line);
         *ret = try_connect_answer_write(&(TryConnectAnswer){ .results = results });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -49,8 +49,6 @@ static int open_source(const Call *c, const DataPlace *place, Error **reterr) {
                 return -EINVAL;
 
         tag = format("%s.%s", c->job, step);
-        if (!tag)
-                return -ENOMEM;
 
         return data_swap_open_staged(place->path, tag, reterr);
 }
@@ -62,9 +60,6 @@ static int copy_data(const Call *c, const char *scratch, Error **reterr) {
         DataPlace place;
         struct stat st;
         int r;
-
-        if (!delivered)
-                return -ENOMEM;
 
         r = data_place_find_own(&place, reterr);
         if (r < 0)
@@ -97,9 +92,6 @@ static uint64_t read_index_of_copy(const char *scratch) {
         _cleanup_free_ char *directory = format("%s/member/snap", scratch);
         _cleanup_close_ int directory_fd = -EBADF, fd = -EBADF;
 
-        if (!directory)
-                return 0;
-
         directory_fd = open(directory, O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
         if (directory_fd < 0)
                 return 0;
@@ -111,25 +103,19 @@ static uint64_t read_index_of_copy(const char *scratch) {
 /* ---- the settings ---- */
 
 static int set_config(const char *text, size_t size, const ConfigYaml *config, TrialInput *input, Error **reterr) {
-        _cleanup_free_ char *urls = strdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
+        _cleanup_free_ char *urls = xstrdup(config->initial_advertise_peer_urls ?: ""), *cluster = NULL;
         _cleanup_json_ json_t *outputs = json_pack("[s]", "stderr");
         _cleanup_strv_ char **entries = NULL;
         char *edited, *saved = NULL;
         int r;
 
-        if (!urls || !outputs)
-                return -ENOMEM;
-
         for (char *url = strtok_r(urls, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved)) {
                 _cleanup_free_ char *entry = format("%s=%s", config->name ?: "default", url);
 
-                if (!entry || strv_append(&entries, entry) < 0)
-                        return -ENOMEM;
+                strv_append(&entries, entry);
         }
 
         cluster = strv_join(entries, ",");
-        if (!cluster)
-                return -ENOMEM;
 
         const ConfigEdit edits[] = {
                 { .key = "data-dir", .value = TRIAL_DATA_DIR },
@@ -147,7 +133,7 @@ static int set_config(const char *text, size_t size, const ConfigYaml *config, T
                 return fail_prefix(reterr, r, "%s", DH_ETCD_CONFIG);
 
         input->config = pool_take(&input->pool, edited);
-        return input->config ? 0 : -ENOMEM;
+        return 0;
 }
 
 /* A reinstalled host has no unit yet. */
@@ -162,7 +148,7 @@ static int set_account(const Call *c, const UnitState *unit, TrialInput *input, 
 
                 input->user = pool_text(&input->pool, etcd.name);
                 input->group = pool_format(&input->pool, "%u", (unsigned) c->admin.gid);
-                return input->user && input->group ? 0 : -ENOMEM;
+                return 0;
         }
 
         input->user = unit_user(unit);
@@ -176,11 +162,8 @@ static int set_account(const Call *c, const UnitState *unit, TrialInput *input, 
 
 /* Finds the first of a list of https URLs. With a chain, only a URL counts for which that is valid. */
 static bool find_url(const char *urls, const Certificates *chain, char ret_host[static HOST_MAX], uint16_t *ret_port) {
-        _cleanup_free_ char *copy = strdup(urls ?: "");
+        _cleanup_free_ char *copy = xstrdup(urls ?: "");
         char *saved = NULL;
-
-        if (!copy)
-                return false;
 
         for (char *url = strtok_r(copy, ", ", &saved); url; url = strtok_r(NULL, ", ", &saved))
                 if (host_from_url(url, ret_host, ret_port) >= 0 &&
@@ -236,7 +219,7 @@ static int set_client_port(const ConfigYaml *config, const PortTls *tls, TrialIn
         if (find_url(config->advertise_client_urls, &tls->chain, host, &port) ||
             find_url(config->initial_advertise_peer_urls, NULL, host, &port))
                 input->server_name = pool_text(&input->pool, host);
-        return input->trust && input->client_url ? 0 : -ENOMEM;
+        return 0;
 }
 
 static int set_ports(const ConfigYaml *config, TrialInput *input, const char **ret_untried, Error **reterr) {
@@ -265,21 +248,18 @@ static int set_ports(const ConfigYaml *config, TrialInput *input, const char **r
 
 static int run_trial_unit(const Call *c, const TrialInput *input, char *scratch, TrialAnswer *ret, Error **reterr) {
         static const char *const argv[] = { DHETCD_LIBEXEC_DIR "/dhetcd-survey", "trial", NULL };
-        _cleanup_free_ char *own = NULL, *output = malloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
+        _cleanup_free_ char *own = NULL, *output = xmalloc(SURVEY_ANSWER_SIZE_MAX), *text = NULL;
         _cleanup_json_ json_t *json = trial_input_write(input), *answer = NULL;
         char *const binds[] = { scratch, (char *) TRIAL_DATA_DIR, NULL };
         uint64_t database_index = 0;
         int r;
 
-        text = json ? json_to_text(json, JSON_COMPACT) : NULL;
-        if (!output || !text)
-                return -ENOMEM;
+        text = json ? json_dumps(json, JSON_COMPACT) : NULL;
+        if (!text)
+                return -EILSEQ;
 
-        if (c->flags & METHOD_CHANGES) {
+        if (c->flags & METHOD_CHANGES)
                 own = format(METHOD_UNIT, c->job, c->step, c->method);
-                if (!own)
-                        return -ENOMEM;
-        }
 
         if (has_data(input)) {
                 r = copy_data(c, scratch, reterr);
@@ -337,8 +317,6 @@ static int run_trial(const Call *c, const TryMemberRequest *request, char *scrat
 
         /* A wrapper is bypassed, because it would use the real config.yaml. */
         input.program = pool_take(&input.pool, etcd_binary_find(&unit, &(bool){ false }));
-        if (!input.program)
-                return -ENOMEM;
 
         r = set_account(c, &unit, &input, reterr);
         if (r < 0)
@@ -359,15 +337,12 @@ static int run_trial(const Call *c, const TryMemberRequest *request, char *scrat
         answer.untried = untried;
         answer.represents_unit = !answer.started && trial_represents_unit(&unit, text, size, answer.why ?: "");
         *ret = trial_answer_write(&answer);
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }
 
 int try_member_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *scratch = format("%s/" SCRATCH_FOLDER, c->dir);
         int r;
-
-        if (!scratch)
-                return -ENOMEM;
 
         r = run_trial(c, &c->request.try_member, scratch, ret, reterr);
         (void) (remove_tree(scratch) < 0);

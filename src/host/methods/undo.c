@@ -52,9 +52,6 @@ static int undo_files(const Call *c, char ***all_kept, Error **reterr) {
         _cleanup_strv_ char **made = NULL, **kept = NULL;
         int r, changed = 0;
 
-        if (!dir)
-                return -ENOMEM;
-
         r = unit_files_end_all(c, reterr);
         if (r < 0)
                 return r;
@@ -75,8 +72,7 @@ static int undo_files(const Call *c, char ***all_kept, Error **reterr) {
         }
         stage_log_kept(c, kept);
         STRV_FOREACH (path, kept)
-                if (strv_append(all_kept, *path) < 0)
-                        return -ENOMEM;
+                strv_append(all_kept, *path);
         return r < 0 ? r : changed;
 }
 
@@ -157,9 +153,7 @@ static int check_restored(const Call *c, const SnapshotNote *before, bool data_w
         if (!data_was_moved)
                 return 0;
 
-        r = places_compare(&before->places, &differences);
-        if (r < 0)
-                return r;
+        places_compare(&before->places, &differences);
         if (differences)
                 return fail(reterr, -EUCLEAN, "this host is not fully restored: %s", differences[0]);
         return 0;
@@ -241,9 +235,6 @@ static int name_displaced(const Call *c, char ***displaced, Error **reterr) {
         _cleanup_strv_ char **copies = NULL;
         int r;
 
-        if (!dir)
-                return -ENOMEM;
-
         r = snapshot_list_displaced(dir, &copies, reterr);
         if (r < 0)
                 return r;
@@ -259,8 +250,8 @@ static int name_displaced(const Call *c, char ***displaced, Error **reterr) {
                         c, is_unit ? EVENT_HOST_CHANGED : EVENT_WARNING, is_unit ? LOG_INFO : LOG_WARNING,
                         "%s changed while a Deephaven script ran, and was rolled back. The changed file is kept as %s",
                         path, *copy);
-                if (!is_unit && strv_append(displaced, *copy) < 0)
-                        return -ENOMEM;
+                if (!is_unit)
+                        strv_append(displaced, *copy);
         }
         return 0;
 }
@@ -298,5 +289,5 @@ int undo_run(const Call *c, json_t **ret, Error **reterr) {
         *ret = changed_answer_write(&(ChangedAnswer){ .changed = changed,
                                                       .kept = kept ? pool_texts(&pool, kept) : NULL,
                                                       .displaced = displaced ? pool_texts(&pool, displaced) : NULL });
-        return *ret ? 0 : -ENOMEM;
+        return *ret ? 0 : -EILSEQ;
 }

@@ -26,8 +26,6 @@ static int run_packager(const Call *c, const Stage *stage, const char *action, c
         static const char program[] = DH_CONFIG_PACKAGER;
         const char *const argv[] = { program, "etcd", action, number, NULL };
 
-        if (!package)
-                return -ENOMEM;
         return script_run(c, &(Script){ .name = action, .argv = argv, .package = package, .stage = stage }, reterr);
 }
 
@@ -108,7 +106,7 @@ static int check_unpacked(const Stage *s, const char *package, Error **reterr) {
                 return r;
 
         text = strv_join(list, "; ");
-        return text ? fail(reterr, -EUCLEAN, "%s", text) : -ENOMEM;
+        return fail(reterr, -EUCLEAN, "%s", text);
 }
 
 static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
@@ -119,8 +117,6 @@ static int unpack_in_stage(const Call *c, const Stage *stage, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        if (!package)
-                return -ENOMEM;
         r = package_inspect(package, &info, reterr); /* before any script sees it */
         if (r < 0)
                 return r;
@@ -183,8 +179,6 @@ static int empty_copy(const Stage *s, const char *folder, Error **reterr) {
         for (const struct dirent *e; (e = readdir(d));) {
                 _cleanup_free_ char *path = format("%s/%s", copy, e->d_name);
 
-                if (!path)
-                        return -ENOMEM;
                 if (streq(e->d_name, ".") || streq(e->d_name, ".."))
                         continue;
 

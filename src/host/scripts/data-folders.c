@@ -29,21 +29,18 @@ char *data_folders_describe(void) {
                         continue;
 
                 word = format("%u:%u:%o:%s", (unsigned) st.st_uid, (unsigned) st.st_gid, st.st_mode & 07777U, path);
-                if (!word || strv_append(&words, word) < 0)
-                        return NULL;
+                strv_append(&words, word);
         }
 
         list = strv_join(words, " ");
-        return list ? format(DATA_FOLDERS_VARIABLE "=%s", list) : NULL;
+        return format(DATA_FOLDERS_VARIABLE "=%s", list);
 }
 
 void data_folders_make(void) {
-        _cleanup_free_ char *list = strdup(getenv(DATA_FOLDERS_VARIABLE) ?: "");
+        _cleanup_free_ char *list = xstrdup(getenv(DATA_FOLDERS_VARIABLE) ?: "");
         char *saved = NULL;
 
         (void) unsetenv(DATA_FOLDERS_VARIABLE);
-        if (!list)
-                return;
 
         for (char *word = strtok_r(list, " ", &saved); word; word = strtok_r(NULL, " ", &saved)) {
                 unsigned uid, gid, mode;

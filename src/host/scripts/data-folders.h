@@ -6,7 +6,7 @@
 
 #define DATA_FOLDERS_VARIABLE "DHETCD_DATA_FOLDERS"
 
-/* Returns the assignment for the unit's environment that describes the host's folders. Caller frees; NULL on OOM. */
+/* Returns the assignment for the unit's environment that describes the host's folders. Caller frees. */
 char *data_folders_describe(void);
 
 /* In the script's unit: makes the folders that the environment describes, as far as that is possible. */

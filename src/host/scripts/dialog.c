@@ -75,9 +75,9 @@ static void note_character(Dialog *d, char c) {
 }
 
 static void print_masked(const Dialog *d, const char *prefix, const char *text, size_t size) {
-        _cleanup_free_ char *masked = d->secrets ? secrets_mask(d->secrets, text, size) : strndup(text, size);
+        _cleanup_free_ char *masked = d->secrets ? secrets_mask(d->secrets, text, size) : xstrndup(text, size);
 
-        dprintf(STDOUT_FILENO, "%s%s\n", prefix, masked ?: SECRET_MASK);
+        dprintf(STDOUT_FILENO, "%s%s\n", prefix, masked);
 }
 
 static void release_text(const Dialog *d, HeldLine *held, size_t size) {
@@ -165,8 +165,8 @@ static int type_answer(const Dialog *d, const char *answer, Error **reterr) {
                 r = read_file(path, ANSWER_SIZE_MAX, /* follow= */ true, &text, NULL);
                 if (r < 0)
                         return fail_to_read(reterr, r, path, ANSWER_SIZE_MAX);
-                if (d->secrets && secrets_add(d->secrets, text) < 0)
-                        return -ENOMEM;
+                if (d->secrets)
+                        secrets_add(d->secrets, text);
                 answer = text;
         }
 

@@ -42,7 +42,7 @@ static const NoteKind note_kind = { "elsewhere", elsewhere_note_type };
 
 /* Returns the folder that an absolute path is in. Caller frees. */
 static char *folder_of(const char *path) {
-        return strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        return xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
 }
 
 static int resolve_to_first_missing(const char *path, char **ret, Error **reterr) {
@@ -56,8 +56,6 @@ static int resolve_to_first_missing(const char *path, char **ret, Error **reterr
         for (;;) {
                 _cleanup_free_ char *folder = folder_of(real);
 
-                if (!folder)
-                        return -ENOMEM;
                 if (path_exists(folder) != 0)
                         break;
                 strcpy(real, folder);
@@ -67,23 +65,19 @@ static int resolve_to_first_missing(const char *path, char **ret, Error **reterr
 }
 
 /* No root of a snapshot may lie inside another. */
-static int add_root(char ***paths, const char *real) {
+static void add_root(char ***paths, const char *real) {
         _cleanup_strv_ char **others = NULL;
-        int r;
 
         if (strv_covers(*paths, real))
-                return 0;
+                return;
 
         STRV_FOREACH (other, *paths)
-                if (!path_is_below(*other, real) && strv_append(&others, *other) < 0)
-                        return -ENOMEM;
-        r = strv_append(&others, real);
-        if (r < 0)
-                return r;
+                if (!path_is_below(*other, real))
+                        strv_append(&others, *other);
+        strv_append(&others, real);
 
         strv_free(*paths);
         *paths = TAKE_PTR(others);
-        return 0;
 }
 
 static bool overlaps(const char *real, const char *other) {
@@ -120,81 +114,71 @@ int elsewhere_add(char ***paths, const char *path, const Config *config, Error *
         if (r < 0)
                 return r;
 
-        return add_root(paths, real);
+        add_root(paths, real);
+        return 0;
 }
 
 /* Adds the unit files, drop-ins and links that have "etcd" in their name, except dh-etcd's usual ones and dhetcd's own.
  * Links are not followed. /lib is searched too, because on Debian 11 it is not a link to /usr/lib. */
-static int add_unit_files(char ***paths) {
+static void add_unit_files(char ***paths) {
         static const char patterns[] = "{/etc/systemd/system{,/*},{/usr,}/lib/systemd/system}/*etcd*";
         _cleanup_(globfree) glob_t found = {};
 
         (void) glob(patterns, GLOB_BRACE, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
                 _cleanup_free_ char *folder = folder_of(found.gl_pathv[i]), *real_folder = NULL, *real = NULL;
-                int r;
 
                 if (strstr(found.gl_pathv[i], "dhetcd") || strv_covers(host_unit_files, found.gl_pathv[i]))
                         continue;
 
-                real_folder = folder ? realpath(folder, NULL) : NULL;
+                real_folder = realpath(folder, NULL);
                 if (!real_folder)
                         continue;
 
                 real = format("%s%s", real_folder, strrchr(found.gl_pathv[i], '/'));
-                r = real ? add_root(paths, real) : -ENOMEM;
-                if (r < 0)
-                        return r;
+                add_root(paths, real);
         }
-        return 0;
 }
 
-int elsewhere_add_units(char ***paths) {
+void elsewhere_add_units(char ***paths) {
         static const char *const folders[] = { "/usr/lib/systemd/system", "/lib/systemd/system" };
 
         STRV_FOREACH (file, host_unit_files)
-                if (add_root(paths, *file) < 0)
-                        return -ENOMEM;
+                add_root(paths, *file);
 
         /* These make the folders writable, also for the undo. */
         for (size_t i = 0; i < ELEMENTSOF(folders); i++) {
                 _cleanup_free_ char *folder = realpath(folders[i], NULL), *unit = NULL;
-                int r;
 
                 if (!folder)
                         continue;
 
                 unit = format("%s/" DH_ETCD_UNIT, folder);
-                r = unit ? add_root(paths, unit) : -ENOMEM;
-                if (r < 0)
-                        return r;
+                add_root(paths, unit);
         }
-        return add_unit_files(paths);
+        add_unit_files(paths);
 }
 
-int elsewhere_folders(char *const *paths, char ***folders) {
+void elsewhere_folders(char *const *paths, char ***folders) {
         STRV_FOREACH (path, paths) {
                 _cleanup_free_ char *folder = NULL;
                 struct stat st;
 
-                folder = stat(*path, &st) >= 0 && S_ISDIR(st.st_mode) ? strdup(*path) : folder_of(*path);
-                if (!folder)
-                        return -ENOMEM;
-                if (!strv_covers(*folders, folder) && strv_append(folders, folder) < 0)
-                        return -ENOMEM;
+                folder = stat(*path, &st) >= 0 && S_ISDIR(st.st_mode) ? xstrdup(*path) : folder_of(*path);
+                if (!strv_covers(*folders, folder))
+                        strv_append(folders, folder);
         }
-        return 0;
 }
 
 /* Returns STEP for the first run, and STEP.N for the others. Caller frees. */
 static char *run_name(const char *step, unsigned run) {
-        return run == 0 ? strdup(step) : format("%s.%u", step, run + 1);
+        return run == 0 ? xstrdup(step) : format("%s.%u", step, run + 1);
 }
 
 static char *snapshot_path(const Call *c, const char *step, unsigned run) {
         _cleanup_free_ char *name = run_name(step, run);
 
-        return name ? format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, name, note_kind.name) : NULL;
+        return format("%s/" SNAPSHOTS_FOLDER "/%s.%s", c->dir, name, note_kind.name);
 }
 
 /* Each run has its own snapshot, so what changes between two runs is not taken for a script's. */
@@ -213,8 +197,6 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reter
         for (;; note.run++) {
                 free(path);
                 path = snapshot_path(c, c->step, note.run);
-                if (!path)
-                        return -ENOMEM;
                 if (path_exists(path) <= 0)
                         break;
         }
@@ -250,15 +232,10 @@ static int record_result(const Call *c, const char *step, const void *record, Er
         _cleanup_strv_ char **roots = NULL, **sudo_logs = NULL;
         int r;
 
-        if (!path || !name)
-                return -ENOMEM;
-
         /* Unit files that the snapshot lacks are new. Other scripts have the snapshot's own roots. */
         if (note->units) {
                 roots = strv_copy(note->paths);
-                r = roots ? add_unit_files(&roots) : -ENOMEM;
-                if (r < 0)
-                        return r;
+                add_unit_files(&roots);
         }
 
         r = sudo_logs_find(SUDOERS, &sudo_logs);
@@ -267,8 +244,6 @@ static int record_result(const Call *c, const char *step, const void *record, Er
 
         in_place.displaced = pool_format(&in_place.pool, DISPLACED_DIR "/%s/%s", c->job, name);
         in_place.spared = pool_texts(&in_place.pool, sudo_logs);
-        if (!in_place.displaced || !in_place.spared)
-                return -ENOMEM;
 
         r = snapshot_take_in_place(path, roots, &in_place, reterr);
         if (r < 0)
@@ -288,9 +263,6 @@ int elsewhere_copy(const Call *c, char *const *folders, const char *copies, char
         int r;
 
         assert(folders);
-
-        if (!path)
-                return -ENOMEM;
 
         r = snapshot_take(path, folders, /* note= */ NULL, digest, reterr);
         if (r < 0)

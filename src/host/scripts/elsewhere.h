@@ -14,10 +14,10 @@
 int elsewhere_add(char ***paths, const char *path, const Config *config, Error **reterr) _must_check_;
 
 /* Adds the files of dh-etcd's unit, and the other unit files that have etcd in their name. */
-int elsewhere_add_units(char ***paths) _must_check_;
+void elsewhere_add_units(char ***paths);
 
 /* Lists the folders that must be writable so that these paths can be made, replaced or changed. */
-int elsewhere_folders(char *const *paths, char ***folders) _must_check_;
+void elsewhere_folders(char *const *paths, char ***folders);
 
 /* Takes the snapshot before a script runs. With `units`, new unit files of that kind count as the script's, too. */
 int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reterr) _must_check_;

@@ -65,8 +65,6 @@ static int cover_folder(const char *folder, char *const *writable) {
                                     *path = format("%s/%s", folder, e->d_name);
                 int r;
 
-                if (!source || !path)
-                        return -ENOMEM;
                 if (streq(e->d_name, ".") || streq(e->d_name, ".."))
                         continue;
 
@@ -78,17 +76,16 @@ static int cover_folder(const char *folder, char *const *writable) {
 }
 
 static int cover_folders_of_write_paths(Error **reterr) {
-        _cleanup_free_ char *list = strdup(getenv(ISOLATION_VARIABLE) ?: "");
+        _cleanup_free_ char *list = xstrdup(getenv(ISOLATION_VARIABLE) ?: "");
         _cleanup_strv_ char **paths = NULL, **folders = NULL;
         char *saved = NULL;
 
-        if (!list)
-                return -ENOMEM;
         (void) unsetenv(ISOLATION_VARIABLE);
 
-        for (char *path = strtok_r(list, ":", &saved); path; path = strtok_r(NULL, ":", &saved))
-                if (strv_append(&paths, path) < 0 || strv_append_once(&folders, dirname(path)) < 0)
-                        return -ENOMEM;
+        for (char *path = strtok_r(list, ":", &saved); path; path = strtok_r(NULL, ":", &saved)) {
+                strv_append(&paths, path);
+                strv_append_once(&folders, dirname(path));
+        }
 
         STRV_FOREACH (folder, folders) {
                 int r;
@@ -187,17 +184,12 @@ int isolation_copy_folders(const char *folder, const char *copies, Error **reter
 
         assert(folder[0] == '/');
 
-        if (!pattern)
-                return -ENOMEM;
-
         (void) glob(pattern, GLOB_BRACE | GLOB_ONLYDIR, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
                 _cleanup_free_ char *copy = format("%s%s", copies, found.gl_pathv[i]);
                 struct stat st;
                 int r;
 
-                if (!copy)
-                        return -ENOMEM;
                 if (stat(found.gl_pathv[i], &st) < 0 || !S_ISDIR(st.st_mode))
                         continue;
 

@@ -53,15 +53,12 @@ Error *join_failure_text(uint64_t since) {
                         continue;
 
                 text = text_limit(whole, COMPLAINT_SIZE_MAX, /* printable= */ true);
-                if (!text || strv_append_once(&complaints, text) < 0)
-                        return NULL;
+                strv_append_once(&complaints, text);
         }
         if (!complaints)
                 return NULL;
 
         all = strv_join(complaints, " | ");
-        if (!all)
-                return NULL;
 
         result = error_new("etcd's last errors, newest first: %s", all, way_out(all));
         error_attach(&result, &(Quotation){ .source = DH_ETCD_UNIT, .lines = complaints });

@@ -52,7 +52,7 @@ static char *last_path(const char *line) {
         if (!found || strstr(line, SECRET_MASK) || memmem(found, strspn(found, PATH_CHARACTERS), "/..", strlen("/..")))
                 return NULL;
 
-        return strndup(found, strspn(found, PATH_CHARACTERS));
+        return xstrndup(found, strspn(found, PATH_CHARACTERS));
 }
 
 /* Many programs keep their files in these folders, so a snapshot of a whole one would be large, or out of date. */
@@ -69,10 +69,10 @@ static bool is_shared_folder(const char *path) {
 
 /* Returns what to name in WritePaths=: the folder of the path, since its next file is likely to be there too. */
 static char *path_to_allow(const char *path) {
-        _cleanup_free_ char *folder = strndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
+        _cleanup_free_ char *folder = xstrndup(path, (size_t) (strrchr(path, '/') - path) ?: 1);
 
-        if (!folder || is_shared_folder(folder))
-                return strdup(path);
+        if (is_shared_folder(folder))
+                return xstrdup(path);
         return TAKE_PTR(folder);
 }
 

@@ -52,23 +52,18 @@ static void set_environment(const Config *config) {
         _cleanup_strv_ char **assignments = NULL;
         char word[256];
 
-        while (scanf("%255s", word) == 1 && strv_append(&assignments, word) >= 0)
-                ;
+        while (scanf("%255s", word) == 1)
+                strv_append(&assignments, word);
         login_environment_apply(config, assignments);
 }
 
 static int run_masked(char *const *argv, const Config *config) {
         _cleanup_(secrets_done) Secrets secrets = {};
-        int r;
 
-        r = secrets_add_host(&secrets);
-        if (r < 0)
-                return r;
+        secrets_add_host(&secrets);
 
         /* On a new node, only the package in the working directory contains the passwords. */
-        r = secrets_add_package(&secrets, PACKAGE_NAME);
-        if (r < 0)
-                return r;
+        secrets_add_package(&secrets, PACKAGE_NAME);
 
         return dialog_run(argv, config->script_answers, &secrets);
 }
@@ -79,7 +74,7 @@ int script_exec(const char *live_device, char *const *argv) {
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
-        if (!device || streq(device, live_device))
+        if (streq(device, live_device))
                 return SCRIPT_EXIT_NAMESPACE;
 
         r = config_load(NULL, &config, NULL, &why);
@@ -119,18 +114,15 @@ static const char *working_directory(void) {
 
 /* Binds the copy of each root over that root. The unit's files are excluded, because somebody's link could lead a
  * script to them. */
-static int add_copies(char ***binds, const char *copies, char *const *roots) {
+static void add_copies(char ***binds, const char *copies, char *const *roots) {
         STRV_FOREACH (root, roots) {
                 _cleanup_free_ char *copy = format("%s%s", copies, *root);
 
-                if (!copy)
-                        return -ENOMEM;
                 if (strv_contains(host_unit_files, *root) || path_exists(copy) <= 0)
                         continue;
-                if (strv_append(binds, copy) < 0 || strv_append(binds, *root) < 0)
-                        return -ENOMEM;
+                strv_append(binds, copy);
+                strv_append(binds, *root);
         }
-        return 0;
 }
 
 /* What a script sees beside the host's own files. */
@@ -169,29 +161,23 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
         _cleanup_strv_ char **binds = NULL;
         int r;
 
-        if (!title || !user || !device || !folders || !variables)
-                return -ENOMEM;
-
         /* The script may go on as another account, which could not enter dhetcd's own folders. */
-        if (strv_append(&binds, around->work) < 0 || strv_append(&binds, working_directory()) < 0)
-                return -ENOMEM;
+        strv_append(&binds, around->work);
+        strv_append(&binds, working_directory());
 
-        r = add_copies(&binds, around->folder_copies, around->folders);
-        if (r < 0)
-                return r;
+        add_copies(&binds, around->folder_copies, around->folders);
 
-        r = add_copies(&binds, around->copies, around->copied);
-        if (r < 0)
-                return r;
+        add_copies(&binds, around->copies, around->copied);
 
-        r = add_copies(&binds, around->copies, s->stage ? s->stage->roots : NULL);
-        if (r < 0)
-                return r;
+        add_copies(&binds, around->copies, s->stage ? s->stage->roots : NULL);
 
         /* A copy of a folder may cover one of these. */
-        STRV_FOREACH (log, around->sudo_logs)
-                if (path_exists(*log) > 0 && (strv_append(&binds, *log) < 0 || strv_append(&binds, *log) < 0))
-                        return -ENOMEM;
+        STRV_FOREACH (log, around->sudo_logs) {
+                if (path_exists(*log) > 0) {
+                        strv_append(&binds, *log);
+                        strv_append(&binds, *log);
+                }
+        }
 
         r = unit_io_open_input(unit, variables, &input, reterr);
         if (r < 0)
@@ -222,17 +208,13 @@ static int run_in_sandbox(const Call *c, const Script *s, const char *unit, cons
 /* ---- its surroundings ---- */
 
 /* Splits the value of a setting, and leaves out sudo's logs. */
-static int split(const char *paths, char *const *sudo_logs, char ***ret) {
-        _cleanup_free_ char *copy = strdup(paths ?: "");
+static void split(const char *paths, char *const *sudo_logs, char ***ret) {
+        _cleanup_free_ char *copy = xstrdup(paths ?: "");
         char *saved = NULL;
 
-        if (!copy)
-                return -ENOMEM;
-
         for (char *word = strtok_r(copy, " ", &saved); word; word = strtok_r(NULL, " ", &saved))
-                if (!strv_covers(sudo_logs, word) && strv_append(ret, word) < 0)
-                        return -ENOMEM;
-        return 0;
+                if (!strv_covers(sudo_logs, word))
+                        strv_append(ret, word);
 }
 
 /* An earlier script of the same call may have got some of these copies. */
@@ -242,10 +224,8 @@ static int copy_once(char *const *paths, const char *copies, Error **reterr) {
         STRV_FOREACH (path, paths) {
                 _cleanup_free_ char *copy = format("%s%s", copies, *path);
 
-                if (!copy)
-                        return -ENOMEM;
-                if (path_exists(copy) <= 0 && strv_append(&missing, *path) < 0)
-                        return -ENOMEM;
+                if (path_exists(copy) <= 0)
+                        strv_append(&missing, *path);
         }
         return missing ? snapshot_copy_now(missing, copies, reterr) : 0;
 }
@@ -255,9 +235,7 @@ static int make_more_copies(const Config *config, Surroundings *around, Error **
         _cleanup_strv_ char **paths = NULL;
         int r;
 
-        r = split(config->script_copy_paths, around->sudo_logs, &paths);
-        if (r < 0)
-                return r;
+        split(config->script_copy_paths, around->sudo_logs, &paths);
 
         STRV_FOREACH (path, paths) {
                 _cleanup_free_ char *real = NULL;
@@ -265,8 +243,7 @@ static int make_more_copies(const Config *config, Surroundings *around, Error **
                 r = untrusted_path_resolve(*path, &real, reterr);
                 if (r < 0)
                         return r;
-                if (strv_append_once(&around->copied, real) < 0)
-                        return -ENOMEM;
+                strv_append_once(&around->copied, real);
         }
         return copy_once(around->copied, around->copies, reterr);
 }
@@ -275,12 +252,12 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
         _cleanup_strv_ char **paths = NULL;
         int r;
 
-        r = split(config->script_write_paths, around->sudo_logs, &paths);
-        if (r < 0)
-                return r;
-        if (s->installs_unit && (strv_append(&paths, DH_ETCD_DIR) < 0 || elsewhere_add_units(&around->elsewhere) < 0 ||
-                                 strv_append(&around->writable, "/etc/systemd/system") < 0))
-                return -ENOMEM;
+        split(config->script_write_paths, around->sudo_logs, &paths);
+        if (s->installs_unit) {
+                strv_append(&paths, DH_ETCD_DIR);
+                elsewhere_add_units(&around->elsewhere);
+                strv_append(&around->writable, "/etc/systemd/system");
+        }
 
         STRV_FOREACH (path, paths) {
                 if (s->stage && strv_covers(s->stage->roots, *path))
@@ -291,12 +268,10 @@ static int find_writable(const Script *s, const Config *config, Surroundings *ar
                         return r;
         }
 
-        if (strv_append(&around->writable, "-" LOGS) < 0 || strv_append(&around->writable, "-" LOCKS) < 0)
-                return -ENOMEM;
+        strv_append(&around->writable, "-" LOGS);
+        strv_append(&around->writable, "-" LOCKS);
 
-        r = elsewhere_folders(around->elsewhere, &around->writable);
-        if (r < 0)
-                return r;
+        elsewhere_folders(around->elsewhere, &around->writable);
 
         /* ProtectHome= keeps these read-only, for the script and for the undo. */
         if (strv_contains(around->writable, "/root") || strv_contains(around->writable, "/home"))
@@ -323,16 +298,13 @@ static int copy_folders(const Call *c, Surroundings *around, Error **reterr) {
         _cleanup_strv_ char **others = NULL;
 
         STRV_FOREACH (path, around->elsewhere)
-                if (strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path) < 0)
-                        return -ENOMEM;
+                strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path);
         if (!around->folders)
                 return 0;
 
         strv_free(around->elsewhere);
         around->elsewhere = TAKE_PTR(others);
         around->folder_copies = format("%s/.write-paths", around->copies);
-        if (!around->folder_copies)
-                return -ENOMEM;
 
         return elsewhere_copy(c, around->folders, around->folder_copies, &around->folder_snapshot, reterr);
 }
@@ -346,15 +318,12 @@ static int allow_sudo_logs(Surroundings *around) {
                 return r;
 
         STRV_FOREACH (log, around->sudo_logs) {
-                _cleanup_free_ char *folder = strdup(*log);
+                _cleanup_free_ char *folder = xstrdup(*log);
 
-                if (!folder)
-                        return -ENOMEM;
                 while (*folder && path_exists(folder) == 0)
                         *strrchr(folder, '/') = '\0';
-                if (*folder && !streq(folder, *log) && strchr(folder + 1, '/') &&
-                    strv_append_once(&around->writable, folder) < 0)
-                        return -ENOMEM;
+                if (*folder && !streq(folder, *log) && strchr(folder + 1, '/'))
+                        strv_append_once(&around->writable, folder);
         }
         return 0;
 }
@@ -365,14 +334,11 @@ static int copy_write_paths(Surroundings *around, char *const *paths, Error **re
         _cleanup_free_ char *list = NULL;
 
         STRV_FOREACH (path, paths)
-                if (strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path) < 0)
-                        return -ENOMEM;
+                strv_append(dir_is_empty(*path) >= 0 ? &around->folders : &others, *path);
 
         list = strv_join(others, ":");
-        around->isolation = list ? format(ISOLATION_VARIABLE "=%s", list) : NULL;
+        around->isolation = format(ISOLATION_VARIABLE "=%s", list);
         around->folder_copies = format("%s/.write-paths", around->copies);
-        if (!around->isolation || !around->folder_copies)
-                return -ENOMEM;
 
         return copy_once(around->folders, around->folder_copies, reterr);
 }
@@ -391,8 +357,7 @@ static int copy_log_folders(Surroundings *around, Error **reterr) {
                 if (untrusted_path_resolve(folders[i], &real, NULL) < 0 || strv_covers(around->copied, real) ||
                     strv_covers(around->folders, real))
                         continue;
-                if (strv_append(&around->copied, real) < 0)
-                        return -ENOMEM;
+                strv_append(&around->copied, real);
 
                 r = isolation_copy_folders(real, copies, reterr);
                 if (r < 0)
@@ -407,9 +372,8 @@ static int prepare_isolated(const Script *s, const Config *config, Surroundings 
         DataPlace data;
         int r;
 
-        if (data_place_find_own(&data, NULL) >= 0 && !path_is_below(data.path, DH_ETCD_DATA_ROOT) &&
-            strv_append(&around->hidden, data.path) < 0)
-                return -ENOMEM;
+        if (data_place_find_own(&data, NULL) >= 0 && !path_is_below(data.path, DH_ETCD_DATA_ROOT))
+                strv_append(&around->hidden, data.path);
 
         r = find_writable(s, config, &usual, reterr);
         if (r < 0)
@@ -427,8 +391,6 @@ static int prepare(const Call *c, const Script *s, const Config *config, Surroun
 
         around->work = format("%s/" WORK_FOLDER, c->dir);
         around->copies = format("%s/" COPIES_FOLDER, c->dir);
-        if (!around->work || !around->copies)
-                return -ENOMEM;
 
         r = make_work_folder(s, around->work, reterr);
         if (r < 0)
@@ -488,8 +450,7 @@ static int judge_end(const Call *c, const Script *s, const Config *config, const
         if (state.exec_main_status == SCRIPT_EXIT_CHDIR) {
                 _cleanup_free_ char *cause = format("the working directory %s cannot be entered", working_directory());
 
-                return script_explain_failure(c, config, program_of(s), unit, cause ?: "unknown", SCRIPT_EXIT_NAMESPACE,
-                                              reterr);
+                return script_explain_failure(c, config, program_of(s), unit, cause, SCRIPT_EXIT_NAMESPACE, reterr);
         }
 
         if (unit_failed_in_setup(&state) && state.exec_main_status != SCRIPT_EXIT_NAMESPACE && why)
@@ -534,8 +495,6 @@ int script_run(const Call *c, const Script *s, Error **reterr) {
         _cleanup_(config_freep) Config *config = NULL;
         int r;
 
-        if (!unit)
-                return -ENOMEM;
         if (access(s->argv[0], X_OK) < 0) {
                 int error = -errno;
 

@@ -12,45 +12,44 @@
 #define INCLUDES_MAX 4U /* the deepest nesting of included files */
 #define BLANKS " \t\r"
 
-static int add_log(char ***logs, const char *path) {
+static void add_log(char ***logs, const char *path) {
         _cleanup_free_ char *real = realpath(path, NULL);
 
         if (strv_contains(*logs, real ?: path) || path_is_below(real ?: path, "/dev"))
-                return 0;
-        return strv_append(logs, real ?: path);
+                return;
+        strv_append(logs, real ?: path);
 }
 
 /* Returns the value at the start of the text, which may be quoted. Caller frees. */
 static char *copy_value(const char *text) {
         text += strspn(text, BLANKS);
         if (*text == '"')
-                return strndup(text + 1, strcspn(text + 1, "\""));
-        return strndup(text, strcspn(text, BLANKS ",\\#"));
+                return xstrndup(text + 1, strcspn(text + 1, "\""));
+        return xstrndup(text, strcspn(text, BLANKS ",\\#"));
 }
 
 /* If the option's path has an escape such as %{user}, the folder before the escape is added. */
-static int add_option(const char *line, const char *option, char ***logs) {
+static void add_option(const char *line, const char *option, char ***logs) {
         const char *found = strstr(line, option);
         _cleanup_free_ char *path = NULL;
 
         if (!found)
-                return 0;
+                return;
         found += strlen(option);
         found += strspn(found, BLANKS);
         if (*found != '=')
-                return 0;
+                return;
 
         path = copy_value(found + 1);
-        if (!path)
-                return -ENOMEM;
         if (*path != '/' || strstr(path, "/.."))
-                return 0;
+                return;
 
         if (strchr(path, '%')) {
                 *strchr(path, '%') = '\0';
                 *strrchr(path, '/') = '\0';
         }
-        return *path && path[1] ? add_log(logs, path) : 0;
+        if (*path && path[1])
+                add_log(logs, path);
 }
 
 static int read_sudoers(const char *path, unsigned depth, char ***logs);
@@ -61,13 +60,8 @@ static int read_included(const char *from, const char *directive, unsigned depth
         _cleanup_free_ char *name = copy_value(directive + (is_folder ? strlen("dir") : 0)), *pattern = NULL;
         _cleanup_(globfree) glob_t found = {};
 
-        if (!name)
-                return -ENOMEM;
-
         pattern = format("%.*s%s%s", *name == '/' ? 0 : (int) (strrchr(from, '/') + 1 - from), from, name,
                          is_folder ? "/*" : "");
-        if (!pattern)
-                return -ENOMEM;
 
         (void) glob(pattern, 0, NULL, &found);
         for (size_t i = 0; i < found.gl_pathc; i++) {
@@ -83,22 +77,18 @@ static int read_included(const char *from, const char *directive, unsigned depth
 }
 
 static int read_line(const char *path, const char *line, unsigned depth, char ***logs) {
-        int r;
-
         if (strchr("@#", *line) && *line && strncmp(line + 1, "include", strlen("include")) == 0)
                 return read_included(path, line + strlen("@include"), depth, logs);
         if (*line == '#')
                 return 0;
 
-        r = add_option(line, "iolog_dir", logs);
-        if (r < 0)
-                return r;
+        add_option(line, "iolog_dir", logs);
 
-        r = add_option(line, "logfile", logs);
-        if (r < 0)
-                return r;
+        add_option(line, "logfile", logs);
 
-        return strcasestr(line, "log_output") || strcasestr(line, "log_input") ? add_log(logs, SESSIONS) : 0;
+        if (strcasestr(line, "log_output") || strcasestr(line, "log_input"))
+                add_log(logs, SESSIONS);
+        return 0;
 }
 
 static int read_sudoers(const char *path, unsigned depth, char ***logs) {
@@ -123,8 +113,8 @@ int sudo_logs_find(const char *sudoers, char ***ret) {
         int r;
 
         /* The rules may come from a directory service. */
-        if (path_exists(SESSIONS) > 0 && add_log(&logs, SESSIONS) < 0)
-                return -ENOMEM;
+        if (path_exists(SESSIONS) > 0)
+                add_log(&logs, SESSIONS);
 
         r = read_sudoers(sudoers, 0, &logs);
         if (r < 0)

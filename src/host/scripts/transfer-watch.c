@@ -32,9 +32,6 @@ static int suspend_timeout(const Call *c, Error **reterr) {
         _cleanup_free_ char *path = drop_in_path(c);
         int r;
 
-        if (!path)
-                return -ENOMEM;
-
         r = mkdir_durable(DROP_IN_FOLDER, 0755);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", DROP_IN_FOLDER, strerror(-r));
@@ -49,8 +46,6 @@ static int suspend_timeout(const Call *c, Error **reterr) {
 int transfer_restore_timeout(const Call *c, Error **reterr) {
         _cleanup_free_ char *path = drop_in_path(c);
 
-        if (!path)
-                return -ENOMEM;
         if (path_exists(path) <= 0)
                 return 0;
         if (unlink(path) < 0)

@@ -24,9 +24,8 @@ static char *list_accepting(const View *v, const char *address) {
         _cleanup_strv_ char **hosts = NULL;
 
         FOREACH_VIEW_HOST (h, v)
-                if ((find_login(h, address, false) || find_login(h, address, true)) &&
-                    strv_append(&hosts, h->address) < 0)
-                        return NULL;
+                if (find_login(h, address, false) || find_login(h, address, true))
+                        strv_append(&hosts, h->address);
         return strv_join(hosts, ", ");
 }
 
@@ -41,8 +40,7 @@ static void report_key_of_setup(Examiner *e, const LoginFacts *login) {
         Finding *f;
 
         f = finding_add(e, NULL, login->address, "%s %s, and its ssh key gives it the rights of root on %s",
-                        login->address, login->waits ? "is set up but not added yet" : "is no longer a member",
-                        hosts ?: "?");
+                        login->address, login->waits ? "is set up but not added yet" : "is no longer a member", hosts);
         finding_command(f, NULL, "dhetcd setup --remove %s", login->address,
                         login->waits ? advise_text("if it will not be added") : NULL);
 }

@@ -24,7 +24,7 @@ static void report(Examiner *e, const ViewHost *h, const char *name, const char 
                 finding_command(f, NULL, "timedatectl", advise_text("on each host: one of the clocks is wrong"));
         else
                 finding_command(f, NULL, "dhetcd renew");
-        if (f && f->command)
+        if (f->command)
                 finding_message(f, "%s: the certificate %s %s %s", h->address, name, what, date, finding_advice(f));
 }
 

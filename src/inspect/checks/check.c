@@ -10,28 +10,26 @@
 static char *make_key(const char *kind, const char *host, const char *subject) {
         char *key = format("%s %s %s", kind, host ?: "-", subject ?: "-");
 
-        if (key)
-                text_make_printable(key);
+        text_make_printable(key);
         return key;
 }
 
-int baseline_excuse(json_t *baseline, const char *id, const char *host) {
+void baseline_excuse(json_t *baseline, const char *id, const char *host) {
         _cleanup_free_ char *key = make_key(id, host, NULL);
 
-        return key && json_object_set_new(baseline, key, json_true()) >= 0 ? 0 : -ENOMEM;
+        json_object_set_new_nocheck(baseline, key, json_true());
 }
 
 void examiner_note(Examiner *e, const char *kind, const char *host, const char *subject) {
         _cleanup_free_ char *key = make_key(kind, host, subject);
 
-        if (!key || json_object_set_new(e->findings->baseline, key, json_true()) < 0)
-                e->out_of_memory = true;
+        json_object_set_new_nocheck(e->findings->baseline, key, json_true());
 }
 
 bool examiner_knows(const Examiner *e, const char *kind, const char *host, const char *subject) {
         _cleanup_free_ char *key = make_key(kind, host, subject);
 
-        return key && json_object_get(e->baseline, key);
+        return json_object_get(e->baseline, key);
 }
 
 /* The text becomes one line: a line of a journal may be cut in the midst of a character. */
@@ -42,13 +40,9 @@ static void set_text(Error **field, const Error *text) {
 }
 
 Finding *finding_take(Examiner *e, const char *host, const char *subject, Error *evidence) {
-        Finding *f = calloc(1, sizeof(Finding)), **end = &e->findings->first;
+        Finding *f = xcalloc(1, sizeof(Finding)), **end = &e->findings->first;
         _cleanup_free_ Error *taken = evidence;
 
-        if (!f) {
-                e->out_of_memory = true;
-                return NULL;
-        }
         while (*end)
                 end = &(*end)->next;
         *end = f;
@@ -61,10 +55,6 @@ Finding *finding_take(Examiner *e, const char *host, const char *subject, Error 
         examiner_note(e, e->check->id, host, subject);
 
         set_text(&f->evidence, taken);
-        if (!f->evidence || (host && !f->host)) {
-                e->out_of_memory = true;
-                return NULL;
-        }
         return f;
 }
 
@@ -84,10 +74,10 @@ void finding_take_message(Finding *f, Error *message) {
 }
 
 void finding_fix(Finding *f, const FindingFix *fix) {
-        _cleanup_free_ FindingFix *copy = malloc(sizeof(FindingFix));
+        _cleanup_free_ FindingFix *copy = xmalloc(sizeof(FindingFix));
         _cleanup_json_ json_t *json = finding_fix_write(fix);
 
-        if (f && copy && finding_fix_read(json, copy, NULL) >= 0)
+        if (f && finding_fix_read(json, copy, NULL) >= 0)
                 f->fix = TAKE_PTR(copy);
 }
 
@@ -95,10 +85,7 @@ void finding_steps(Examiner *e, Finding *f, const SiteFacts *site) {
         _cleanup_free_ char *command = NULL, *give_up = NULL;
         const char *comment = NULL;
 
-        if (!f || next_steps_find(&(Situation){ .site = site }, &f->steps) < 0) {
-                e->out_of_memory = true;
-                return;
-        }
+        next_steps_find(&(Situation){ .site = site }, &f->steps);
 
         command = tasks_join_commands(&f->steps.next);
         if (!command) {
@@ -170,15 +157,13 @@ Advice *finding_advice(const Finding *f) {
         return advise_command(f, "Run");
 }
 
-/* Returns the command with all its advice as a shell comment; NULL on OOM. */
+/* Returns the command with all its advice as a shell comment. */
 static const char *command_with_comment(const Finding *f, Pool **pool) {
         const char *line = command_of(f);
 
         FOREACH_ITEM (hint, f->command, hints) {
                 _cleanup_free_ char *text = hint_to_string(hint);
 
-                if (!line || !text)
-                        return NULL;
                 line = pool_format(pool, "%s%s%s", line, hint == f->command->hints ? " # " : ". ", text);
         }
         return line;
@@ -203,16 +188,14 @@ Error *finding_to_message(const Finding *f) {
         return error_new("%s%s%s. %s", host, colon, f->evidence, f->check->cause, finding_advice(f));
 }
 
-int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
+FindingRecord finding_to_record(const Finding *f, Pool **pool) {
         const Error *all;
 
         all = pool_take(pool,
                         error_new("", f->fix ? advise(NULL, "dhetcd doctor --fix") : NULL,
                                   f->command ? advise_command(f, /* purpose= */ NULL) : NULL, advice_of(f->evidence)));
-        if (!all)
-                return -ENOMEM;
 
-        *ret = (FindingRecord){
+        return (FindingRecord){
                 .id = f->check->id,
                 .severity = f->check->severity,
                 .host = f->host,
@@ -229,7 +212,6 @@ int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) {
                 .give_up_steps = f->steps.give_up.items,
                 .n_give_up_steps = f->steps.give_up.n,
         };
-        return 0;
 }
 
 /* ---- running them ---- */
@@ -253,17 +235,14 @@ static void run_check(Examiner *e) {
         }
 }
 
-int checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) {
+void checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) {
         Examiner e = { .view = v, .moment = moment, .baseline = baseline, .findings = ret };
 
         assert(moment < _MOMENT_MAX);
 
         *ret = (Findings){ .baseline = json_object() };
-        if (!ret->baseline)
-                return -ENOMEM;
 
         for (e.check = checks; e.check < checks + n_checks; e.check++)
                 if (e.check->at[moment] != EFFECT_IGNORE)
                         run_check(&e);
-        return e.out_of_memory ? -ENOMEM : 0;
 }

@@ -71,21 +71,21 @@ typedef struct Findings {
 
 void findings_done(Findings *findings);
 
-/* Runs the checks of that moment. Without a baseline no finding counts as new. Returns 0 or -ENOMEM. */
-int checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) _must_check_;
+/* Runs the checks of that moment. Without a baseline no finding counts as new. */
+void checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret);
 
 /* Makes a finding about a host count as known. */
-int baseline_excuse(json_t *baseline, const char *id, const char *host) _must_check_;
+void baseline_excuse(json_t *baseline, const char *id, const char *host);
 
 /* Returns whether the finding stops a job at that moment. */
 bool finding_refuses(const Finding *f, Moment moment);
-/* Returns the finding as a job reports it: host, cause and next command. Caller frees; NULL on OOM. */
+/* Returns the finding as a job reports it: host, cause and next command. Caller frees. */
 Error *finding_to_message(const Finding *f);
 
 /* Returns "Run: COMMAND" for a finding that has a command, as advise() does. */
 Advice *finding_advice(const Finding *f);
 /* Makes the record of a finding, which borrows from the finding and the pool. */
-int finding_to_record(const Finding *f, Pool **pool, FindingRecord *ret) _must_check_;
+FindingRecord finding_to_record(const Finding *f, Pool **pool);
 
 /* ---- for the checks ---- */
 
@@ -95,12 +95,10 @@ struct Examiner {
         const json_t *baseline;
         const Check *check; /* the present one */
         Findings *findings;
-        bool out_of_memory;
 };
 
 /* Adds a finding about a host (NULL: the cluster), and returns it. `subject` (may be NULL) tells it from the check's
- * other findings about that host. The functions below accept the NULL that it returns when memory runs out. The
- * formats are those of error_new(). Advice that is passed to finding_command() is shown as a shell comment. */
+ * other findings about that host. The functions below do nothing for a NULL finding. The formats are those of error_new(). Advice that is passed to finding_command() is shown as a shell comment. */
 #define finding_add(e, host, subject, ...) finding_take(e, host, subject, error_new(__VA_ARGS__))
 #define finding_command(f, where, ...) finding_take_command(f, where, error_new(__VA_ARGS__))
 #define finding_message(f, ...) finding_take_message(f, error_new(__VA_ARGS__))

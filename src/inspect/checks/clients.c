@@ -93,11 +93,6 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
         bool known;
         json_t *group;
 
-        if (!taken || !key) {
-                e->out_of_memory = true;
-                return;
-        }
-
         known = !e->baseline || examiner_knows(e, e->check->id, address, key) ||
                 client_was_dead(e, faults->host, client);
         examiner_note(e, e->check->id, address, key);
@@ -106,9 +101,8 @@ static void add_fault(Faults *faults, const ClientResult *client, const char *su
 
         group = known ? faults->known : faults->folders;
         if (!json_object_get(group, error_first_cause(taken, 0)))
-                (void) json_object_set_new(group, error_first_cause(taken, 0), json_array());
-        if (json_array_append_new(json_object_get(group, error_first_cause(taken, 0)), json_string(client->folder)) < 0)
-                e->out_of_memory = true;
+                json_object_set_new_nocheck(group, error_first_cause(taken, 0), json_array());
+        json_array_append_new(json_object_get(group, error_first_cause(taken, 0)), json_string_nocheck(client->folder));
 }
 
 /* The member has answered the job's host, so the files of the client directory are not the cause. */
@@ -136,7 +130,7 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 Finding *f;
 
                 f = finding_add(faults->examiner, address, NULL, "client %s %s%s: %s",
-                                json_array_size(folders) > 1 ? "directories" : "directory", names ?: "?",
+                                json_array_size(folders) > 1 ? "directories" : "directory", names,
                                 faults->examiner->moment == MOMENT_GATE ? " (after the job's changes)" : "", text,
                                 advice_of(faults->quoted));
                 finding_command(f, address, "ls -lL %s/%s", DH_CLIENT_DIR,
@@ -145,8 +139,7 @@ static void report_faults(const Faults *faults, json_t *group, const char *advic
                 advise_on_firewall(faults, f, json_get_string(faults->cut_off, text));
                 if (json_object_get(faults->removed, text))
                         finding_fix(f, &(FindingFix){ .removed = json_get_string(faults->removed, text) });
-                if (f)
-                        f->known = group == faults->known;
+                f->known = group == faults->known;
         }
 }
 
@@ -175,9 +168,8 @@ static void add_failed_endpoint(Faults *faults, const ClientResult *client, cons
                 rejection = view_rejection(faults->examiner->view, faults->host, at->url);
 
         text = error_new("%s cannot be used (%s)%s%s", at->url, at->error, rejection ? ". " : "", rejection);
-        if (text && at->silent && m && member_answers(m) && !streq(m->address, faults->host->address) &&
-            json_object_set_new(faults->cut_off, error_first_cause(text, 0), json_string(at->url)) < 0)
-                faults->examiner->out_of_memory = true;
+        if (at->silent && m && member_answers(m) && !streq(m->address, faults->host->address))
+                json_object_set_new_nocheck(faults->cut_off, error_first_cause(text, 0), json_string_nocheck(at->url));
         add_fault(faults, client, at->url, text);
 }
 
@@ -239,9 +231,8 @@ static void add_left_over(Faults *faults, const ClientResult *client, const char
         Error *text = error_new("%s is not the address of a member, and does not answer", url);
         const char *removed = find_removed(faults->examiner->view, url);
 
-        if (text && removed &&
-            json_object_set_new(faults->removed, error_first_cause(text, 0), json_string(removed)) < 0)
-                faults->examiner->out_of_memory = true;
+        if (removed)
+                json_object_set_new_nocheck(faults->removed, error_first_cause(text, 0), json_string_nocheck(removed));
         add_fault(faults, client, url, text);
 }
 

@@ -113,7 +113,7 @@ static char *compare_list(const View *v, const char *initial_cluster) {
         if (is_list_disputed(v, entries))
                 return NULL;
         if (!entries)
-                return strdup("is not a list of members");
+                return xstrdup("is not a list of members");
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (!m->learner && !lists_member(entries, m))
@@ -144,8 +144,7 @@ static char *list_of_voters(const View *v) {
                         return NULL;
 
                 entry = format("%s=%s", m->name, m->peer_url);
-                if (!entry || strv_append(&entries, entry) < 0)
-                        return NULL;
+                strv_append(&entries, entry);
         }
         if (entries)
                 qsort(entries, strv_length(entries), sizeof(char *), compare_entries);
@@ -243,7 +242,7 @@ void check_config_force(Examiner *e, const ViewHost *h) {
 
 void check_settings_ignored(Examiner *e, const ViewHost *h) {
         STRV_FOREACH (line, h->facts.ignored_settings) {
-                _cleanup_free_ char *path = strndup(*line, strcspn(*line, ":"));
+                _cleanup_free_ char *path = xstrndup(*line, strcspn(*line, ":"));
                 Finding *f = finding_add(e, h->address, *line, "%s", *line);
 
                 finding_command(f, h->address, "cat -n %s", shell_word(path, "FILE"),

@@ -45,7 +45,7 @@ static void report_processes(Examiner *e, const DeephavenFacts *node, bool inten
                 command = monit_command(node->admin, process_is_alive(process) ? "status" : "start", process->name);
                 f = finding_add(e, node->host, process->name, "monit does not report %s as running, but as \"%s\"",
                                 process->name, SHORT(process->status));
-                finding_command(f, node->host, "%s", command ?: DH_MONIT " summary",
+                finding_command(f, node->host, "%s", command,
                                 process->stopped ? advise_text("unless it was stopped on purpose") : NULL);
         }
 }
@@ -60,7 +60,7 @@ static void report_unknown(Examiner *e, const DeephavenFacts *node, bool usual) 
 
         f = finding_add(e, node->host, "Deephaven's processes", "Deephaven's processes could not be checked: %s",
                         node->error ?: "dhetcd is not set up on this node of cluster.cnf");
-        finding_command(f, node->host, "%s", command ?: DH_MONIT " summary");
+        finding_command(f, node->host, "%s", command);
 }
 
 /* Each of the two checks has a row for its warnings, and one for its notes. */

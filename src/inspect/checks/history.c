@@ -17,7 +17,7 @@ void check_history_damaged(Examiner *e, const ViewHost *h) {
 }
 
 static char *number_or_unknown(int64_t n) {
-        return n < 0 ? strdup("unknown") : format("%" PRId64, n);
+        return n < 0 ? xstrdup("unknown") : format("%" PRId64, n);
 }
 
 /* A host that has no record of the other side, as after a revert, cannot give its own side up. */
@@ -43,8 +43,8 @@ void check_sides(Examiner *e) {
 
                 f = finding_add(
                         e, side->members[0], "side",
-                        "one side has the members %s%s; revision: %s; keys: %s; last entry: %s%s", members ?: "?",
-                        side->revision >= 0 && !side->serves ? ", without a quorum" : "", revision ?: "?", keys ?: "?",
+                        "one side has the members %s%s; revision: %s; keys: %s; last entry: %s%s", members,
+                        side->revision >= 0 && !side->serves ? ", without a quorum" : "", revision, keys,
                         side->last_entry ?: "none",
                         side->reverted ? ". It has gone back to a state from before the other side's members "
                                          "were added, as after the revert of a machine, and lacks the writes since then"

@@ -28,7 +28,7 @@ void check_host_silent(Examiner *e) {
                 else
                         finding_command(f, NULL, "ssh root@%s systemctl status dhetcdd", h->address,
                                         advise_text("once that host is up"));
-                if (f && h->error_code < 0)
+                if (h->error_code < 0)
                         f->error = h->error_code;
         }
 }
@@ -56,7 +56,7 @@ static void report_unprepared_node(Examiner *e, const ViewHost *h) {
 
         f = finding_add(e, h->address, NULL, "it %s, although the installer has run", view_node_lacks(e->view, h),
                         advise("To read the installer's output, run", "journalctl DHETCD_JOB=%s", e->view->job.id));
-        if (f && output.lines)
+        if (output.lines)
                 error_attach(&f->evidence, &output);
 }
 
@@ -95,8 +95,8 @@ static Advice *advise_installer(const View *v) {
         _cleanup_strv_ char **nodes = NULL;
 
         FOREACH_VIEW_HOST (h, v)
-                if (h->role == ROLE_JOINING && strv_append(&nodes, h->address) < 0)
-                        return NULL;
+                if (h->role == ROLE_JOINING)
+                        strv_append(&nodes, h->address);
 
         JobCommand grow = { "grow", v->job.options ? *v->job.options : (JobOptions){}, nodes };
 
@@ -120,23 +120,21 @@ void check_etcd_missing(Examiner *e) {
         if (e->view->job.before_installer || e->view->job.after_installer)
                 return;
 
-        FOREACH_VIEW_HOST (h, e->view)
-                if (view_node_lacks_etcd(h) && h->facts.scripts_write_elsewhere == warns &&
-                    strv_append(&faults, PURPOSE("%s %s", h->address, view_node_lacks(e->view, h))) < 0)
-                        e->out_of_memory = true;
+        FOREACH_VIEW_HOST (h, e->view) {
+                if (view_node_lacks_etcd(h) && h->facts.scripts_write_elsewhere == warns)
+                        strv_append(&faults, PURPOSE("%s %s", h->address, view_node_lacks(e->view, h)));
+        }
         if (!faults)
                 return;
 
         list = strv_join(faults, ", and ");
-        f = finding_add(e, NULL, NULL, "%s", list ?: "?");
+        f = finding_add(e, NULL, NULL, "%s", list);
         if (warns)
-                finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it",
-                                list ?: "?");
+                finding_message(f, "%s. The job goes on, because WritePaths= lets a Deephaven script install it", list);
         else if (e->view->job.leaving != 0) /* The summary of a replacement suggests the exact command. */
-                finding_message(f, "%s", list ?: "?",
-                                advise_text("Install etcd by hand, or with the Deephaven installer"));
+                finding_message(f, "%s", list, advise_text("Install etcd by hand, or with the Deephaven installer"));
         else
-                finding_message(f, "%s", list ?: "?",
+                finding_message(f, "%s", list,
                                 advise_text("To plan, rehearse or schedule with the installer, use --installer-dir="),
                                 advise_installer(e->view));
 }
@@ -328,8 +326,7 @@ void add_unchecked_as(Examiner *e, const char *host, const char *subject, const 
         Finding *f = finding_add(e, host, subject, "%s could not be checked: %s", what, why);
 
         finding_command(f, NULL, "dhetcd doctor", advise_text("once that cause is fixed"));
-        if (f)
-                finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
+        finding_message(f, "%s: %s", host ?: "The cluster", f->evidence);
 }
 
 void add_unchecked(Examiner *e, const char *host, const char *what, const Error *why) {

@@ -206,7 +206,7 @@ void check_alarm(Examiner *e) {
         if (e->view->cluster.alarms.n_items == 0)
                 return;
 
-        f = finding_add(e, NULL, NULL, "%s", CAUSE(text, -ENOMEM));
+        f = finding_add(e, NULL, NULL, "%s", text);
         if (!etcd_alarms_contain(&e->view->cluster.alarms, ETCD_ALARM_CORRUPT))
                 finding_command(f, NULL, "dhetcd defrag --compact",
                                 advise_text("discards the keys' history, and clears the alarm"));
@@ -216,7 +216,7 @@ void check_alarm(Examiner *e) {
         else
                 finding_command(f, NULL, "%s alarm list", DH_ETCDCTL,
                                 advise_text("once the cause is fixed: alarm disarm"));
-        finding_message(f, "%s", CAUSE(text, -ENOMEM));
+        finding_message(f, "%s", text);
 }
 
 void check_removal_quorum(Examiner *e) {
@@ -265,15 +265,10 @@ static void advise_backup_of_each(Examiner *e, Finding *f) {
                 command =
                         format("ETCDCTL_ENDPOINTS=%s %s snapshot save ~/etcd-%s.db", SHELL_QUOTED(m->endpoint ?: "URL"),
                                DH_ETCDCTL, shell_word(member_label(m), "ADDRESS"));
-                if (!command || strv_append(&commands, command) < 0)
-                        e->out_of_memory = true;
+                strv_append(&commands, command);
         }
 
         line = strv_join(commands, " && ");
-        if (!line) {
-                e->out_of_memory = true;
-                return;
-        }
 
         finding_command(f, NULL, "%s", line,
                         advise_text("a backup of each side; compare the sides before you remove a member"));

@@ -56,9 +56,8 @@ void check_new_node_covered(Examiner *e, const ViewHost *h) {
                 return;
 
         f = add_cover(e, h, cover);
-        if (f)
-                finding_message(f, "%s: %s", h->address, f->evidence, advise_mounting(h, cover),
-                                advise_on_unwanted_mount(cover));
+        finding_message(f, "%s: %s", h->address, f->evidence, advise_mounting(h, cover),
+                        advise_on_unwanted_mount(cover));
 }
 
 /* Mounting the file system now would hide the data at once, so the command only shows the mount. */

@@ -272,11 +272,11 @@ static void add_timer_finding(Examiner *e, const ViewHost *h, const ScheduleFact
         _cleanup_free_ char *timer = copy_or_null(s->timer) ?: add_timer_name(node), *text = NULL;
         Finding *f;
 
-        if (!fault || !timer)
+        if (!fault)
                 return;
 
         text = timer_fault_text(fault, timer, s->waits_for);
-        f = finding_add(e, h->address, node, "%s", text ?: fault->text);
+        f = finding_add(e, h->address, node, "%s", text);
         finding_command(f, h->address, "systemctl %s %s", fault->verb,
                         SHELL_QUOTED(SHORT(timer_fault_unit(fault, timer, s->waits_for))));
 }
@@ -325,8 +325,8 @@ void check_schedule_leaves(Examiner *e, const ViewHost *h) {
                 if (streq(s->state, "missed") || never_fires(s) || all_are_members(e->view, s->nodes))
                         continue;
 
-                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s",
-                                SHORT(nodes ?: node), SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
+                f = finding_add(e, h->address, node, "the addition of %s is scheduled there for '%s'%s%s", SHORT(nodes),
+                                SHORT(s->date), s->timer ? " by " : "", SHORT(s->timer ?: ""));
                 finding_command(f, h->address, "dhetcd unschedule %s", node,
                                 advise_text("and schedule it on a member that stays"));
         }

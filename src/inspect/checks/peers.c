@@ -74,7 +74,7 @@ static void blocked_paths_done(BlockedPaths *paths) {
         strv_free(paths->others);
 }
 
-static int collect_port(const View *v, const ViewHost *to, uint16_t wanted, BlockedPaths *paths) {
+static void collect_port(const View *v, const ViewHost *to, uint16_t wanted, BlockedPaths *paths) {
         _cleanup_free_ char *names = NULL, *text = NULL;
         _cleanup_strv_ char **sources = NULL;
 
@@ -87,45 +87,40 @@ static int collect_port(const View *v, const ViewHost *to, uint16_t wanted, Bloc
                         if (port != wanted)
                                 continue;
 
-                        if (strv_append_once(&paths->sources, from->address) < 0)
-                                return -ENOMEM;
+                        strv_append_once(&paths->sources, from->address);
 
                         if (!paths->first_source) {
                                 paths->first_source = from;
                                 paths->first_error = peer->error;
                                 paths->first_port = port;
-                        } else if (strv_append(&sources, from->address) < 0)
-                                return -ENOMEM;
+                        } else
+                                strv_append(&sources, from->address);
                 }
         if (!sources)
-                return 0;
+                return;
 
         paths->both_ports |= wanted != paths->first_port;
         names = strv_join_and(sources);
-        text = names ? format("port %u from %s", wanted, names) : NULL;
-        return text ? strv_append(&paths->others, text) : -ENOMEM;
+        text = format("port %u from %s", wanted, names);
+
+        strv_append(&paths->others, text);
 }
 
 /* Before a new node has started, the connections to and from it are tried without TLS. A refusal shows only a few
  * findings, so one finding lists all blocked connections to a host. */
-static int report_blocked_paths(Examiner *e, const ViewHost *to) {
+static void report_blocked_paths(Examiner *e, const ViewHost *to) {
         _cleanup_(blocked_paths_done) BlockedPaths paths = {};
         _cleanup_free_ char *sources = NULL, *others = NULL;
         uint16_t peer_port = peer_port_of(e->view, to);
-        int r;
 
-        r = collect_port(e->view, to, peer_port, &paths);
-        if (r < 0)
-                return r;
+        collect_port(e->view, to, peer_port, &paths);
 
-        r = collect_port(e->view, to, DH_ETCD_CLIENT_PORT, &paths);
-        if (r < 0 || !paths.first_source)
-                return r;
+        collect_port(e->view, to, DH_ETCD_CLIENT_PORT, &paths);
+        if (!paths.first_source)
+                return;
 
         sources = strv_join_and(paths.sources);
         others = strv_join(paths.others, ", and ");
-        if (!sources || !others)
-                return -ENOMEM;
 
         finding_add(e, to->address, NULL, "port %u is unreachable from %s (%s), so etcd could not connect either%s%s",
                     paths.first_port, paths.first_source->address, paths.first_error, *others ? ". Also blocked: " : "",
@@ -135,12 +130,10 @@ static int report_blocked_paths(Examiner *e, const ViewHost *to) {
                                                  : PURPOSE("port %u", paths.first_port),
                                 to->address, sources),
                     firewall_advise(to->address, to->facts.firewall, paths.first_port));
-        return 0;
 }
 
 void check_new_node_paths(Examiner *e, const ViewHost *h) {
-        if (report_blocked_paths(e, h) < 0)
-                e->out_of_memory = true;
+        report_blocked_paths(e, h);
 }
 
 bool view_may_have_missed_listener(const View *v, const ViewHost *from) {

@@ -70,8 +70,7 @@ char *aside_to_text(const AsideFacts *folder) {
                 (void) strftime(date, sizeof(date), "%F %R UTC", &tm);
 
         text = format("%s: %" PRIu64 " MiB, of job %s, %s", folder->path, folder->bytes / MIB, folder->job, date);
-        if (text)
-                text_make_printable(text);
+        text_make_printable(text);
         return text;
 }
 
@@ -80,8 +79,8 @@ void check_set_aside(Examiner *e, const ViewHost *h) {
                 _cleanup_free_ char *text = aside_to_text(folder);
 
                 if (folder->bytes >= MIB || !path_is_below(folder->path, DISPLACED_DIR))
-                        finding_command(finding_add(e, h->address, folder->path, "%s", text ?: folder->path), NULL,
-                                        "dhetcd prune-data", advise_text("once it is no longer needed"));
+                        finding_command(finding_add(e, h->address, folder->path, "%s", text), NULL, "dhetcd prune-data",
+                                        advise_text("once it is no longer needed"));
         }
 }
 
@@ -215,12 +214,11 @@ void check_quota(Examiner *e, const ViewMember *m, const HostFacts *facts) {
                         m->status.db_size / MIB, quota / MIB);
         finding_command(f, NULL, "dhetcd defrag --compact",
                         advise_text("discards the keys' history; or raise quota-backend-bytes"));
-        if (f)
-                finding_message(f, "%s: %s", m->address, f->evidence,
-                                advise("To shrink the database, run", "dhetcd defrag --compact"),
-                                advise_text("Alternatively, raise quota-backend-bytes in %s on every member and "
-                                            "restart them one at a time",
-                                            DH_ETCD_CONFIG));
+        finding_message(f, "%s: %s", m->address, f->evidence,
+                        advise("To shrink the database, run", "dhetcd defrag --compact"),
+                        advise_text("Alternatively, raise quota-backend-bytes in %s on every member and "
+                                    "restart them one at a time",
+                                    DH_ETCD_CONFIG));
 }
 
 void check_fragmentation(Examiner *e, const ViewMember *m, const HostFacts *facts) {

@@ -33,8 +33,6 @@ void check_restart_needed(Examiner *e) {
                         _cleanup_(restart_group_done) RestartGroup group = {};
                         int r = restart_group_find(e->view, view_node(e->view, i), reason, &group);
 
-                        if (r < 0)
-                                e->out_of_memory = true;
                         if (r > 0)
                                 report_group(e, view_node(e->view, i), reason, &group);
                 }
@@ -45,8 +43,6 @@ void check_restart_before_renewal(Examiner *e) {
                 _cleanup_(restart_group_done) RestartGroup group = {};
                 int r = restart_group_before_renewal(e->view, view_node(e->view, i), &group);
 
-                if (r < 0)
-                        e->out_of_memory = true;
                 if (r > 0)
                         report_group(e, view_node(e->view, i), RESTART_COMING_CA, &group);
         }
@@ -91,9 +87,7 @@ static void advise_on_cut_off(Examiner *e, Finding *f, const DeephavenFacts *nod
         bool refuses = e->check->at[e->moment] == EFFECT_REFUSE;
         const ViewHost *successor = only_successor(e->view);
 
-        if (!command)
-                e->out_of_memory = true;
-        else if (successor && refuses)
+        if (successor && refuses)
                 finding_command(f, NULL, "dhetcd add %s", successor->address,
                                 advise_text("then restart them, and remove the old member; or add --force, and restart "
                                             "them afterwards"));
@@ -113,9 +107,8 @@ static void report_cut_off(Examiner *e, const DeephavenFacts *node, bool certain
                 RestartNeed need = process_needs_restart(e->view, node, process);
                 unsigned reasons = certain ? need.certain : need.possible & ~need.certain;
 
-                if ((reasons & RESTART_NO_MEMBER) && process_name_is_deephavens(process->name) &&
-                    strv_append(&names, process->name) < 0)
-                        e->out_of_memory = true;
+                if ((reasons & RESTART_NO_MEMBER) && process_name_is_deephavens(process->name))
+                        strv_append(&names, process->name);
         }
         if (!names)
                 return;
@@ -124,7 +117,7 @@ static void report_cut_off(Examiner *e, const DeephavenFacts *node, bool certain
         f = finding_add(e, node->host, NULL, "these processes %s cut off from etcd until they are restarted: %s",
                         certain ? "know none of the remaining members, and would be"
                                 : "may know none of the remaining members, and would then be",
-                        list ?: "?");
+                        list);
         advise_on_cut_off(e, f, node, names);
 }
 
@@ -136,8 +129,8 @@ static void report_other_daemons(Examiner *e, const DeephavenFacts *node) {
 
         FOREACH_ITEM (process, node, processes)
                 if ((process_needs_restart(e->view, node, process).possible & RESTART_NO_MEMBER) &&
-                    !process_name_is_deephavens(process->name) && strv_append(&names, process->name) < 0)
-                        e->out_of_memory = true;
+                    !process_name_is_deephavens(process->name))
+                        strv_append(&names, process->name);
         if (!names)
                 return;
 
@@ -146,8 +139,8 @@ static void report_other_daemons(Examiner *e, const DeephavenFacts *node) {
         f = finding_add(e, node->host, "other daemons",
                         "these processes are not known to be Deephaven's; one that uses etcd may be cut off until it "
                         "is restarted: %s",
-                        list ?: "?");
-        finding_command(f, node->host, "%s", command ?: DH_MONIT " summary");
+                        list);
+        finding_command(f, node->host, "%s", command);
 }
 
 /* The row that refuses is silent with --force, and the row that warns takes its place. */

@@ -235,10 +235,10 @@ static bool is_in_network(const char *address, char *network) {
 
 /* As Go's programs read NO_PROXY. */
 static bool is_exempt(const char *exempt, const char *address) {
-        _cleanup_free_ char *copy = strdup(exempt);
+        _cleanup_free_ char *copy = xstrdup(exempt);
         char *saved = NULL;
 
-        for (char *word = copy ? strtok_r(copy, ", \t", &saved) : NULL; word; word = strtok_r(NULL, ", \t", &saved))
+        for (char *word = strtok_r(copy, ", \t", &saved); word; word = strtok_r(NULL, ", \t", &saved))
                 if (streq(word, "*") || streq(word, address) || is_in_network(address, word))
                         return true;
         return false;

@@ -74,13 +74,10 @@ static const ViewHost *host_with_cnf(const View *v) {
 }
 
 /* Matches the etcd nodes as that host has resolved them. A learner may or may not be among them. */
-static int match_installed_cnf(const View *v, const SurveyAnswer *survey, Pool **pool, SiteFacts *site) {
+static void match_installed_cnf(const View *v, const SurveyAnswer *survey, Pool **pool, SiteFacts *site) {
         CnfNodes nodes = { .items = pool_calloc(pool, survey->n_cnf_nodes, sizeof(CnfNode)) };
         _cleanup_json_ json_t *answers = view_host_addresses(v);
         _cleanup_strv_ char **members = NULL;
-
-        if (!nodes.items)
-                return -ENOMEM;
 
         FOREACH_ITEM (node, survey, cnf_nodes) {
                 bool resolved = strv_length(node->addresses) > 0 && cnf_host_is_valid(node->addresses[0]);
@@ -98,12 +95,12 @@ static int match_installed_cnf(const View *v, const SurveyAnswer *survey, Pool *
 
                 for (size_t i = 0; i < nodes.n; i++)
                         counts = counts || cnf_node_among(nodes.items + i, (char *[]){ m->address, NULL }, answers);
-                if (counts && strv_append(&members, m->address) < 0)
-                        return -ENOMEM;
+                if (counts)
+                        strv_append(&members, m->address);
         }
 
         site->members = pool_texts(pool, members);
-        return cnf_match(&nodes, &(CnfEvidence){ site, answers }, pool, &site->installed);
+        cnf_match(&nodes, &(CnfEvidence){ site, answers }, pool, &site->installed);
 }
 
 /* The installer fails until all differences are corrected, so each finding has all steps. */
@@ -112,8 +109,7 @@ static void report_cnf(Examiner *e, const ViewHost *h, const SiteFacts *site, co
         _cleanup_free_ char *list = strv_join(hosts, " ");
 
         if (hosts)
-                finding_steps(e, finding_add(e, h->address, subject, CNF_INSTALLED " %s: %s", fault, list ?: "?"),
-                              site);
+                finding_steps(e, finding_add(e, h->address, subject, CNF_INSTALLED " %s: %s", fault, list), site);
 }
 
 static void report_undecided(Examiner *e, const ViewHost *h, const CnfDifference *cnf) {
@@ -138,10 +134,7 @@ void check_cnf(Examiner *e, const ViewHost *h) {
 
         if (!h->survey.cnf_nodes || !is_settled(e->view) || h != host_with_cnf(e->view))
                 return;
-        if (match_installed_cnf(e->view, &h->survey, &pool, &site) < 0) {
-                e->out_of_memory = true;
-                return;
-        }
+        match_installed_cnf(e->view, &h->survey, &pool, &site);
 
         if (streq(e->check->id, "not-checked"))
                 return report_undecided(e, h, cnf);

@@ -122,9 +122,6 @@ int learner_check_data(Work *w, Error **reterr) {
         _cleanup_(probe_done) Probe probe = { .key = key };
         int r;
 
-        if (!key)
-                return -ENOMEM;
-
         r = work_retry(w, &(Retry){ .timeout = GATE_TIMEOUT }, compare_once, &probe, reterr);
         if (r < 0)
                 return r;

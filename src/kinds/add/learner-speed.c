@@ -78,21 +78,18 @@ static int measure(Work *w, Meter *meters, size_t n) {
         return 0;
 }
 
-static int compare_with_members(Work *w, Meter *meters, size_t n) {
-        _cleanup_free_ uint64_t *medians = calloc(n, sizeof(uint64_t));
+static void compare_with_members(Work *w, Meter *meters, size_t n) {
+        _cleanup_free_ uint64_t *medians = xcalloc(n, sizeof(uint64_t));
         uint64_t learner = sync_median(meters->samples, meters->n), members;
         _cleanup_free_ char *compared = NULL;
         size_t measured = 0;
-
-        if (!medians)
-                return -ENOMEM;
 
         for (Meter *m = meters + 1; m < meters + n; m++)
                 if (m->n > 0)
                         medians[measured++] = sync_median(m->samples, m->n);
         members = sync_median(medians, measured);
         if (meters->n < SYNC_SAMPLES_MIN || !sync_is_slow(learner, members))
-                return 0;
+                return;
 
         if (measured > 0)
                 compared = format(", and the members %.1f ms", (double) members / USEC_PER_MSEC);
@@ -102,16 +99,12 @@ static int compare_with_members(Work *w, Meter *meters, size_t n) {
                    "node's vote wait for its disk",
                    meters->host->address, learner / USEC_PER_MSEC, meters->n, compared ?: "",
                    (unsigned) (SYNC_GUIDANCE_USEC / USEC_PER_MSEC));
-        return 0;
 }
 
 int learner_warn_if_slow(Work *w) {
-        _cleanup_free_ Meter *meters = calloc(w->roster.n_hosts + 1, sizeof(Meter));
+        _cleanup_free_ Meter *meters = xcalloc(w->roster.n_hosts + 1, sizeof(Meter));
         size_t n = 1;
         int r;
-
-        if (!meters)
-                return -ENOMEM;
 
         meters->host = work_node(w);
         r = read_meter(w, meters);
@@ -127,5 +120,6 @@ int learner_warn_if_slow(Work *w) {
         if (r < 0)
                 return r;
 
-        return compare_with_members(w, meters, n);
+        compare_with_members(w, meters, n);
+        return 0;
 }

@@ -4,5 +4,5 @@
 #include "engine/work.h"
 
 /* Warns if the learner's own metrics show that it syncs much more slowly than the members. Fails only if the job is
- * canceled or memory runs out. */
+ * canceled. */
 int learner_warn_if_slow(Work *w) _must_check_;

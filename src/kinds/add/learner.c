@@ -61,11 +61,8 @@ int learner_in_sync(Work *w, Error **reterr) {
 /* The host's facts are from before this call, so one question shows a restart since. */
 int learner_is_steady(Work *w, Error **reterr) {
         Host *new = work_node(w);
-        _cleanup_free_ char *before = strdup(invocation_of(new));
+        _cleanup_free_ char *before = xstrdup(invocation_of(new));
         int r;
-
-        if (!before)
-                return -ENOMEM;
 
         r = learner_in_sync(w, reterr);
         if (r <= 0)

@@ -35,8 +35,6 @@ static int plan_new_node(Work *w, const char *node, const EtcdMembers *members, 
         name = format("%.*s%u", (int) (strrchr(one, '-') + 1 - one), one, number);
         peer_url = address_url(node, DH_ETCD_PEER_PORT);
         client_url = address_url(node, DH_ETCD_CLIENT_PORT);
-        if (!name || !peer_url || !client_url)
-                return -ENOMEM;
         r = work_add_host(w, node, name, number, peer_url, client_url, 0, &h);
         if (r < 0)
                 return r;
@@ -123,13 +121,10 @@ static int drop_present(Work *w, const EtcdMembers *members, Error **reterr) {
 
                 if (strv_contains(w->request->nodes, *node) && !(m && is_voting_node(w, m)))
                         continue;
-                if (strv_append(&present, *node) < 0)
-                        return -ENOMEM;
+                strv_append(&present, *node);
         }
 
         list = strv_join(present, ", ");
-        if (!list)
-                return -ENOMEM;
 
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "Skipping nodes that are already members: %s", list);
         r = NOTE(w, job_notes, already_members, present, reterr);
@@ -299,11 +294,8 @@ static int plan_old(Work *w, View *v, Error **reterr) {
 /* ---- all of it ---- */
 
 static int plan_living(Work *w, const EtcdMembers *members, Error **reterr) {
-        _cleanup_free_ EtcdMember *borrowed = calloc(members->n, sizeof(EtcdMember));
+        _cleanup_free_ EtcdMember *borrowed = xcalloc(members->n, sizeof(EtcdMember));
         EtcdMembers living = { .items = borrowed };
-
-        if (!borrowed)
-                return -ENOMEM;
 
         for (size_t i = 0; i < members->n; i++)
                 if (!work_find_member(w, members->items[i].id))

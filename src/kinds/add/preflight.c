@@ -93,8 +93,8 @@ static int note_nodes_without_etcd(Work *w, const View *v, Error **reterr) {
                 return 0;
 
         FOREACH_VIEW_HOST (h, v)
-                if (view_node_lacks_etcd(h) && strv_append(&nodes, h->address) < 0)
-                        return -ENOMEM;
+                if (view_node_lacks_etcd(h))
+                        strv_append(&nodes, h->address);
         return NOTE(w, engine_notes, without_etcd, nodes, reterr);
 }
 

@@ -15,7 +15,11 @@ static bool is_requested(const Work *w) {
 static int restart_check(void *world, Error **reterr) {
         const Work *w = world;
 
-        return is_requested(w) ? 1 : skip_step(reterr, "a running etcd does not read the changed files");
+        if (is_requested(w))
+                return 1;
+
+        skip_step(reterr, "a running etcd does not read the changed files");
+        return 0;
 }
 
 static int restart_apply(void *world, Error **reterr) {

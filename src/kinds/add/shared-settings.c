@@ -56,16 +56,13 @@ int settings_announce(Work *w, Error **reterr) {
                 if (config_setting_is_trust(key)) /* each node has its own */
                         continue;
                 line = format("%s %s", key, json_string_value(value) ?: "?");
-                if (!line || strv_append(&lines, line) < 0)
-                        return -ENOMEM;
+                strv_append(&lines, line);
         }
         if (!lines)
                 return 0;
 
         strv_sort(lines);
         list = strv_join(lines, ", ");
-        if (!list)
-                return -ENOMEM;
         work_event(w, EVENT_JOB_NOTE, LOG_INFO, source, "Settings copied from the members to the new nodes: %s", list);
         return 0;
 }

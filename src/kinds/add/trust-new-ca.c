@@ -19,7 +19,7 @@
 static int add_missing(Certificates *list, const Certificates *wanted, const Certificates *present) {
         for (size_t i = 0; i < wanted->n; i++)
                 if (!certificates_contain(present, wanted->items[i]) && certificates_add(list, wanted->items[i]) < 0)
-                        return -ENOMEM;
+                        return -E2BIG;
         return 0;
 }
 
@@ -91,7 +91,7 @@ static int add_for_node(const Work *w, Lacking *l, const MemberTls *member, cons
 static int read_package(const Work *w, PackageTls *ret, Error **reterr) {
         _cleanup_free_ char *path = work_package_path(w);
 
-        return path ? package_tls_read_file(path, ret, reterr) : -ENOMEM;
+        return package_tls_read_file(path, ret, reterr);
 }
 
 static int add_for_member(const Work *w, Lacking *l, const PackageTls *package, const Host *member, Error **reterr) {
@@ -161,7 +161,8 @@ static int trust_new_ca_check(void *world, Error **reterr) {
         if (lacks_any(&lacking) || lacking.unproven.n > 0)
                 return 1;
 
-        return skip_step(reterr, "the members already trust the CA");
+        skip_step(reterr, "the members already trust the CA");
+        return 0;
 }
 
 static int restart_members(Work *w, Error **reterr) {
@@ -178,8 +179,6 @@ static int trust_on_host(Work *w, Host *h, Error **reterr) {
                 return r;
         peers = certificates_format(&lacking.peers);
         users = certificates_format(&lacking.users);
-        if (!peers || !users)
-                return -ENOMEM;
         return host_configure(h->client, w->job, step_trust_new_ca.name,
                               &(ConfigureRequest){ .peer_trust = peers, .client_trust = users }, CALL_TIMEOUT, reterr);
 }
@@ -199,12 +198,9 @@ static int unpack_if_needed(Work *w, Error **reterr) {
 /* Returns 1 if every member accepts the node's certificate in a handshake, else 0. */
 static int members_accept(Work *w, Host *node, Error **reterr) {
         _cleanup_(survey_answer_done) SurveyAnswer survey = {};
-        _cleanup_free_ SurveyPeer *peers = calloc(w->roster.n_hosts, sizeof(SurveyPeer));
+        _cleanup_free_ SurveyPeer *peers = xcalloc(w->roster.n_hosts, sizeof(SurveyPeer));
         size_t n = 0, accepted = 0;
         int r;
-
-        if (!peers)
-                return -ENOMEM;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 peers[n++] = (SurveyPeer){ .url = h->peer_url, .tls = true };

@@ -35,8 +35,8 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, Error *
 
         values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state",
                            "existing");
-        if (!number || !values || outline_add_urls(w, h, values) < 0)
-                return -ENOMEM;
+        if (!values || outline_add_urls(w, h, values) < 0)
+                return -EILSEQ;
 
         const UnpackRequest request = {
                 .number = number,

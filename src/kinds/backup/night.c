@@ -143,18 +143,15 @@ static int accept_other_backup(Work *w, Night *n, Error **reterr) {
 
 int night_begin(Work *w, bool former_member, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
-        Night *n = calloc(1, sizeof(Night));
+        Night *n = xcalloc(1, sizeof(Night));
         int r;
 
-        if (!n)
-                return -ENOMEM;
         n->turn = -EBADF;
         n->former_member = former_member;
         w->state = n;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (strv_append(&addresses, h->address) < 0)
-                        return -ENOMEM;
+                strv_append(&addresses, h->address);
         strv_sort(addresses);
 
         r = holders_open(w, addresses, &n->holders);
@@ -173,7 +170,8 @@ static int check_nightly(void *world, Error **reterr) {
 
         if (w->state && !w->needless)
                 return 1;
-        return skip_step(reterr, w->needless ?: "only for a nightly backup");
+        skip_step(reterr, w->needless ?: "only for a nightly backup");
+        return 0;
 }
 
 /* A job that is interrupted after its backup was saved has failed, and has nothing to undo. */
@@ -289,28 +287,24 @@ const Step step_night_check = {
 /* ---- pruning ---- */
 
 /* A host that was off when the keys fell learns of the held backup on a later night. */
-static int list_held(Night *n, char ***held) {
-        if (n->made.about.fell_from && strv_append(held, n->made.about.fell_from) < 0)
-                return -ENOMEM;
+static void list_held(Night *n, char ***held) {
+        if (n->made.about.fell_from)
+                strv_append(held, n->made.about.fell_from);
 
         FOREACH_HOLDER (h, &n->holders)
                 FOREACH_ITEM (b, &h->backups, items) {
-                        if (b->about.held && strv_append(held, b->about.job) < 0)
-                                return -ENOMEM;
-                        if (b->about.fell_from && strv_append(held, b->about.fell_from) < 0)
-                                return -ENOMEM;
+                        if (b->about.held)
+                                strv_append(held, b->about.job);
+                        if (b->about.fell_from)
+                                strv_append(held, b->about.fell_from);
                 }
-        return 0;
 }
 
 static int prune_holder(Work *w, Holder *h, Error **reterr) {
         _cleanup_strv_ char **held = NULL;
         Night *n = w->state;
-        int r;
 
-        r = list_held(n, &held);
-        if (r < 0)
-                return r;
+        list_held(n, &held);
 
         return holder_manage(h, &(ManageBackupsRequest){ .action = "prune", .backup = &n->made, .held = held }, reterr);
 }
@@ -320,8 +314,6 @@ static int summarize_night(Work *w, const Night *n, Error **reterr) {
         const BackupDescription *d = &n->made.about;
         char damage[128] = "";
 
-        if (!copies)
-                return -ENOMEM;
         if (n->replaced + n->damaged > 0)
                 (void) snprintf(damage, sizeof(damage), ". Damaged copies of earlier backups: %u found, %u replaced",
                                 n->replaced + n->damaged, n->replaced);
@@ -479,8 +471,10 @@ static int night_copy_check(void *world, Error **reterr) {
         const Work *w = world;
         const Night *n = w->state;
 
-        if (n && n->former_member)
-                return skip_step(reterr, "this host is no longer a member");
+        if (n && n->former_member) {
+                skip_step(reterr, "this host is no longer a member");
+                return 0;
+        }
         return check_nightly(world, reterr);
 }
 
@@ -501,8 +495,8 @@ static int night_copy_apply(void *world, Error **reterr) {
                 if (r < 0)
                         work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                                    "The backup was not copied to a host: %s", CAUSE(why, r));
-                else if (strv_append(&n->copies, h->address) < 0)
-                        return -ENOMEM;
+                else
+                        strv_append(&n->copies, h->address);
         }
         return 0;
 }

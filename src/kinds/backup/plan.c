@@ -44,7 +44,7 @@ static int choose_voters(Work *w, Examined *x, Error **reterr) {
 }
 
 /* A voter that does not answer becomes a lost host, and so is waited for only once. */
-static int leave_out_silent(Work *w, Examined *x, Error **reterr) {
+static void leave_out_silent(Work *w, Examined *x, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const ViewMember *m = view_member_by_id(&x->view, h->member_id);
 
@@ -54,7 +54,7 @@ static int leave_out_silent(Work *w, Examined *x, Error **reterr) {
                         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "Member %s does not answer: %s", m->name,
                                    CAUSE(m->error, -EHOSTDOWN));
         }
-        return work_set_voters(w);
+        work_set_voters(w);
 }
 
 static bool is_former_member(Work *w, const Examined *x) {
@@ -68,16 +68,13 @@ static bool is_former_member(Work *w, const Examined *x) {
 /* A host that need not make the night's backup is spared the rest of the examination. */
 static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
         bool former = is_former_member(w, x);
-        int r;
 
         if (former)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "This host is no longer a member, so the configuration in its backups may be outdated",
                            advise("On a member, run", "systemctl enable --now dhetcd-backup.timer"));
 
-        r = leave_out_silent(w, x, reterr);
-        if (r < 0)
-                return r;
+        leave_out_silent(w, x, reterr);
 
         if (!streq(w->request->options.reason, BACKUP_NIGHTLY))
                 return 0;

@@ -15,7 +15,11 @@
 static int compact_check(void *world, Error **reterr) {
         const Work *w = world;
 
-        return w->request->options.compact ? 1 : skip_step(reterr, NOT_REQUESTED);
+        if (w->request->options.compact)
+                return 1;
+
+        skip_step(reterr, NOT_REQUESTED);
+        return 0;
 }
 
 static int newest_revision(Work *w, void *userdata, Error **reterr) {

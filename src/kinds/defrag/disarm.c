@@ -91,7 +91,7 @@ static int disarm_apply(void *world, Error **reterr) {
                 return r;
 
         if (find_cause(w, &v, &cause) > 0)
-                return NOTE_ERROR(w, defrag_notes, alarm_stays, CAUSE(cause, -ENOMEM), reterr);
+                return NOTE_ERROR(w, defrag_notes, alarm_stays, cause, reterr);
 
         r = clear_alarms(w, &v, reterr);
         if (r < 0)

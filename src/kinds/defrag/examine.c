@@ -23,7 +23,7 @@ static int leave_out_dead(Work *w, Examined *x, Error **reterr) {
         if (etcd_alarms_contain(&v->cluster.alarms, ETCD_ALARM_CORRUPT)) {
                 _cleanup_free_ Error *text = view_explain_alarms(v, /* by_address= */ true);
 
-                return fail_with(reterr, -EUCLEAN, CAUSE(text, -ENOMEM));
+                return fail_with(reterr, -EUCLEAN, text);
         }
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
@@ -154,7 +154,6 @@ static int check_hosts(Work *w, Examined *x, Error **reterr) {
 static int check_rejoining(Work *w, Examined *x, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         bool stops_any = false;
-        int r;
 
         FOREACH_HOST (h, w, HOSTS_MEMBERS)
                 stops_any = stops_any || !h->spared;
@@ -167,9 +166,7 @@ static int check_rejoining(Work *w, Examined *x, Error **reterr) {
                                     "%s has an expired certificate, so a member that is stopped could not rejoin",
                                     h->address, advise("Run", "dhetcd renew"));
 
-        r = checks_run(&x->view, MOMENT_MAINTENANCE, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(&x->view, MOMENT_MAINTENANCE, /* baseline= */ NULL, &findings);
 
         for (const Finding *f = findings.first; f; f = f->next)
                 if (streq(f->check->id, "trust-missing") || streq(f->check->id, "peer-unreachable"))

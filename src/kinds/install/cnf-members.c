@@ -22,15 +22,13 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
         _cleanup_strv_ char **nodes = NULL;
         SiteFacts *facts = &site.facts;
 
-        if (job_site_gather_with(w, members, i->dir, &site) < 0)
-                return NULL;
+        job_site_gather_with(w, members, i->dir, &site);
 
         STRV_FOREACH (node, s->others) {
                 const char *address = cnf_host(s, *node).address;
 
-                if (!strv_contains(facts->former, address) && !strv_contains(facts->left_since, address) &&
-                    strv_append(&nodes, address) < 0)
-                        return NULL;
+                if (!strv_contains(facts->former, address) && !strv_contains(facts->left_since, address))
+                        strv_append(&nodes, address);
         }
 
         /* The repeated job regenerates the scripts, and schedules do not stand in its way. */
@@ -39,8 +37,7 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
         facts->requested = nodes;
         facts->edited = *s;
         facts->awaits_nodes = facts->awaits_nodes || w->after_installer;
-        if (next_steps_find(&(Situation){ .site = facts }, &steps) < 0)
-                return NULL;
+        next_steps_find(&(Situation){ .site = facts }, &steps);
 
         if (steps.give_up.n == 0)
                 return advise_steps("", &steps.next);
@@ -68,24 +65,25 @@ int cnf_explain_difference(Work *w, const Installer *i, char *const *members, co
         }
 
         hosts = strv_join_and(list);
-        return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " %s: %s", i->dir, fault, hosts ?: "?",
+        return fail(reterr, -EUCLEAN, "%s/" CNF_FILE " %s: %s", i->dir, fault, hosts,
                     advise_correction(w, i, members, s));
 }
 
-static int warn_of_unchecked_cnf(Work *w, const Installer *i, const char *why) {
+static void warn_of_unchecked_cnf(Work *w, const Installer *i, const char *why) {
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
                    "It is unknown whether the etcd nodes in %s/" CNF_FILE " are the members, because %s. If they are "
                    "not, the installer fails and may leave Deephaven stopped",
                    i->dir, why);
-        return 0;
 }
 
-static int warn_of_undecided_node(Work *w, const Installer *i, const CnfDifference *cnf) {
+static void warn_of_undecided_node(Work *w, const Installer *i, const CnfDifference *cnf) {
         if (!cnf->undecided)
-                return 0;
-        if (address_check(cnf->undecided[0]) < 0)
-                return warn_of_unchecked_cnf(w, i, PURPOSE("the name %s does not resolve", cnf->undecided[0]));
-        return warn_of_unchecked_cnf(w, i, PURPOSE("%s may be another address of a member", cnf->undecided[0]));
+                return;
+        if (address_check(cnf->undecided[0]) < 0) {
+                warn_of_unchecked_cnf(w, i, PURPOSE("the name %s does not resolve", cnf->undecided[0]));
+                return;
+        }
+        warn_of_unchecked_cnf(w, i, PURPOSE("%s may be another address of a member", cnf->undecided[0]));
 }
 
 /* ---- an addition ---- */
@@ -110,11 +108,11 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
                 return r;
 
         STRV_FOREACH (member, current)
-                if (!streq(*member, w->request->old) && strv_append(&members, *member) < 0)
-                        return -ENOMEM;
+
+                if (!streq(*member, w->request->old))
+                        strv_append(&members, *member);
         STRV_FOREACH (node, w->request->named)
-                if (strv_append_once(&members, *node) < 0)
-                        return -ENOMEM;
+                strv_append_once(&members, *node);
 
         r = work_match_cnf(w, i->cnf, members, &cnf);
         if (r < 0)
@@ -122,18 +120,22 @@ int cnf_check_after_addition(Work *w, const Installer *i, Error **reterr) {
 
         /* The job adds its own nodes to the file. */
         STRV_FOREACH (member, cnf.missing)
-                if (!strv_contains(w->request->named, *member) && strv_append(&lacking, *member) < 0)
-                        return -ENOMEM;
+                if (!strv_contains(w->request->named, *member))
+                        strv_append(&lacking, *member);
 
         /* Without the installer's login, it is unknown whether the file lists a new node under another address. */
         if (!install_may_log_in(w) && !cnf.others && strv_length(lacking) <= strv_length(cnf.undecided) &&
-            strv_length(cnf.undecided) <= strv_length(cnf.missing))
-                return warn_of_undecided_node(w, i, &cnf);
+            strv_length(cnf.undecided) <= strv_length(cnf.missing)) {
+                warn_of_undecided_node(w, i, &cnf);
+                return 0;
+        }
 
         /* "dhetcd cnf add" recognizes a new node by its name, even if that name does not resolve. */
         cnf.missing = lacking;
-        if (!cnf_certainly_differs(&cnf) || (cnf.undecided && address_check(cnf.undecided[0]) < 0))
-                return warn_of_undecided_node(w, i, &cnf);
+        if (!cnf_certainly_differs(&cnf) || (cnf.undecided && address_check(cnf.undecided[0]) < 0)) {
+                warn_of_undecided_node(w, i, &cnf);
+                return 0;
+        }
 
         r = cnf_explain_difference(w, i, members, &cnf, reterr);
         return fail_prefix(reterr, r, "the last installer run " CANNOT_PASS);
@@ -162,18 +164,24 @@ int cnf_check_before_run(Work *w, const Installer *i, Error **reterr) {
         r = member_addresses(w, &members);
         if (r == -ECANCELED)
                 return r;
-        if (r < 0)
-                return warn_of_unchecked_cnf(w, i, "this host cannot read the member list");
+        if (r < 0) {
+                warn_of_unchecked_cnf(w, i, "this host cannot read the member list");
+                return 0;
+        }
 
         r = work_match_cnf(w, i->cnf, members, &cnf);
         if (r < 0)
                 return r;
-        if (!cnf_certainly_differs(&cnf))
-                return warn_of_undecided_node(w, i, &cnf);
+        if (!cnf_certainly_differs(&cnf)) {
+                warn_of_undecided_node(w, i, &cnf);
+                return 0;
+        }
 
         /* Deephaven does not document whether the installer counts a learner as a member. */
-        if (cnf.missing && may_have_learner(w))
-                return warn_of_unchecked_cnf(w, i, "a member that the file lacks may be a learner");
+        if (cnf.missing && may_have_learner(w)) {
+                warn_of_unchecked_cnf(w, i, "a member that the file lacks may be a learner");
+                return 0;
+        }
 
         r = cnf_explain_difference(w, i, members, &cnf, &why);
         if (w->request->options.expect) {

@@ -45,9 +45,7 @@ int missing_in_cnf(Work *w, const Installer *i, char ***ret, Error **reterr) {
                 if (r < 0)
                         return fail(reterr, r, "%s cannot be added to %s/" CNF_FILE ": %s", address, i->dir,
                                     CAUSE(why, r));
-                r = strv_append(&missing, address);
-                if (r < 0)
-                        return r;
+                strv_append(&missing, address);
         }
         *ret = TAKE_PTR(missing);
         return 0;

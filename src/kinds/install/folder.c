@@ -43,9 +43,9 @@ static bool find_mounter(const char *path, uid_t *ret) {
 
 /* Returns the owner of the folder, or else of the nearest one above it that root can see. */
 static uid_t find_likely_owner(const char *dir) {
-        _cleanup_free_ char *path = strdup(dir);
+        _cleanup_free_ char *path = xstrdup(dir);
 
-        while (path && *path == '/') {
+        while (*path == '/') {
                 struct stat st;
                 uid_t uid;
 
@@ -69,9 +69,6 @@ static int run_as_owner(const char *dir, bool need_jar, const char *user, char *
         _cleanup_(unit_io_done) UnitIo output = UNIT_IO_NONE;
         size_t size;
         int r;
-
-        if (!unit)
-                return -ENOMEM;
 
         r = bus_open_with_event(&bus, reterr);
         if (r < 0)
@@ -112,14 +109,12 @@ static int look_as_owner(const char *dir, bool need_jar, uid_t uid, Installer *r
                             (unsigned) uid);
 
         *ret = (Installer){
-                .dir = strdup(dir),
+                .dir = xstrdup(dir),
                 .uid = uid,
                 .gid = account->pw_gid,
-                .user = strdup(account->pw_name),
+                .user = xstrdup(account->pw_name),
                 .script = format("%s/" INSTALLER_SCRIPT, dir),
         };
-        if (!ret->dir || !ret->user || !ret->script)
-                return -ENOMEM;
 
         r = run_as_owner(dir, need_jar, ret->user, &text, reterr);
         if (r == -ECONNRESET) /* A restart of the bus has lost the result. */

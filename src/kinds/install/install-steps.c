@@ -56,18 +56,13 @@ static int update_cnf(Work *w, Installer *i, char *const *missing, Error **reter
                 return 0;
 
         argv = strv_copy((char *[]){ (char *) DHETCD_BIN_DIR "/dhetcd", (char *) "cnf", (char *) "add", option, NULL });
-        if (!option || !argv)
-                return -ENOMEM;
-        STRV_FOREACH (node, missing) {
-                r = strv_append(&argv, *node);
-                if (r < 0)
-                        return r;
-        }
+        STRV_FOREACH (node, missing)
+                strv_append(&argv, *node);
 
         _cleanup_free_ char *nodes = strv_join_and(missing);
 
         if (missing)
-                work_progress(w, "adding %s to %s/" CNF_FILE, nodes ?: "the new nodes", i->dir);
+                work_progress(w, "adding %s to %s/" CNF_FILE, nodes, i->dir);
         else
                 work_progress(w, "updating %s/" CNF_FILE, i->dir);
 
@@ -97,9 +92,6 @@ static int remove_old_node(Work *w, Installer *i, const OldNodeEdit *edit, Error
                                      option,  edit->node, edit->all_roles ? "--all-roles" : NULL,
                                      NULL };
         int r;
-
-        if (!option)
-                return -ENOMEM;
 
         work_progress(w, "removing %s from the etcd nodes of %s/" CNF_FILE, edit->node, i->dir);
         r = run_in_folder(w, &(Program){ PROGRAM_CNF, i, argv, now_boot() + CNF_TIMEOUT }, i, reterr);
@@ -138,9 +130,7 @@ static int note_edit(Work *w, const char *original, const Installer *i, Error **
         char edited[DIGEST_HEX_SIZE];
         int r;
 
-        r = digest_bytes(i->cnf->text, strlen(i->cnf->text), edited);
-        if (r < 0)
-                return r;
+        digest_bytes(i->cnf->text, strlen(i->cnf->text), edited);
 
         r = NOTE(w, install_notes, cnf_original, original, reterr);
         if (r < 0)
@@ -163,9 +153,7 @@ static int prepare_folder(Work *w, uint64_t deadline, Installer *i, Error **rete
         if (r < 0)
                 return r;
 
-        r = digest_bytes(i->cnf->text, strlen(i->cnf->text), original);
-        if (r < 0)
-                return r;
+        digest_bytes(i->cnf->text, strlen(i->cnf->text), original);
 
         r = missing_in_cnf(w, i, &missing, reterr);
         if (r < 0)
@@ -238,7 +226,7 @@ static int run_all(Work *w, bool expects, Error **reterr) {
 
         r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, &why);
         if (is_canceled_cleanly(w, r)) {
-                (void) skip_step(reterr, "the job was canceled");
+                skip_step(reterr, "the job was canceled");
                 return STEP_RESULT_SKIPPED;
         }
         if (r == -ECANCELED && w->step == &step_install_again) {
@@ -296,7 +284,11 @@ static void forget_examination(Work *w) {
 }
 
 static int prepare_check(void *world, Error **reterr) {
-        return first_run_is_left_out(world) ? 1 : skip_step(reterr, RUNS_NEXT);
+        if (first_run_is_left_out(world))
+                return 1;
+
+        skip_step(reterr, RUNS_NEXT);
+        return 0;
 }
 
 static int prepare_apply(void *world, Error **reterr) {
@@ -335,10 +327,14 @@ static int install_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
-        if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
-        if (first_run_is_left_out(w))
-                return skip_step(reterr, explain_single_run(w));
+        if (NOTES(w, install_notes).complete) {
+                skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "the installation is complete");
+                return 0;
+        }
+        if (first_run_is_left_out(w)) {
+                skip_step(reterr, explain_single_run(w));
+                return 0;
+        }
 
         if (w->request->kind->adds)
                 r = install_examine_again(w, reterr);
@@ -425,8 +421,10 @@ static int install_again_check(void *world, Error **reterr) {
         Work *w = world;
         int r;
 
-        if (NOTES(w, install_notes).complete)
-                return skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
+        if (NOTES(w, install_notes).complete) {
+                skip_step(reterr, w->request->options.timer ? NOT_BY_TIMER : "it has finished");
+                return 0;
+        }
 
         /* install_run_script() repeats this check just before the run, because the checks below take time. */
         obstacle = install_find_run_obstacle(w);

@@ -77,7 +77,7 @@ static int attempt_ssh(void *userdata, LoginFault *ret_fault, Error **reterr) {
                 return r;
 
         output = strv_join(end->lines, "\n");
-        *ret_fault = ssh_login_fault(output ?: "");
+        *ret_fault = ssh_login_fault(output);
         if (end->lines)
                 return fail(reterr, r, "%s", last_words(l, "ssh", end));
 
@@ -131,7 +131,7 @@ static Advice *advise_unreachable(const Login *l) {
         if (strv_contains(l->node->other_roles, "INFRA"))
                 return advise_text("The installer cannot run while a node is unreachable. Bring %s back, or move its "
                                    "roles (%s) to another node before you delete it from cluster.cnf",
-                                   l->host, roles ?: "?");
+                                   l->host, roles);
         if (old_node_is_dead(l->work, l->node) && !l->work->request->options.all_roles)
                 return old_node_advise_all_roles(l->work, l->node);
 
@@ -139,7 +139,7 @@ static Advice *advise_unreachable(const Login *l) {
                 "The installer cannot run while a node is unreachable. If %s is permanently gone, %sdelete it "
                 "with \"dhetcd cnf remove --all-roles --installer-dir=%s %s\". The site then loses its roles (%s)",
                 l->host, l->node->etcd ? "remove or replace any etcd member on it, and " : "",
-                SHELL_QUOTED(l->installer->dir), l->host, roles && *roles ? roles : "ETCD");
+                SHELL_QUOTED(l->installer->dir), l->host, *roles ? roles : "ETCD");
 }
 
 static Advice *advise_other_user(const Login *l) {
@@ -152,9 +152,6 @@ static int explain_login(const Login *l, const ProgramEnd *end, const Error *why
         const char *owner = shell_word(l->installer->user, "USER");
         _cleanup_free_ Error *what =
                 error_new("the installer's ssh from the user %s to %s@%s fails: %s", owner, l->user, l->host, why);
-
-        if (!what)
-                return -ENOMEM;
 
         if (ssh_says(end, "Host key verification failed"))
                 return fail(reterr, -EKEYREJECTED, "%s", what,
@@ -255,7 +252,7 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
 
                 login.required = !cnf_node_is_this_host(node);
                 r = try_login(&login, &why);
-                if (r == -ECANCELED || r == -ENOMEM)
+                if (r == -ECANCELED)
                         return r;
                 if (r >= 0)
                         continue;
@@ -318,9 +315,7 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
         if (r < 0)
                 return r;
 
-        logins = calloc(nodes->n + 1, sizeof(AwaitedLogin));
-        if (!logins)
-                return -ENOMEM;
+        logins = xcalloc(nodes->n + 1, sizeof(AwaitedLogin));
 
         /* It is unknown whether the installer logs in to its own host, so that login is not waited for. */
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
@@ -348,8 +343,6 @@ int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const 
         Login login;
         int r;
 
-        if (!command)
-                return -ENOMEM;
         if (!find_login(w, i, node, &login))
                 return fail(reterr, -EINVAL, INVALID_LOGIN);
 
@@ -405,6 +398,6 @@ int install_run_on_node(Work *w, const char *name, const char *command, char **r
         if (end.status < 0)
                 return r;
 
-        *ret_output = TAKE_PTR(end.output) ?: strdup("");
-        return *ret_output ? end.status : -ENOMEM;
+        *ret_output = TAKE_PTR(end.output) ?: xstrdup("");
+        return end.status;
 }

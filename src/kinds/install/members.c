@@ -146,8 +146,6 @@ static int inspect_once(Work *w, void *userdata, Error **reterr) {
                 return r;
 
         ret->facts = pool_calloc(&hosts->pool, hosts->n, sizeof(HostFacts));
-        if (!ret->facts)
-                return -ENOMEM;
 
         for (size_t i = 0; i < hosts->n; i++) {
                 host_client_set_cancel(hosts->items[i].client, -1); /* the window may end during the run */
@@ -163,7 +161,7 @@ int members_await(Work *w, MembersBefore *ret, Error **reterr) {
         int r;
 
         r = work_wait_out(w, inspect_once, ret, &why);
-        if (r >= 0 || r == -ENOMEM)
+        if (r >= 0)
                 return r;
 
         /* "install" has its own checks of the cluster, which the operator can override, and its host may have no root

@@ -17,7 +17,7 @@ typedef struct MembersBefore {
 void members_before_done(MembersBefore *before);
 
 /* Records the state of the members before an installer run. An addition waits for all of them to serve, and gets an
- * error if they do not. Unless that error is -ENOMEM, *ret is valid all the same. Always call members_before_done(). */
+ * error if they do not. *ret is valid all the same. Always call members_before_done(). */
 int members_await(Work *w, MembersBefore *ret, Error **reterr) _must_check_;
 
 /* Queries etcd once, and returns whether it lacks a quorum or a member at this moment. */

@@ -57,9 +57,7 @@ static int query_nodes(Work *w, const CnfNodes *nodes, ClusterStatus *ret, char 
 
                 r = query_node(w, node, &cluster, &why);
                 if (r < 0) {
-                        if (strv_append(failures, PURPOSE("%s: %s", cnf_node_label(node), error_first_cause(why, r))) <
-                            0)
-                                return -ENOMEM;
+                        strv_append(failures, PURPOSE("%s: %s", cnf_node_label(node), error_first_cause(why, r)));
                         continue;
                 }
 
@@ -75,7 +73,7 @@ static int query_nodes(Work *w, const CnfNodes *nodes, ClusterStatus *ret, char 
 static void warn_of_failures(Work *w, char *const *failures) {
         _cleanup_free_ char *text = strv_join(failures, "; ");
 
-        if (!failures || !text || streq(text, NOTES(w, install_notes).cluster_unknown))
+        if (!failures || streq(text, NOTES(w, install_notes).cluster_unknown))
                 return;
 
         work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,

@@ -14,10 +14,7 @@ static const char *next_line(const char *line) {
 
 /* Joins the marked lines. Caller frees. */
 static char *unfold_reply(const char *output) {
-        char *reply = malloc(strlen(output) + 1), *end = reply;
-
-        if (!reply)
-                return NULL;
+        char *reply = xmalloc(strlen(output) + 1), *end = reply;
 
         for (const char *line = output; *line; line = next_line(line))
                 if (strncmp(line, REPLY_MARK, strlen(REPLY_MARK)) == 0)
@@ -29,10 +26,7 @@ static char *unfold_reply(const char *output) {
 /* Only sudo's messages are quoted, because every user can read the error. */
 static int explain_missing_reply(const char *output, Error **reterr) {
         for (const char *start = output; *start; start = next_line(start)) {
-                _cleanup_free_ char *line = strndup(start, strcspn(start, "\r\n"));
-
-                if (!line)
-                        return -ENOMEM;
+                _cleanup_free_ char *line = xstrndup(start, strcspn(start, "\r\n"));
 
                 /* sudo prints this warning, and then runs the command. */
                 if (strstr(line, "unable to resolve host"))
@@ -81,9 +75,6 @@ int cluster_reply_parse(const char *output, ClusterStatus *ret, Error **reterr) 
         _cleanup_json_ json_t *json = NULL;
         int r;
 
-        if (!reply)
-                return -ENOMEM;
-
         json = json_loads(reply, JSON_REJECT_DUPLICATES, NULL);
         if (!json_is_object(json) || cluster_status_read(json, &cluster, NULL) < 0)
                 return explain_missing_reply(output, reterr);
@@ -101,14 +92,11 @@ int address_reply_parse(const char *output, char ***ret) {
         _cleanup_free_ char *reply = unfold_reply(output);
         _cleanup_strv_ char **addresses = NULL;
 
-        if (!reply)
-                return -ENOMEM;
-
         for (char *rest = reply; rest;) {
                 const char *word = strsep(&rest, " ");
 
-                if (address_check(word) >= 0 && strv_append(&addresses, word) < 0)
-                        return -ENOMEM;
+                if (address_check(word) >= 0)
+                        strv_append(&addresses, word);
         }
         if (!addresses)
                 return -EBADMSG;

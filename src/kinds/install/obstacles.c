@@ -28,9 +28,7 @@ typedef struct Obstacles {
 
 /* Adds the obstacle to the refusal, or logs a warning. Takes ownership of `text`. */
 static void report_obstacle(Obstacles *o, bool refuses, Error *text) {
-        if (!text)
-                o->result = -ENOMEM;
-        else if (refuses && o->may_refuse)
+        if (refuses && o->may_refuse)
                 o->result = fail_also(o->refusal, o->result, -EBUSY, text);
         else
                 work_event(o->work, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "%s", text);
@@ -54,7 +52,7 @@ static void check_shutdown(Obstacles *o, const char *host, uint64_t usec) {
                 o, is_real && is_due,
                 error_new("%s is scheduled to shut down or reboot at %s. If that happens during the "
                           "job, " MAY_LEAVE_STOPPED,
-                          host ?: "This host", time ?: "?",
+                          host ?: "This host", time,
                           advise_on(host, "Run the job after the reboot, or cancel the shutdown", "shutdown -c")));
 }
 
@@ -153,8 +151,8 @@ static int match_cnf(Work *w, const ClusterStatus *cluster, CnfDifference *ret) 
         int r;
 
         FOREACH_ITEM (member, cluster, members)
-                if (member->address && strv_append(&members, member->address) < 0)
-                        return -ENOMEM;
+                if (member->address)
+                        strv_append(&members, member->address);
 
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, /* reterr= */ NULL);
         if (r < 0)

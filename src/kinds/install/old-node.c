@@ -62,9 +62,6 @@ static int decide_on_other_roles(Work *w, const CnfNode *node, Error **reterr) {
         bool all_roles = w->request->options.all_roles;
         int r;
 
-        if (!roles)
-                return -ENOMEM;
-
         r = old_host_is_lost(w);
         if (r < 0)
                 return r;
@@ -89,7 +86,7 @@ Advice *old_node_advise_all_roles(const Work *w, const CnfNode *node) {
         return advise_option(w->request, /* host= */ NULL, "all-roles",
                              PURPOSE("The installer cannot run while a node is unreachable. If %s is permanently "
                                      "lost, and the site can do without its other roles (%s), run",
-                                     w->request->old, roles ?: "?"));
+                                     w->request->old, roles));
 }
 
 int old_node_decide(Work *w, const Installer *i, Error **reterr) {

@@ -62,7 +62,7 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
                         continue;
 
                 r = node_has_deephaven(w, i, node, &facts, &why);
-                if (r == -ECANCELED || r == -ENOMEM)
+                if (r == -ECANCELED)
                         return r;
                 if (r == 0)
                         r = fail(&why, -EREMOTEIO, "it has not copied Deephaven to %s", label);

@@ -27,23 +27,20 @@ static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *host
 }
 
 /* Lists the hosts that are queried through dhetcd. An installation host has no key for that, and no services. */
-static int list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
+static void list_job_hosts(const Work *w, const CnfNodes *nodes, char ***ret) {
         char own[256];
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (strv_append(ret, h->address) < 0)
-                        return -ENOMEM;
+                strv_append(ret, h->address);
         if (*ret || on_installation_host())
-                return 0;
+                return;
 
-        if (address_is_local(host_own_address(own)) > 0 && strv_append(ret, own) < 0)
-                return -ENOMEM;
+        if (address_is_local(host_own_address(own)) > 0)
+                strv_append(ret, own);
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
-                if (node->etcd && node->addresses && !is_among_hosts(w, node, *ret) &&
-                    strv_append(ret, node->addresses[0]) < 0)
-                        return -ENOMEM;
-        return 0;
+                if (node->etcd && node->addresses && !is_among_hosts(w, node, *ret))
+                        strv_append(ret, node->addresses[0]);
 }
 
 /* Returns the user for dh_monit if this host has none of its own to tell. The nodes' dh_users is not sourced, because
@@ -72,15 +69,12 @@ static int ask_every_node(Work *w, bool with_further, ProcessHosts *ret, Error *
         if (r < 0)
                 return r;
 
-        r = list_job_hosts(w, nodes, &hosts);
-        if (r < 0)
-                return r;
+        list_job_hosts(w, nodes, &hosts);
 
         n_own = strv_length(hosts);
         for (const CnfNode *node = nodes->items; with_further && node < nodes->items + nodes->n; node++)
-                if (cnf_node_label(node) && !is_among_hosts(w, node, hosts) &&
-                    strv_append_once(&hosts, cnf_node_label(node)) < 0)
-                        return -ENOMEM;
+                if (cnf_node_label(node) && !is_among_hosts(w, node, hosts))
+                        strv_append_once(&hosts, cnf_node_label(node));
 
         return process_hosts_ask_first(w, hosts, n_own, assume_admin_user(&i), ret);
 }
@@ -132,7 +126,7 @@ void install_report_overdue(Work *w) {
         r = processes_note_now(w);
         RET_GATHER(r, NOTE(w, job_notes, installer_overdue, true, NULL));
         RET_GATHER(r, sd_bus_open_system(&bus));
-        if (bus && unit)
+        if (bus)
                 RET_GATHER(r, sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL,
                                                  NULL, "ss", unit, "replace"));
 

@@ -27,8 +27,10 @@ void program_end_add_line(ProgramEnd *end, const char *line) {
         if (is_unanswered_question(line))
                 end->has_asked = true;
 
-        if (line[strspn(line, " ")] == '\0' || strv_append(&end->lines, line) < 0 ||
-            strv_length(end->lines) <= LAST_LINES)
+        if (line[strspn(line, " ")] == '\0')
+                return;
+        strv_append(&end->lines, line);
+        if (strv_length(end->lines) <= LAST_LINES)
                 return;
 
         free(end->lines[0]);

@@ -69,7 +69,7 @@ const char *program_ssh_agent(const Work *w, const Installer *i) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir);
         _cleanup_(job_record_done) JobRecord job = {};
 
-        if (!socket || *socket != '/' || !w->job || !path || job_record_load(path, &job, NULL) < 0)
+        if (!socket || *socket != '/' || !w->job || job_record_load(path, &job, NULL) < 0)
                 return NULL;
         return job.order.uid == (int64_t) i->uid ? socket : NULL;
 }
@@ -78,7 +78,7 @@ const char *program_ssh_agent(const Work *w, const Installer *i) {
 
 static void keep_output(ProgramEnd *end, const char *line) {
         size_t size = end->output_size + strlen(line) + 1;
-        char *grown = size < OUTPUT_SIZE_MAX ? realloc(end->output, size + 1) : NULL;
+        char *grown = size < OUTPUT_SIZE_MAX ? xrealloc(end->output, size + 1) : NULL;
 
         if (!grown)
                 return;
@@ -97,7 +97,7 @@ static char *prepare_line(Run *r, const char *text, size_t size) {
                 return installer_line_clean(text, size);
 
         masked = secrets_mask(&r->secrets, text, size);
-        return masked ? installer_line_clean(masked, strlen(masked)) : NULL;
+        return installer_line_clean(masked, strlen(masked));
 }
 
 static void end_line(Stream *s) {
@@ -108,8 +108,6 @@ static void end_line(Stream *s) {
 
         s->used -= size;
         memmove(s->line, s->line + size, s->used);
-        if (!line)
-                return;
 
         program_end_add_line(r->end, line);
         if (r->program->is_query)
@@ -198,9 +196,6 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
                             *output = format("DHETCD_OUTPUT=%s", r->fifo.path),
                             *agent = format("DHETCD_SSH_AGENT=%s", socket ?: ""), *worker = NULL;
 
-        if (!title || !output || !agent)
-                return -ENOMEM;
-
         /* A unit that is bound to a stopping worker would start that worker again. */
         if (!p->is_query)
                 (void) sd_pid_get_unit(0, &worker);
@@ -230,8 +225,8 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, Error **reterr) {
         int k;
 
-        if (!r->is_check && secrets_add_host(&r->secrets) < 0)
-                return -ENOMEM;
+        if (!r->is_check)
+                secrets_add_host(&r->secrets);
 
         k = unit_io_open_fifo(r->unit, p->installer->uid, &r->fifo, reterr);
         if (k < 0)
@@ -268,7 +263,7 @@ static int explain_installer_failure(const Run *r, const Program *p, const UnitS
         if (unit_failed_in_setup(state)) {
                 _cleanup_free_ char *why = unit_failure_text(r->unit, state);
 
-                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why ?: strerror(ENOMEM));
+                return fail(reterr, -EREMOTEIO, "\"%s\" did not run: %s", p->argv[0], why);
         }
         if (streq(state->result, "timeout"))
                 return fail(reterr, -ETIME, "\"%s\" timed out after %llu s, and was stopped", p->argv[0],
@@ -291,7 +286,8 @@ static int read_end(const Run *r, UnitState *ret, Error **reterr) {
                 return fail(reterr, -ECONNRESET, "the result of \"%s\" is unknown, because its unit no longer exists",
                             r->program->argv[0]);
 
-        return unit_state_heed_failure(ret);
+        unit_state_heed_failure(ret);
+        return 0;
 }
 
 /* The installer may start Deephaven's processes itself. They outlive a program that has exited, whatever its status. */
@@ -355,7 +351,7 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
         int r, k;
 
         *ret = (ProgramEnd){ .status = -1, .not_started = true };
-        r = unit ? bus_open_with_event(&bus, reterr) : -ENOMEM;
+        r = bus_open_with_event(&bus, reterr);
         if (r < 0)
                 return r;
         run.bus = bus;
@@ -394,7 +390,7 @@ int program_stop_all(Work *w, Error **reterr) {
         for (size_t i = 0; i < ELEMENTSOF(programs) && r >= 0; i++) {
                 _cleanup_free_ char *unit = unit_name(w, programs[i]);
 
-                r = unit ? unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, reterr) : -ENOMEM;
+                r = unit_run_verb(bus, "StopUnit", unit, STOP_TIMEOUT, reterr);
                 if (r == -ENOENT) /* the unit never ran, or has ended */
                         r = 0;
         }

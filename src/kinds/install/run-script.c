@@ -129,11 +129,8 @@ int install_note_preparation(const Work *w, Error **reterr) {
 static int note_run(const Work *w, const char *upgrade, bool failed_as_expected, Error **reterr) {
         _cleanup_(job_options_done) JobOptions options = {};
         InstallerRun run = describe_run(w);
-        int r;
 
-        r = job_options_copy(&run.options, &options);
-        if (r < 0)
-                return r;
+        options = job_options_copy(&run.options);
         if (failed_as_expected)
                 job_options_remove(&options, "expect");
 
@@ -217,7 +214,7 @@ static int run_script(Work *w, ScriptRun *run, Error **reterr) {
                 report_outage(w, run->repeats, obstacle);
         if (obstacle) {
                 install_note_script_ended(w);
-                (void) skip_step(reterr, obstacle);
+                skip_step(reterr, obstacle);
                 return STEP_RESULT_SKIPPED;
         }
 
@@ -269,8 +266,6 @@ static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **r
 
         logins = installer_ssh_await(w, i, reterr);
         r = members_await(w, ret, &why);
-        if (r == -ENOMEM)
-                return r;
         if (logins < 0)
                 return logins;
         if (r < 0)
@@ -373,8 +368,6 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
         int r;
 
         r = await_site(w, i, &run.members, &why);
-        if (r == -ENOMEM)
-                return r;
 
         /* While the fault lasts, the installer must not stop Deephaven. It runs all the same if Deephaven is already
          * down and waiting for this run. If the job was canceled, run_script() reports that instead. */

@@ -18,7 +18,7 @@ static char *find_installed_version(const char *wanted) {
         size_t n = strlen(name), size = strlen(wanted);
 
         if (n >= size && streq(name + n - size, wanted) && (n == size || name[n - size - 1] == '-'))
-                return strdup(wanted);
+                return xstrdup(wanted);
         if (cluster_cnf_read(CNF_INSTALLED, &cnf, NULL) < 0)
                 return NULL;
         return copy_or_null(installer_version(&(Installer){ .cnf = cnf }));
@@ -31,8 +31,8 @@ static bool keeps_version(const Installer *i, char **ret_text) {
                             *upgrade = installer_upgrade(i);
 
         if (!wanted)
-                *ret_text = strdup("It is unknown whether it changes the Deephaven version, because " CNF_FILE
-                                   " has no literal DH_VERSION");
+                *ret_text = xstrdup("It is unknown whether it changes the Deephaven version, because " CNF_FILE
+                                    " has no literal DH_VERSION");
         else if (!installed)
                 *ret_text = format("It installs version %s; the currently installed version is unknown", wanted);
         else if (!streq(wanted, installed))
@@ -51,7 +51,7 @@ char *installer_upgrade(const Installer *i) {
         _cleanup_(installer_run_done) InstallerRun earlier = {};
 
         if (installed && !streq(wanted, installed))
-                return strdup(wanted);
+                return xstrdup(wanted);
         return installation_is_unfinished(&earlier) ? copy_or_null(earlier.upgrade) : NULL;
 }
 
@@ -111,12 +111,12 @@ static char *explain_first_run(const Work *w) {
         FOREACH_HOST (h, w, HOSTS_NEW) {
                 _cleanup_free_ char *reason = format("%s %s", h->address, h->unready ?: "");
 
-                if (h->unready && strv_append(&reasons, reason ?: "?") < 0)
-                        return strdup("?");
+                if (h->unready)
+                        strv_append(&reasons, reason);
         }
         if (reasons)
-                return strv_join(reasons, ", and ") ?: strdup("?");
-        return w->may_upgrade ? strdup("it may install another version of Deephaven") : NULL;
+                return strv_join(reasons, ", and ");
+        return w->may_upgrade ? xstrdup("it may install another version of Deephaven") : NULL;
 }
 
 static bool has_deephaven_of_members(const Work *w, const Host *node) {
@@ -130,31 +130,28 @@ static bool has_deephaven_of_members(const Work *w, const Host *node) {
 }
 
 /* In a plan or a rehearsal, the operator still has time to save the first run if it would only provide etcd. */
-static int suggest_installing_etcd(Work *w) {
+static void suggest_installing_etcd(Work *w) {
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *list = NULL;
 
         if (w->may_upgrade || (!w->shows_plan && !w->request->kind->rehearses))
-                return 0;
+                return;
 
         FOREACH_HOST (h, w, HOSTS_NEW) {
                 if (!has_deephaven_of_members(w, h))
-                        return 0;
-                if (h->unready && strv_append(&nodes, h->address) < 0)
-                        return -ENOMEM;
+                        return;
+                if (h->unready)
+                        strv_append(&nodes, h->address);
         }
         if (!nodes)
-                return 0;
+                return;
 
         list = strv_join_and(nodes);
-        if (!list)
-                return -ENOMEM;
 
         work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL,
                    "To avoid the first installer run and shorten Deephaven's downtime, install etcd on %s beforehand",
                    list, advise_text("Copy etcd, etcdctl and etcdutl from a member to the same paths"),
                    advise("On each node that lacks the etcd user, run", "useradd --system --user-group etcd"));
-        return 0;
 }
 
 /* cluster.cnf would already match the member list, so a first run would not end at the installer's check of etcd. */
@@ -179,22 +176,18 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
                 return refuse_first_run_in_place(w, reason, reterr);
 
         if (!adds)
-                runs = strdup("The installer runs once, because the nodes are already members");
+                runs = xstrdup("The installer runs once, because the nodes are already members");
         else if (reason)
                 runs = format("The installer runs twice, before and after the %s, because %s",
                               w->request->old ? "replacement" : "addition", reason);
         else
-                runs = strdup("The installer runs once, after the nodes have joined, because every new node is ready");
-        if (!runs || !version)
-                return -ENOMEM;
+                runs = xstrdup("The installer runs once, after the nodes have joined, because every new node is ready");
 
         work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : work_risk_priority(w), NULL,
                    "%s. Deephaven may be down on every node from the installer's first start until its last run has "
                    "finished. %s",
                    runs, version);
-        r = suggest_installing_etcd(w);
-        if (r < 0)
-                return r;
+        suggest_installing_etcd(w);
 
         r = NOTE(w, engine_notes, installs, installer_version(i), reterr);
         if (r < 0)

@@ -35,9 +35,7 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = digest_bytes(i.cnf->text, strlen(i.cnf->text), digest);
-        if (r < 0)
-                return r;
+        digest_bytes(i.cnf->text, strlen(i.cnf->text), digest);
         if (!streq(digest, notes->cnf_edited))
                 return fail(reterr, -EBUSY, "somebody has changed the file meanwhile");
 

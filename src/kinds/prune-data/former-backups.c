@@ -93,8 +93,7 @@ int former_backups_choose(Work *w, const View *v, Host *former, FormerBackups *r
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, former,
                            "To be deleted on %s: backup %s, %" PRIu64 " MiB, of which a member has a copy",
                            former->address, b->about.job, b->about.bytes >> 20);
-                if (strv_append(&ret->chosen, b->about.job) < 0)
-                        return -ENOMEM;
+                strv_append(&ret->chosen, b->about.job);
                 ret->bytes += b->about.bytes;
         }
         return 0;

@@ -95,8 +95,7 @@ static int list_folders(Work *w, const Host *h, char ***paths, uint64_t *bytes) 
 
                 if (job && !streq(job, folder->job))
                         continue;
-                if (!text || strv_append(paths, folder->path) < 0)
-                        return -ENOMEM;
+                strv_append(paths, folder->path);
 
                 work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, h, "To be deleted on %s: %s", h->address, text);
                 *bytes += folder->bytes;
@@ -180,7 +179,8 @@ static int choose_folders(Work *w, Examined *x, Error **reterr) {
 }
 
 static int name_cluster(Work *w, Examined *x, Error **reterr) {
-        return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+        roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+        return 0;
 }
 
 /* No finding keeps this job from running, and no change of the members does. */

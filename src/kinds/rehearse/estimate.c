@@ -74,7 +74,7 @@ int estimate_check_transfer(Work *w, Error **reterr) {
                 error_new("a new node would time out, because it needs about %s for its data", span,
                           advise_text("Set SyncTimeoutSec=%" PRIu64 " in the section [job] of /etc/dhetcd/dhetcd.conf",
                                       2 * usec / USEC_PER_SEC));
-        return problem ? problems_add(w, problem, reterr) : -ENOMEM;
+        return problems_add(w, problem, reterr);
 }
 
 static unsigned count_installer_runs(const Work *w) {
@@ -90,21 +90,17 @@ int estimate_report(Work *w, bool restarts, Error **reterr) {
         EstimateNote e = { .installer_runs = count_installer_runs(w) };
         int r;
 
-        r = plan_expand(&plan_add, strv_length(w->request->nodes), &addition);
-        if (r < 0)
-                return r;
+        plan_expand(&plan_add, strv_length(w->request->nodes), &addition);
 
-        r = forecast_job(w, &addition, &forecast);
-        if (r < 0)
-                return r;
+        forecast_job(w, &addition, &forecast);
 
         FOREACH_ITEM (step, &forecast, steps)
                 add_step(w, step, restarts, &e);
         e.usec += transfer_usec(w) * strv_length(w->request->nodes);
 
         FOREACH_HOST (h, w, HOSTS_NEW)
-                if (!h->untried && strv_append(&started, h->address) < 0)
-                        return -ENOMEM;
+                if (!h->untried)
+                        strv_append(&started, h->address);
         e.started = started;
 
         r = NOTE(w, job_notes, estimate, &e, reterr);

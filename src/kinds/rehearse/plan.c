@@ -81,9 +81,7 @@ static int collect_problems(Work *w, Examined *x, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = checks_run(v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(v, MOMENT_PREFLIGHT, /* baseline= */ NULL, &findings);
 
         w->roster.baseline = TAKE_PTR(findings.baseline);
         return problems_add_findings(w, v, &findings, MOMENT_PREFLIGHT, reterr);
@@ -174,8 +172,10 @@ static int unpack_apply(void *world, Error **reterr) {
 }
 
 static int check_a_node_is_ready(void *world, Error **reterr) {
-        if (!a_node_is_tried(world))
-                return skip_step(reterr, "no new node is ready");
+        if (!a_node_is_tried(world)) {
+                skip_step(reterr, "no new node is ready");
+                return 0;
+        }
         return 1;
 }
 
@@ -193,9 +193,7 @@ static int gather_gate(Work *w, View *v, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = scratch_add_members(w, v);
-        if (r < 0)
-                return r;
+        scratch_add_members(w, v);
 
         r = view_gather_hosts(w, DETAIL_FACTS, v);
         if (r < 0)
@@ -235,7 +233,7 @@ static void log_untried(Work *w, const View *v) {
                 what = format(
                         "TLS from the clients of %s to the new nodes, because port %u is blocked; port %u is open",
                         h->address, v->scratch->client_port, DH_ETCD_CLIENT_PORT);
-                problems_log_untried(w, what ?: h->address);
+                problems_log_untried(w, what);
         }
 }
 
@@ -251,9 +249,7 @@ static int check_gate(Work *w, const ViewScratch *scratch, Error **reterr) {
                 if (r < 0)
                         return r;
 
-                r = checks_run(&v, MOMENT_GATE, w->roster.baseline, &findings);
-                if (r < 0)
-                        return r;
+                checks_run(&v, MOMENT_GATE, w->roster.baseline, &findings);
 
                 if (!problems_would_grow(&findings, MOMENT_GATE) || now_boot() >= deadline) {
                         log_untried(w, &v);
@@ -302,8 +298,6 @@ static int try_gate(Work *w, bool *ret_restarts, Error **reterr) {
 
         *ret_restarts = announce_ca(w, &lacking);
         peer_trust = certificates_format(&lacking.peers);
-        if (!peer_trust)
-                return -ENOMEM;
 
         return check_gate(w,
                           &(ViewScratch){ .client_port = scratch_port(w),

@@ -95,8 +95,6 @@ int problems_add_findings(Work *w, const View *v, const Findings *findings, Mome
                 bool preflight = moment == MOMENT_PREFLIGHT;
                 int r;
 
-                if (!message)
-                        return -ENOMEM;
                 if (is_consequence(v, f))
                         continue;
 
@@ -130,7 +128,9 @@ bool problems_would_grow(const Findings *findings, Moment moment) {
 
 void problems_log_untried(Work *w, const char *what) {
         _cleanup_strv_ char **untested = strv_copy(NOTES(w, job_notes).untested);
-        bool in_summary = strv_append_once(&untested, what) >= 0 && NOTE(w, job_notes, untested, untested, NULL) >= 0;
+
+        strv_append_once(&untested, what);
+        bool in_summary = NOTE(w, job_notes, untested, untested, NULL) >= 0;
 
         work_event(w, EVENT_REHEARSAL_UNTRIED, in_summary ? LOG_INFO : LOG_WARNING, NULL, "Not tested: %s", what);
 }
@@ -183,7 +183,7 @@ int problems_end_trial(Work *w, Trial trial, int result, Error **reterr) {
 
         assert(reterr);
 
-        if (result == -ECANCELED || result == -ESHUTDOWN || result == -ESTALE || result == -ENOMEM)
+        if (result == -ECANCELED || result == -ESHUTDOWN || result == -ESTALE)
                 return result;
 
         if (result < 0) {

@@ -104,8 +104,7 @@ static char *list_new_nodes(const Work *w) {
         FOREACH_HOST (node, w, HOSTS_TRIED) {
                 _cleanup_free_ char *entry = format("%s=%s", node->name, node->peer_url);
 
-                if (!entry || strv_append(&entries, entry) < 0)
-                        return NULL;
+                strv_append(&entries, entry);
         }
         return strv_join(entries, ",");
 }
@@ -120,14 +119,14 @@ static int configure_node(Work *w, Host *h, const Identity *s, Error **reterr) {
 
         values = json_pack("{ss ss ss ss}", "initial-cluster", s->initial_cluster, "initial-cluster-state", "new",
                            "initial-cluster-token", s->token, "data-dir", data);
-        if (!values || !url)
-                return -ENOMEM;
+        if (!values)
+                return -EILSEQ;
         if (h->facts.config.wal_dir && json_object_set_new(values, "wal-dir", json_null()) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
         if (s->client_port != DH_ETCD_CLIENT_PORT &&
             json_object_update_new(values,
                                    json_pack("{ss ss}", "listen-client-urls", url, "advertise-client-urls", url)) < 0)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .values = values }, CALL_TIMEOUT,
                               reterr);
@@ -138,8 +137,6 @@ int scratch_configure(Work *w, uint16_t client_port, Error **reterr) {
         Identity identity = { .initial_cluster = cluster, .client_port = client_port };
         uint64_t random;
 
-        if (!cluster)
-                return -ENOMEM;
         if (getrandom(&random, sizeof(random), 0) != sizeof(random))
                 return -EIO;
         (void) snprintf(identity.token, sizeof(identity.token), "dhetcd-rehearsal-%016" PRIx64, random);
@@ -260,14 +257,12 @@ int scratch_start(Work *w, Error **reterr) {
 
 /* The survey finds out whether they really answer. They have no ID in the real cluster, so their place stands for
  * one. */
-int scratch_add_members(const Work *w, View *v) {
+void scratch_add_members(const Work *w, View *v) {
         ViewCluster *c = &v->cluster;
 
         FOREACH_HOST (node, w, HOSTS_TRIED) {
-                ViewMember *grown = reallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
+                ViewMember *grown = xreallocarray(c->members, c->n_members + 1, sizeof(ViewMember)), *m;
 
-                if (!grown)
-                        return -ENOMEM;
                 c->members = grown;
 
                 m = c->members + c->n_members++;
@@ -279,5 +274,4 @@ int scratch_add_members(const Work *w, View *v) {
                                    .status = { .cluster_id = c->list->cluster_id, .member_id = node->joins } };
                 (void) snprintf(m->address, sizeof(m->address), "%s", node->address);
         }
-        return 0;
 }

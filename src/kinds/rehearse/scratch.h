@@ -19,4 +19,4 @@ int scratch_configure(Work *w, uint16_t client_port, Error **reterr) _must_check
 int scratch_start(Work *w, Error **reterr) _must_check_;
 
 /* Adds the new nodes to the view's members, as the learners that they would be at the gate. */
-int scratch_add_members(const Work *w, View *v) _must_check_;
+void scratch_add_members(const Work *w, View *v);

@@ -29,8 +29,6 @@ int unready_mark_nodes(Work *w, const View *v, Error **reterr) {
                         continue;
 
                 what = format("the scripts, etcd and TLS on %s, because it %s", h->address, view_node_lacks(v, h));
-                if (!what)
-                        return -ENOMEM;
 
                 problems_log_untried(w, what);
                 node->untried = partial = true;
@@ -53,8 +51,8 @@ static int call_packager(Work *w, Host *member, UnpackRequest unpack, Error **re
                                                   "initial-cluster-state", "existing");
         int r;
 
-        if (!number || !values)
-                return -ENOMEM;
+        if (!values)
+                return -EILSEQ;
 
         unpack.number = number;
         unpack.values = values;

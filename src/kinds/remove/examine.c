@@ -22,10 +22,8 @@ static int by_number(const void *a, const void *b) {
 /* The members are added in the order in which all jobs lock them. */
 static int plan_members(Work *w, Examined *x, Error **reterr) {
         const EtcdMembers *members = x->view.cluster.list;
-        _cleanup_free_ EtcdMember *sorted = calloc(members->n, sizeof(EtcdMember));
+        _cleanup_free_ EtcdMember *sorted = xcalloc(members->n, sizeof(EtcdMember));
 
-        if (!sorted)
-                return -ENOMEM;
         memcpy(sorted, members->items, members->n * sizeof(EtcdMember));
         qsort(sorted, members->n, sizeof(EtcdMember), by_number);
 

@@ -57,9 +57,11 @@ static int remove_member_happened(void *world, Error **reterr) {
 static int remove_member_check(void *world, Error **reterr) {
         Work *w = world;
 
-        return !w->request->kind->adds || host_is_member(work_old_member(w))
-                       ? 1
-                       : skip_step(reterr, "the member was already removed");
+        if (!w->request->kind->adds || host_is_member(work_old_member(w)))
+                return 1;
+
+        skip_step(reterr, "the member was already removed");
+        return 0;
 }
 
 static void remove_member_foresee(void *world, StepForecast *f) {
@@ -96,9 +98,15 @@ static int remove_stop_apply(void *world, Error **reterr) {
 static int remove_stop_check(void *world, Error **reterr) {
         Work *w = world;
 
-        if (work_replaces_in_place(w))
-                return skip_step(reterr, "the new node is on the same host");
-        return w->request->kind->adds && host_is_lost(work_old_member(w)) ? skip_step(reterr, "the member is dead") : 1;
+        if (work_replaces_in_place(w)) {
+                skip_step(reterr, "the new node is on the same host");
+                return 0;
+        }
+        if (!(w->request->kind->adds && host_is_lost(work_old_member(w))))
+                return 1;
+
+        skip_step(reterr, "the member is dead");
+        return 0;
 }
 
 static void remove_stop_foresee(void *world, StepForecast *f) {

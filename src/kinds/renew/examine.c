@@ -79,8 +79,6 @@ static int plan_configured_members(Work *w, const HostFacts *own, Error **reterr
                                     DH_ETCD_CONFIG, SHORT(e->name));
 
                 client_url = address_url(address, DH_ETCD_CLIENT_PORT);
-                if (!client_url)
-                        return -ENOMEM;
 
                 r = work_add_host(w, address, e->name, (unsigned) w->roster.n_hosts + 1, e->peer_url, client_url, 0,
                                   &h);
@@ -146,7 +144,7 @@ static int list_members(Work *w, Examined *x, Error **reterr) {
                 return r;
 
         listed = view_list_members(w, &x->own, /* need_quorum= */ true, &x->view, &silence);
-        if (listed == -ECANCELED || listed == -ENOMEM)
+        if (listed == -ECANCELED)
                 return listed;
         if (listed >= 0)
                 return 0;
@@ -216,11 +214,8 @@ static int check_first_phase(Work *w, bool expired, Error **reterr) {
 
 static int announce(Work *w, View *v, const Host *expired, Error **reterr) {
         _cleanup_free_ char *outside = NULL;
-        int r;
 
-        r = outside_hosts(w, &outside);
-        if (r < 0)
-                return r;
+        outside = outside_hosts(w);
 
         if (expired)
                 work_event(
@@ -285,8 +280,8 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
                 (void) json_object_clear(w->roster.baseline);
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (host_is_lost(h) && baseline_excuse(w->roster.baseline, "voter-silent", h->address) < 0)
-                        return -ENOMEM;
+                if (host_is_lost(h))
+                        baseline_excuse(w->roster.baseline, "voter-silent", h->address);
 
         if (NOTES(w, renew_notes).no_quorum)
                 return 0;

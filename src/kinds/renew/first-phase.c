@@ -69,8 +69,6 @@ int first_phase_describe(Work *w, HistoryEntry *entry) {
                 return 0;
 
         entry->unfinished = first = pool_calloc(&entry->pool, 1, sizeof(Unfinished));
-        if (!first)
-                return -ENOMEM;
         *first = unfinished_renewal(entry, NOTES(w, renew_notes).forced);
         return 0;
 }

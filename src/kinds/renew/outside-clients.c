@@ -9,20 +9,15 @@
 
 #define UNKNOWN_HOSTS "any other host (" CNF_INSTALLED " cannot be read here)"
 
-int outside_hosts(const Work *w, char **ret) {
+char *outside_hosts(const Work *w) {
         _cleanup_strv_ char **names = NULL;
         int r;
 
         r = list_nodes_outside_job(w, &names);
-        if (r == -ENOMEM)
-                return r;
-        if (r == 0 && !names) {
-                *ret = NULL;
-                return 0;
-        }
+        if (r == 0 && !names)
+                return NULL;
 
-        *ret = r == 0 ? strv_join(names, ", ") : strdup(UNKNOWN_HOSTS);
-        return *ret ? 0 : -ENOMEM;
+        return r == 0 ? strv_join(names, ", ") : xstrdup(UNKNOWN_HOSTS);
 }
 
 static void add_client_task(const char *host, const char *need, Tasks *left) {
@@ -30,7 +25,7 @@ static void add_client_task(const char *host, const char *need, Tasks *left) {
                      format("The clients on %s %s. Copy this host's " DH_PACKAGE
                             " to the same path there, and unpack it%s",
                             host ?: UNKNOWN_HOSTS, need, host ? "" : " on each of those hosts"),
-                     strdup(UNPACK_CLIENT_FILES));
+                     xstrdup(UNPACK_CLIENT_FILES));
 }
 
 static void add_client_tasks(const Work *w, const char *need, Tasks *left) {
@@ -69,10 +64,10 @@ void renewal_list_tasks(Work *w, Tasks *left) {
         restarts_add_tasks(w, left);
         if (certificates && !pauses)
                 tasks_add(left, "restart",
-                          strdup("Restart the Deephaven processes on all hosts before their old client certificates "
-                                 "expire, so that they load the new ones"),
+                          xstrdup("Restart the Deephaven processes on all hosts before their old client certificates "
+                                  "expire, so that they load the new ones"),
                           NULL);
         if (pauses)
-                tasks_add(left, "renew", strdup("Give the members their new certificates"),
-                          strdup("dhetcd renew --continue"));
+                tasks_add(left, "renew", xstrdup("Give the members their new certificates"),
+                          xstrdup("dhetcd renew --continue"));
 }

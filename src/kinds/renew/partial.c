@@ -77,7 +77,9 @@ int partial_choose_members(Work *w, View *v, Error **reterr) {
 }
 
 int partial_needs_quorum(void *world, Error **reterr) {
-        if (NOTES(world, renew_notes).no_quorum)
-                return skip_step(reterr, "too few members are left for a quorum");
+        if (NOTES(world, renew_notes).no_quorum) {
+                skip_step(reterr, "too few members are left for a quorum");
+                return 0;
+        }
         return 1;
 }

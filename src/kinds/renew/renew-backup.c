@@ -14,7 +14,11 @@ static bool etcd_is_silent(const Work *w) {
 }
 
 static int backup_check(void *world, Error **reterr) {
-        return etcd_is_silent(world) ? skip_step(reterr, NO_BACKUP) : 1;
+        if (!etcd_is_silent(world))
+                return 1;
+
+        skip_step(reterr, NO_BACKUP);
+        return 0;
 }
 
 static int backup_apply(void *world, Error **reterr) {

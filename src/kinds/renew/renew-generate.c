@@ -18,7 +18,8 @@ static int generate_check(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return skip_step(reterr, OF_FIRST_PHASE);
+        skip_step(reterr, OF_FIRST_PHASE);
+        return 0;
 }
 
 static int generate_apply(void *world, Error **reterr) {

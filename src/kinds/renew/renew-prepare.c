@@ -33,9 +33,6 @@ static int prepare_host(Work *w, Host *h, RenewAnswer *ret, Error **reterr) {
         _cleanup_(membership_record_done) MembershipRecord membership = {};
         int r;
 
-        if (!number)
-                return -ENOMEM;
-
         r = nodes_membership(w, NODES_DURING_JOB, &membership);
         if (r < 0)
                 return r;
@@ -71,18 +68,16 @@ static void warn_of_kept(Work *w, const Host *h, char *const *folders) {
                         h->address, names);
 }
 
-static int add_losses(const Host *h, char *const *losses, char ***all) {
+static void add_losses(const Host *h, char *const *losses, char ***all) {
         _cleanup_free_ char *joined = strv_join(losses, " and "), *text = NULL;
 
         if (strv_length(losses) == 0)
-                return 0;
+                return;
 
-        text = joined ? format("%s: %s", h->address, joined) : NULL;
-        if (!text)
-                return -ENOMEM;
+        text = format("%s: %s", h->address, joined);
 
         text_make_printable(text);
-        return strv_append(all, text);
+        strv_append(all, text);
 }
 
 /* The first phase has asked already. */
@@ -91,8 +86,6 @@ static int check_losses(Work *w, char *const *losses, Error **reterr) {
 
         if (!losses)
                 return 0;
-        if (!text)
-                return -ENOMEM;
 
         if (!w->request->options.drops_names && !NOTES(w, renew_notes).resumed)
                 return fail(reterr, -EKEYREJECTED, "the new certificates lack names or uses of the old ones. %s", text,
@@ -104,11 +97,8 @@ static int check_losses(Work *w, char *const *losses, Error **reterr) {
 
 /* Fills in { ADDRESS: the member's future fact "tls" }. */
 static int prepare_hosts(Work *w, json_t *future, char ***losses, Error **reterr) {
-        _cleanup_free_ Prepared *all = calloc(w->roster.n_hosts, sizeof(Prepared));
+        _cleanup_free_ Prepared *all = xcalloc(w->roster.n_hosts, sizeof(Prepared));
         int result;
-
-        if (!all)
-                return -ENOMEM;
 
         result = query_hosts(w, prepare_in_thread, all);
         for (size_t i = 0; i < w->roster.n_hosts; i++) {
@@ -116,7 +106,7 @@ static int prepare_hosts(Work *w, json_t *future, char ***losses, Error **reterr
 
                 result = fail_also(reterr, result, all[i].r, all[i].error);
                 warn_of_kept(w, h, all[i].answer.kept);
-                RET_GATHER(result, add_losses(h, all[i].answer.losses, losses));
+                add_losses(h, all[i].answer.losses, losses);
                 (void) json_object_set(future, h->address, (json_t *) all[i].answer.tls);
                 renew_answer_done(&all[i].answer);
                 free(all[i].error);
@@ -163,13 +153,12 @@ static int check_port(const Work *w, const Host *h, const char *port, const Cert
 }
 
 /* With password logins a member's files need not have the CA of its client port, but the package's clients do. */
-static int complete_anchor(TlsFacts *future, const Certificates *chain, const PackageTls *package, X509 **ret) {
+static void complete_anchor(TlsFacts *future, const Certificates *chain, const PackageTls *package, X509 **ret) {
         *ret = certificates_find_anchor(&package->servers, chain);
         if (!*ret)
-                return 0;
+                return;
 
         future->client.anchor = pool_take(&future->pool, certificates_format(&(Certificates){ ret, 1 }));
-        return future->client.anchor ? 0 : -ENOMEM;
 }
 
 /* Returns 1 if clients that trust the member now have to learn another CA, else 0. */
@@ -187,9 +176,7 @@ static int check_member(Work *w, const Host *h, TlsFacts *future, const PackageT
         if (r < 0)
                 return fail_prefix(reterr, r, "%s", h->address);
 
-        r = complete_anchor(future, &new.client.chain, package, &anchor);
-        if (r < 0)
-                return r;
+        complete_anchor(future, &new.client.chain, package, &anchor);
         if (!anchor)
                 return fail(reterr, -EKEYREJECTED, "%s: the clients in the package do not trust its new certificate",
                             h->address);
@@ -217,9 +204,6 @@ static int check_members(Work *w, json_t *future, Error **reterr) {
         bool new_ca = false;
         int r;
 
-        if (!path)
-                return -ENOMEM;
-
         r = package_tls_read_file(path, &package, reterr);
         if (r < 0)
                 return r;
@@ -237,7 +221,7 @@ static int check_members(Work *w, json_t *future, Error **reterr) {
                 new_ca = new_ca || r > 0;
 
                 if (json_object_set_new(future, h->address, tls_facts_write(&tls)) < 0)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         return new_ca ? NOTE(w, renew_notes, new_ca, true, reterr) : 0;
 }
@@ -245,7 +229,6 @@ static int check_members(Work *w, json_t *future, Error **reterr) {
 /* With expired certificates there is no first phase; the plan has named the clients that need new files. */
 static int decide_pause(Work *w, Error **reterr) {
         _cleanup_free_ char *outside = NULL, *why = NULL;
-        int r;
 
         if (renewal_is_expired(w) || w->request->options.resumes)
                 return 0;
@@ -254,13 +237,11 @@ static int decide_pause(Work *w, Error **reterr) {
         if (!NOTES(w, renew_notes).new_ca)
                 return 0;
 
-        r = outside_hosts(w, &outside);
-        if (r < 0 || !outside)
-                return r;
+        outside = outside_hosts(w);
+        if (!outside)
+                return 0;
 
         why = format("the clients on %s need the new CA first", outside);
-        if (!why)
-                return -ENOMEM;
         return NOTE(w, renew_notes, pauses, why, reterr);
 }
 
@@ -273,9 +254,6 @@ static int prepare_apply(void *world, Error **reterr) {
         _cleanup_strv_ char **losses = NULL;
         Work *w = world;
         int r;
-
-        if (!future)
-                return -ENOMEM;
 
         r = prepare_hosts(w, future, &losses, reterr);
         if (r < 0)

@@ -16,7 +16,11 @@ static int swap_check(void *world, Error **reterr) {
         const Work *w = world;
         const char *pause = NOTES(w, renew_notes).pauses;
 
-        return pause ? skip_step(reterr, pause) : 1;
+        if (!pause)
+                return 1;
+
+        skip_step(reterr, pause);
+        return 0;
 }
 
 static int swap_on_host(Work *w, Host *h, const char *phase, Error **reterr) {
@@ -41,15 +45,13 @@ static int write_new_certificate(const Work *w, const Host *h, char **ret, Error
         int r;
 
         if (!future)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = certificates_parse(future->client.chain, &chain, reterr);
         if (r < 0)
                 return r;
 
         pem = certificates_format(&(Certificates){ chain.items, chain.n > 0 });
-        if (!path || !pem)
-                return -ENOMEM;
 
         r = write_file_durable(path, pem, strlen(pem), 0600, (uid_t) -1, (gid_t) -1);
         if (r < 0)

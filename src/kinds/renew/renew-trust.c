@@ -79,7 +79,7 @@ static int future_membership(const Work *w, MembershipRecord *ret) {
 
                 node->tls = renewed_tls(w, node->address, &ret->pool);
                 if (!node->tls)
-                        return -ENOMEM;
+                        return -EILSEQ;
         }
         return 0;
 }
@@ -97,8 +97,6 @@ int renewal_trust_host(Work *w, Host *h, bool check, Error **reterr) {
 
         peers = certificates_format(&lacking.peers);
         users = certificates_format(&lacking.users);
-        if (!peers || !users)
-                return -ENOMEM;
 
         r = future_membership(w, &membership);
         if (r < 0)

@@ -23,8 +23,7 @@ int renewal_check_allowed_names(const Work *w, Error **reterr) {
 
                 if (!tls || certificates_parse(tls->peer.chain, &chain, NULL) < 0)
                         continue;
-                if (allowed_names_add(&names, &chain) < 0)
-                        return -ENOMEM;
+                allowed_names_add(&names, &chain);
         }
 
         /* With expired certificates a member that restarts alone could not rejoin. */

@@ -53,7 +53,7 @@ int renewal_check_allowed_names(const Work *w, Error **reterr) _must_check_;
 
 /* Names the hosts of cluster.cnf that the job does not change. *ret is NULL if there is none. Where the file cannot be
  * read, it is a phrase for any other host. Caller frees. */
-int outside_hosts(const Work *w, char **ret) _must_check_;
+char *outside_hosts(const Work *w);
 
 void renewal_list_tasks(Work *w, Tasks *left); /* Plan.list_tasks */
 

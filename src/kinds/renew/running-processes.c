@@ -31,7 +31,8 @@ static int list_node(Work *w, const View *v, const DeephavenFacts *node, char **
         *all_certain = *all_certain && !group.doubtful;
 
         list = format("%s on %s", group.list, node->host);
-        return list ? strv_append(lists, list) : -ENOMEM;
+        strv_append(lists, list);
+        return 0;
 }
 
 static const char *describe_effect(const View *v, bool may_pause, bool certain) {
@@ -71,9 +72,7 @@ int renewal_preview_processes(Work *w, View *v, bool new_ca_pauses, Error **rete
                 return 0;
 
         all = strv_join(lists, "; ");
-        text = all ? format("%s: %s", describe_effect(v, may_pause, certain), all) : NULL;
-        if (!text)
-                return -ENOMEM;
+        text = format("%s: %s", describe_effect(v, may_pause, certain), all);
 
         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL, "%s", text);
         return NOTE(w, engine_notes, cuts_off, text, reterr);

@@ -8,17 +8,16 @@
 
 /* ---- the hosts ---- */
 
-static int make_member(Host *h, const ViewMember *m, unsigned number) {
+static void make_member(Host *h, const ViewMember *m, unsigned number) {
         if (m->learner || !m->endpoint || !m->peer_url)
-                return 0;
+                return;
 
         h->member_id = m->id;
         h->role = ROLE_MEMBER;
         h->number = number;
-        h->name = strdup(m->name);
-        h->peer_url = strdup(m->peer_url);
-        h->client_url = strdup(m->endpoint);
-        return h->name && h->peer_url && h->client_url ? 0 : -ENOMEM;
+        h->name = xstrdup(m->name);
+        h->peer_url = xstrdup(m->peer_url);
+        h->client_url = xstrdup(m->endpoint);
 }
 
 /* A dead learner is removed from the cluster; nothing is done on its host. */
@@ -31,20 +30,18 @@ static bool has_repair(const Work *w, const Host *h) {
         return false;
 }
 
-static int plan_hosts(Work *w, const View *v) {
+static void plan_hosts(Work *w, const View *v) {
         unsigned number = 0;
 
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const ViewMember *m = view_member_at(v, h->address);
-                int r = m ? make_member(h, m, ++number) : 0;
 
-                if (r < 0)
-                        return r;
+                if (m)
+                        make_member(h, m, ++number);
 
                 host_set_lost(h,
                               !host_facts_known(&h->facts) || !(host_is_member(h) || h->this_host || has_repair(w, h)));
         }
-        return 0;
 }
 
 /* ---- the findings ---- */
@@ -69,9 +66,7 @@ static int choose_repairs(Work *w, Examined *x, Error **reterr) {
         _cleanup_(findings_done) Findings findings = {};
         int r;
 
-        r = checks_run(&x->view, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(&x->view, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
 
         for (const Finding *f = findings.first; f; f = f->next) {
                 if (!f->fix)
@@ -84,12 +79,14 @@ static int choose_repairs(Work *w, Examined *x, Error **reterr) {
 
                 work_progress(w, "to be fixed: %s on %s: %s", f->check->id, f->host, f->evidence->text);
         }
-        return plan_hosts(w, &x->view);
+        plan_hosts(w, &x->view);
+        return 0;
 }
 
 /* A host that does not answer has no part in the job. */
 static int name_cluster(Work *w, Examined *x, Error **reterr) {
-        return roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+        roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "-");
+        return 0;
 }
 
 static int require_repairs(Work *w, Examined *x, Error **reterr) {

@@ -24,8 +24,10 @@ int repair_gather_clients(Work *w, View *v, Error **reterr) {
 }
 
 static int repair_clients_check(void *world, Error **ret_why) {
-        if (!repair_find(world, "client-left-over", NULL))
-                return skip_step(ret_why, "no client directory lists a removed member");
+        if (!repair_find(world, "client-left-over", NULL)) {
+                skip_step(ret_why, "no client directory lists a removed member");
+                return 0;
+        }
         return 1;
 }
 
@@ -44,9 +46,7 @@ static int repair_host(Work *w, Host *h, Error **reterr) {
         size_t n = 0;
         int r;
 
-        r = nodes_removed_by_jobs(&membership);
-        if (r < 0)
-                return r;
+        nodes_removed_by_jobs(&membership);
 
         FOREACH_ITEM (node, &membership, left)
                 if (is_left_over(w, h, node->address))

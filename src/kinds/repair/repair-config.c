@@ -9,9 +9,11 @@
 static int repair_config_check(void *world, Error **ret_why) {
         Work *w = world;
 
-        return repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL)
-                       ? 1
-                       : skip_step(ret_why, "every config.yaml matches the member list");
+        if (repair_find(w, "config-list", NULL) || repair_find(w, "config-state", NULL))
+                return 1;
+
+        skip_step(ret_why, "every config.yaml matches the member list");
+        return 0;
 }
 
 static int repair_config_apply(void *world, Error **reterr) {
@@ -26,7 +28,7 @@ static int repair_config_apply(void *world, Error **reterr) {
                 int r;
 
                 if (!values)
-                        return -ENOMEM;
+                        return -EILSEQ;
                 if (json_object_size(values) == 0)
                         continue;
 

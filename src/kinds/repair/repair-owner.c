@@ -4,7 +4,11 @@
 #include "repair.h"
 
 static int repair_owner_check(void *world, Error **ret_why) {
-        return repair_find(world, "data-owner", NULL) ? 1 : skip_step(ret_why, "every data directory is owned by etcd");
+        if (repair_find(world, "data-owner", NULL))
+                return 1;
+
+        skip_step(ret_why, "every data directory is owned by etcd");
+        return 0;
 }
 
 /* Learners, too, and whoever else is no member in the plan. */

@@ -25,7 +25,11 @@ static bool needs_own_data(const Work *w, const Host *h) {
 }
 
 static int repair_try_check(void *world, Error **ret_why) {
-        return is_changed(world, NULL) ? 1 : skip_step(ret_why, "no config.yaml and no data directory was changed");
+        if (is_changed(world, NULL))
+                return 1;
+
+        skip_step(ret_why, "no config.yaml and no data directory was changed");
+        return 0;
 }
 
 static int repair_try_apply(void *world, Error **reterr) {

@@ -70,9 +70,7 @@ static int repair_verify_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(&v, MOMENT_DOCTOR, /* baseline= */ NULL, &findings);
 
         for (const Finding *f = findings.first; f; f = f->next)
                 if (should_be_fixed(w, f))

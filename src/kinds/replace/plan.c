@@ -25,10 +25,14 @@ static int remove_dead_check(void *world, Error **reterr) {
         bool runs, has_peer_test_only;
         int r;
 
-        if (host_is_member(old))
-                return skip_step(reterr, "the old member is alive, and is removed once the new node votes");
-        if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0))
-                return skip_step(reterr, "the old member was removed before the restarts");
+        if (host_is_member(old)) {
+                skip_step(reterr, "the old member is alive, and is removed once the new node votes");
+                return 0;
+        }
+        if (w->step != &step_remove_dead_early && work_was_begun(w, &step_remove_dead_early, 0)) {
+                skip_step(reterr, "the old member was removed before the restarts");
+                return 0;
+        }
 
         /* A job with the installer has already found the member dead, and Deephaven may be down by now. It only repeats
          * the quick test of the peer port, and does not wait for a status request to time out. */
@@ -102,8 +106,10 @@ static bool saves_quorum(const Work *w) {
 static int remove_dead_early_check(void *world, Error **reterr) {
         int r;
 
-        if (!saves_quorum(world))
-                return skip_step(reterr, NO_QUORUM_SAVED);
+        if (!saves_quorum(world)) {
+                skip_step(reterr, NO_QUORUM_SAVED);
+                return 0;
+        }
         r = step_trust_new_ca.check(world, reterr);
         if (r <= 0)
                 return r;

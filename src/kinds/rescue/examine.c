@@ -33,8 +33,6 @@ static int add_own_member(Work *w, Examined *x, Error **reterr) {
                 return fail(reterr, -EADDRNOTAVAIL, "this host has no address that other hosts could reach");
 
         client_url = address_url(address, DH_ETCD_CLIENT_PORT);
-        if (!client_url)
-                return -ENOMEM;
         r = work_add_host(w, address, f->config.name, 1, f->config.initial_advertise_peer_urls,
                           f->config.advertise_client_urls ?: client_url, 0, &own);
         if (r < 0)
@@ -148,11 +146,8 @@ static int leave_others_out(Work *w, const Examined *x) {
 
 /* rescue-start asks the voters once more. */
 static int remember_voters(Work *w, const Examined *x, Error **reterr) {
-        _cleanup_free_ RescueVoter *voters = calloc(x->view.cluster.n_members + 1, sizeof(RescueVoter));
+        _cleanup_free_ RescueVoter *voters = xcalloc(x->view.cluster.n_members + 1, sizeof(RescueVoter));
         size_t n = 0;
-
-        if (!voters)
-                return -ENOMEM;
 
         FOREACH_VIEW_MEMBER (m, &x->view)
                 if (!m->learner)
@@ -166,11 +161,6 @@ static int end_preview(Work *w, Error **reterr) {
         const RestoreState *state = w->state;
         const PreviewNote preview = { state->plan[PLAN_FOUND], state->plan[PLAN_ACTION], state->plan[PLAN_LOSS] };
         int r;
-
-        if (state->plan_error < 0)
-                return state->plan_error;
-        if (!command)
-                return -ENOMEM;
 
         member_announce_dependents(w);
         left_out_announce(w);
@@ -203,9 +193,7 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
                 return end_preview(w, reterr);
 
         w->roster.etcd_cluster_id = 0; /* a backup becomes another cluster */
-        r = roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "unknown");
-        if (r < 0)
-                return r;
+        roster_set_cluster_id(&w->roster, x->own.cluster_id ?: "unknown");
 
         return remember_voters(w, x, reterr);
 }

@@ -24,7 +24,7 @@ static int rescue_config_apply(void *world, Error **reterr) {
         values = json_pack("{ss ss ss*}", "initial-cluster", cluster, "initial-cluster-state", "new",
                            "force-new-cluster", forces(w) ? "true" : NULL);
         if (!values)
-                return -ENOMEM;
+                return -EILSEQ;
         r = describe_host(w, own, reterr);
         if (r < 0)
                 return r;

@@ -30,7 +30,7 @@ static int set_count(Work *w, const char *call, const char *count, Error **reter
         _cleanup_json_ json_t *values = json_pack("{ss?}", SETTING, *count ? count : NULL);
 
         if (!values)
-                return -ENOMEM;
+                return -EILSEQ;
 
         return host_configure(work_this_host(w)->client, w->job, call, &(ConfigureRequest){ .values = values },
                               CALL_TIMEOUT, reterr);
@@ -74,8 +74,6 @@ static int note_counts(Work *w, Error **reterr) {
                 return r;
 
         lowered = format("%" PRIu64, status.raft_applied_index - 1);
-        if (!lowered)
-                return -ENOMEM;
 
         const RescueCounts counts = { .former = former, .lowered = lowered };
         return NOTE(w, rescue_notes, snapshot_counts, &counts, reterr);
@@ -132,21 +130,27 @@ static int rescue_raft_check(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (w->request->options.backup)
-                return skip_step(reterr, "a restored backup has a raft snapshot");
+        if (w->request->options.backup) {
+                skip_step(reterr, "a restored backup has a raft snapshot");
+                return 0;
+        }
         if (NOTES(w, rescue_notes).snapshot_counts) /* An earlier attempt was interrupted. */
                 return 1;
 
         r = describe_host(w, own, reterr);
         if (r < 0)
                 return r;
-        if (own->facts.data_directory.has_raft_snapshot)
-                return skip_step(reterr, "the member already has a raft snapshot");
+        if (own->facts.data_directory.has_raft_snapshot) {
+                skip_step(reterr, "the member already has a raft snapshot");
+                return 0;
+        }
 
         /* After a crash, etcd may not be running. The snapshot does no harm to a version that does not need it. */
         r = etcd_status(w->etcd, own->client_url, ETCD_TIMEOUT, &status, NULL);
-        if (r >= 0 && !version_forces_without_log(status.version))
-                return skip_step(reterr, "this etcd version keeps its log complete");
+        if (r >= 0 && !version_forces_without_log(status.version)) {
+                skip_step(reterr, "this etcd version keeps its log complete");
+                return 0;
+        }
         return 1;
 }
 

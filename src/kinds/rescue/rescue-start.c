@@ -34,7 +34,7 @@ int rescue_stop_forcing(Work *w, const char *step, Error **reterr) {
         int r;
 
         if (!values)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = host_describe(own, CALL_TIMEOUT, &facts, reterr);
         if (r < 0 || (facts.has_config && !facts.config.force_new_cluster))
@@ -93,9 +93,7 @@ static int is_still_lost(Work *w) {
         FOREACH_ITEM (voter, &notes, voters) {
                 ViewMember *m;
 
-                r = view_assume_member(&v, NULL, voter->peer_url, voter->client_url, &m);
-                if (r < 0)
-                        return r;
+                m = view_assume_member(&v, NULL, voter->peer_url, voter->client_url);
                 m->vote_unknown = voter->vote_unknown;
         }
 

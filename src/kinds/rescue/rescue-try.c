@@ -23,7 +23,7 @@ static Error *advise_on_damage(const HostFacts *facts) {
 static Error *advise_on_quota(const Work *w) {
         _cleanup_free_ char *command = request_command(w->request, "compact");
 
-        if (w->request->options.compact || !command)
+        if (w->request->options.compact)
                 return error_new("", advise_text("Raise quota-backend-bytes in " DH_ETCD_CONFIG));
         return error_new("", advise("To discard the history of all keys too", "%s", command));
 }
@@ -33,9 +33,6 @@ static Error *advise_on_quota(const Work *w) {
 static Error *advise_on_short_log(const Work *w, const HostFacts *facts) {
         _cleanup_free_ char *database = format("%s/member/snap/db", facts->data_directory.path ?: "DATA-DIR");
         _cleanup_free_ char *option = format("from-snapshot=/root/etcd-%s.db", w->job);
-
-        if (!database || !option)
-                return NULL;
 
         return error_new("This member's database is ahead of its raft log, as can happen after a power cut, so etcd "
                          "ignores new requests after force-new-cluster (etcd#14009)",
@@ -67,9 +64,6 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
 static int stage_backup(Work *w, Error **reterr) {
         Host *own = work_this_host(w);
         _cleanup_free_ char *cluster = format("%s=%s", own->name, own->peer_url);
-
-        if (!cluster)
-                return -ENOMEM;
 
         work_progress(w, "restoring %s", restore_backup(w)->path);
         return restore_stage_host(w, own, step_rescue_data.name, cluster, /* keep_used= */ true, reterr);

@@ -39,14 +39,10 @@ static int assume_members_of_backup(Work *w, Examined *x, Error **reterr) {
         state_of(w)->members_of_backup = true;
         view_cluster_done(&x->view.cluster);
         FOREACH_ITEM (member, &restore_backup(w)->manifest, members) {
-                ViewMember *m;
-
                 if (restore_backup(w)->manifest.n_members > JOB_NODES_MAX || !member->name || !member->peer_url)
                         return fail(reterr, -EBADMSG, "%s is damaged: its list of members is invalid",
                                     restore_backup(w)->path);
-                r = view_assume_member(&x->view, member->name, member->peer_url, NULL, &m);
-                if (r < 0)
-                        return r;
+                view_assume_member(&x->view, member->name, member->peer_url, NULL);
         }
 
         r = work_trust(w, &(Certificates){}, reterr);
@@ -154,11 +150,8 @@ static size_t leave_silent_out(Work *w, View *v) {
 }
 
 static int leave_named_out(Work *w, View *v, Error **reterr) {
-        _cleanup_free_ char *list = strdup(w->request->options.leave_out ?: "");
+        _cleanup_free_ char *list = xstrdup(w->request->options.leave_out ?: "");
         char *saved = NULL;
-
-        if (!list)
-                return -ENOMEM;
 
         for (char *address = strtok_r(list, ", ", &saved); address; address = strtok_r(NULL, ", ", &saved)) {
                 const ViewMember *m = view_member_at(v, address);
@@ -191,8 +184,6 @@ static int check_renewable(const Work *w, const View *v, Error **reterr) {
                         continue;
 
                 command = restore_command_without(w, h);
-                if (!command)
-                        return -ENOMEM;
                 return fail(reterr, -EKEYEXPIRED,
                             "%s has an expired certificate, and no usable data. To restore without this member: %s",
                             h->address, command);
@@ -240,7 +231,8 @@ static int find_cluster_id(Work *w, Error **reterr) {
         if (!id || *id == '\0' || *id == '.' || strchr(id, '/'))
                 return fail(reterr, -ENOENT, "neither a member's link %s nor the backup names the cluster",
                             DH_ETCD_LATEST);
-        return roster_set_cluster_id(&w->roster, id);
+        roster_set_cluster_id(&w->roster, id);
+        return 0;
 }
 
 static int plan_fresh_hosts(Work *w, View *v, Error **reterr) {
@@ -372,9 +364,7 @@ static int take_baseline(Work *w, View *v) {
         r = view_gather_survey(w, 0, v);
         if (r < 0)
                 return r;
-        r = checks_run(v, MOMENT_SHRUNK, /* baseline= */ NULL, &findings);
-        if (r < 0)
-                return r;
+        checks_run(v, MOMENT_SHRUNK, /* baseline= */ NULL, &findings);
 
         w->roster.baseline = TAKE_PTR(findings.baseline);
         return 0;
@@ -402,7 +392,8 @@ static int conclude(Work *w, Examined *x, Error **reterr) {
         r = take_baseline(w, &x->view);
         if (r < 0)
                 return r;
-        return work_set_voters(w);
+        work_set_voters(w);
+        return 0;
 }
 
 const Examination restore_examination = {

@@ -32,12 +32,12 @@ void restore_say(Work *w, PlanPart part, const char *fmt, ...) {
         text = format_args(fmt, ap);
         va_end(ap);
 
-        if (state->previews && (!text || strv_append(&state->plan[part], text) < 0))
-                state->plan_error = -ENOMEM;
+        if (state->previews)
+                strv_append(&state->plan[part], text);
 
         /* The summary of a preview contains the plan, so the command must not print it twice. */
         work_event(w, w->transaction ? EVENT_RESCUE_PLAN : EVENT_JOB_NOTE, state->previews ? LOG_DEBUG : LOG_NOTICE,
-                   NULL, "%s", text ?: fmt);
+                   NULL, "%s", text);
 }
 
 /* ---- before anything is changed ---- */
@@ -95,8 +95,7 @@ static void report_backup(Work *w, const View *v, bool bumps) {
 
         restore_say(w, PLAN_FOUND, "The backup %s (%" PRIu64 " KiB, revision %" PRId64 ") %s.", b->path, b->bytes >> 10,
                     b->revision, b->proved_earlier ? "is unchanged since it was verified" : "passed a test restore");
-        if (keys)
-                restore_say(w, PLAN_FOUND, "%s", keys);
+        restore_say(w, PLAN_FOUND, "%s", keys);
         if (!b->has_manifest)
                 restore_say(w, PLAN_FOUND,
                             "The backup has etcd's data only, so the hosts keep their configuration, client "
@@ -117,7 +116,7 @@ static void report_backup(Work *w, const View *v, bool bumps) {
         if (b->locked_out)
                 restore_say(w, PLAN_LOSS,
                             "These client directories will be locked out, because the backup has other passwords: %s.",
-                            locked_out ?: "?");
+                            locked_out);
         if (bumps)
                 restore_say(w, PLAN_ACTION,
                             "The revision is raised, so that watchers get an error instead of silently missing "
@@ -140,9 +139,6 @@ static int prove_and_mend(Work *w, const View *v, const HostFacts *own, Error **
                 .path = w->transaction ? path : NULL,
         };
         int r;
-
-        if (!path)
-                return -ENOMEM;
 
         FOREACH_HOST (h, w, HOSTS_PRESENT)
                 if (gets_data(w, h) && !fits_quota(b->bytes, host_facts_quota(&h->facts)))
@@ -214,9 +210,9 @@ int restore_prepare(Work *w, const View *v, const HostFacts *own, Error **reterr
 /* Returns whether this host needs no copy, since the backup is a file of its own on the same file system. */
 static bool link_backup(const Work *w) {
         _cleanup_free_ char *folder = format("%s/%s/" PACKAGE_FOLDER, DHETCD_HOST_DIR, w->job),
-                            *to = format("%s/" BACKUP_SNAPSHOT, folder ?: "");
+                            *to = format("%s/" BACKUP_SNAPSHOT, folder);
 
-        return restore_backup(w)->file && folder && to && mkdir_durable(folder, 0700) >= 0 &&
+        return restore_backup(w)->file && mkdir_durable(folder, 0700) >= 0 &&
                linkat(AT_FDCWD, restore_backup(w)->file, AT_FDCWD, to, AT_SYMLINK_FOLLOW) >= 0;
 }
 
@@ -342,8 +338,6 @@ static int set_cluster_id(Work *w, Host *h, Error **reterr) {
         const char *old = NOTES(w, restore_notes).cluster->old_cluster;
         _cleanup_free_ char *new = format("%" PRIx64, w->roster.etcd_cluster_id);
 
-        if (!new)
-                return -ENOMEM;
         return host_configure(h->client, w->job, w->step->name, &(ConfigureRequest){ .etcd_cluster_id = { old, new } },
                               CALL_TIMEOUT, reterr);
 }

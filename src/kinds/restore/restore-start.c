@@ -201,9 +201,7 @@ static int learn_members(Work *w, void *userdata, Error **reterr) {
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (host_is_member(h) && h->client_url)
                         h->member_id = 0;
-        r = work_unpin_members(w);
-        if (r < 0)
-                return r;
+        work_unpin_members(w);
         r = etcd_member_list(w->etcd, first->client_url, /* linearizable= */ true, ETCD_TIMEOUT, &members, reterr);
         if (r < 0)
                 return r;
@@ -215,9 +213,7 @@ static int learn_members(Work *w, void *userdata, Error **reterr) {
                 if (!m)
                         continue;
                 h->member_id = m->id;
-                r = etcd_member_endpoint(m, &endpoint);
-                if (r < 0)
-                        return r;
+                etcd_member_endpoint(m, &endpoint);
                 if (endpoint) {
                         free(h->client_url);
                         h->client_url = endpoint;
@@ -237,11 +233,9 @@ static int summarize(Work *w, Error **reterr) {
         left_out_report(w);
 
         FOREACH_HOST (h, w, HOSTS_ALL)
-                if (host_is_member(h) && host_is_lost(h) && strv_append(&silent, h->address) < 0)
-                        return -ENOMEM;
+                if (host_is_member(h) && host_is_lost(h))
+                        strv_append(&silent, h->address);
         list = strv_join(silent, ", ");
-        if (!list)
-                return -ENOMEM;
 
         return note_summary(w, reterr,
                             "restored the backup %s on %zu member%s, with the new cluster ID %" PRIx64

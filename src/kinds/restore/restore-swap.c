@@ -24,7 +24,7 @@ static bool has_quorum(const Work *w) {
 static int stage_member(Work *w, Host *h, Error **reterr) {
         _cleanup_free_ char *cluster = work_initial_cluster(w, NULL);
 
-        return cluster ? restore_stage_host(w, h, w->step->name, cluster, /* keep_used= */ false, reterr) : -ENOMEM;
+        return restore_stage_host(w, h, w->step->name, cluster, /* keep_used= */ false, reterr);
 }
 
 static int restore_stage_apply(void *world, Error **reterr) {
@@ -50,8 +50,11 @@ const Step step_restore_stage = {
 /* ---- the present data ---- */
 
 static int restore_save_check(void *world, Error **reterr) {
-        return has_quorum(world) ? 1
-                                 : skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
+        if (has_quorum(world))
+                return 1;
+
+        skip_step(reterr, "no quorum is reachable; the members' data directories are kept");
+        return 0;
 }
 
 /* A cluster whose data is broken may give no snapshot, and is the one that needs a restore most. */
@@ -60,7 +63,7 @@ static int restore_save_apply(void *world, Error **reterr) {
         int r;
 
         r = step_backup.apply(world, &why);
-        if (r == -ECANCELED || r == -ENOMEM || r == -ENOSPC)
+        if (r == -ECANCELED || r == -ENOSPC)
                 return fail_with(reterr, r, why);
         if (r < 0)
                 work_event(world, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
@@ -112,8 +115,8 @@ static char *trust_of_unpacked(const Work *w) {
         FOREACH_HOST (h, w, HOSTS_MEMBERS) {
                 const char *anchor = h->facts.tls ? h->facts.tls->peer.anchor : NULL;
 
-                if (anchor && *anchor && !streq(h->facts.unit.load_state, "loaded") && strv_append(&all, anchor) < 0)
-                        return NULL;
+                if (anchor && *anchor && !streq(h->facts.unit.load_state, "loaded"))
+                        strv_append(&all, anchor);
         }
         return all ? strv_join(all, "") : NULL;
 }
@@ -133,7 +136,7 @@ static int configure_host(Work *w, Host *h, Error **reterr) {
 
         values = json_pack("{ss ss}", "initial-cluster", cluster, "initial-cluster-state", "new");
         if (!values)
-                return -ENOMEM;
+                return -EILSEQ;
 
         r = nodes_membership(w, NODES_AFTER_JOB, &membership);
         if (r < 0)

@@ -15,7 +15,7 @@ char *restore_command_without(const Work *w, const Host *h) {
         const char *earlier = w->request->options.leave_out;
         _cleanup_free_ char *option = format("leave-out=%s%s%s", earlier ?: "", earlier ? "," : "", h->address);
 
-        return option ? request_command(w->request, option) : NULL;
+        return request_command(w->request, option);
 }
 
 static Error *advise_quota(const Work *w, const Host *h) {
@@ -38,7 +38,7 @@ static Error *advise_on_fault(const Work *w, const Host *h, TrialFault fault) {
                 return NULL;
 
         command = restore_command_without(w, h);
-        return command ? error_new("", advise("To restore without this member", "%s", command)) : NULL;
+        return error_new("", advise("To restore without this member", "%s", command));
 }
 
 Trial restore_trial(const Work *w, const char *staged_by) {

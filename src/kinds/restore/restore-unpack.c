@@ -21,8 +21,8 @@ static int unpack_on_fresh_host(Work *w, Host *h, Error **reterr) {
         int r;
 
         values = json_pack("{ss ss ss}", "name", h->name, "initial-cluster", cluster, "initial-cluster-state", "new");
-        if (!number || !values)
-                return -ENOMEM;
+        if (!values)
+                return -EILSEQ;
         r = nodes_membership(w, NODES_REHEARSAL, &membership);
         if (r < 0)
                 return r;
@@ -32,9 +32,7 @@ static int unpack_on_fresh_host(Work *w, Host *h, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = digest_bytes(restore_backup(w)->package, restore_backup(w)->package_size, digest);
-        if (r < 0)
-                return r;
+        digest_bytes(restore_backup(w)->package, restore_backup(w)->package_size, digest);
         r = host_deliver(h->client, w->job, restore_backup(w)->package, restore_backup(w)->package_size, digest,
                          CALL_TIMEOUT, reterr);
         if (r < 0)
@@ -57,7 +55,11 @@ static bool has_fresh_host(const Work *w) {
 }
 
 static int restore_unpack_check(void *world, Error **reterr) {
-        return has_fresh_host(world) ? 1 : skip_step(reterr, ALL_CONFIGURED);
+        if (has_fresh_host(world))
+                return 1;
+
+        skip_step(reterr, ALL_CONFIGURED);
+        return 0;
 }
 
 static int restore_unpack_apply(void *world, Error **reterr) {

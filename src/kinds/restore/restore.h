@@ -45,7 +45,6 @@ typedef struct RestoreState {
         Backup *backup;
         bool previews;               /* the job is a rescue that only shows its plan */
         char **plan[_PLAN_PART_MAX]; /* with `previews`: the lines of restore_say() */
-        int plan_error;              /* a line could not be stored */
         bool members_of_backup;      /* this host knows no cluster, so the members are the backup's */
 } RestoreState;
 

@@ -21,9 +21,7 @@ int restore_open_backup(Work *w, Error **reterr) {
 
         assert(!w->state);
 
-        w->state = state = calloc(1, sizeof(RestoreState));
-        if (!state)
-                return -ENOMEM;
+        w->state = state = xcalloc(1, sizeof(RestoreState));
 
         if (!w->request->options.backup)
                 return 0;

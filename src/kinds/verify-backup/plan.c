@@ -46,8 +46,6 @@ static int summarize(Work *w, const Backup *b, Error **reterr) {
         _cleanup_free_ char *locked_out = strv_join(b->locked_out, ", ");
         char time[64];
 
-        if (!locked_out)
-                return -ENOMEM;
         if (b->locked_out)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
                            "These client directories have no known password that the backup's data accepts: %s",
