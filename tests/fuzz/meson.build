@@ -26,7 +26,7 @@ if get_option('fuzz')
     'listen-urls' : [[], basic, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
     'monit-output' : [['../../src/engine/processes/login.c'], inspect, []],
-    'node-replies' : [['../../src/kinds/install/node-replies.c'], protocol, []],
+    'node-replies' : [['../../src/installer/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
     'port-test' : [['../../src/engine/ending/server-endpoints.c'], inspect, []],
     'sshd' : [[], disk, []],

@@ -3,7 +3,7 @@
 #include "test-util.h"
 
 #include "basic/string-util.h"
-#include "kinds/install/may-run.h"
+#include "installer/may-run.h"
 
 static void test_obstacle(void **state) {
         static const struct {

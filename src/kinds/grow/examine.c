@@ -12,7 +12,7 @@
 #include "inspect/installation.h"
 #include "kinds/add/add.h"
 #include "kinds/add/traits.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 
 #define EXAMINATIONS_MAX 3U
 

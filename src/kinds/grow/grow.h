@@ -2,7 +2,7 @@
 #pragma once
 
 #include "engine/work.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 
 /* examine.c. The step leaves the member list from before the installer in Work.state, as EtcdMembers. */
 extern const Step step_examine;

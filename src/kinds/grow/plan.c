@@ -6,7 +6,7 @@
 
 #include "grow.h"
 #include "kinds/add/add.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 
 /* clang-format off */
 static const Step *const steps[] = {

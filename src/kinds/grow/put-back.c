@@ -11,7 +11,7 @@
 #include "engine/recover/takeover.h"
 #include "engine/retry.h"
 #include "grow.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 
 static bool members_are_same(const EtcdMembers *before, const EtcdMembers *now) {
         for (const EtcdMember *m = before->items; m < before->items + before->n; m++)

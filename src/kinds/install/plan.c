@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-#include "install.h"
-#include "node-queries.h"
+#include "installer/install.h"
+#include "installer/node-queries.h"
 
 static const Step *const steps[] = { &step_install };
 

@@ -8,7 +8,7 @@
 #include "engine/forecast.h"
 #include "engine/notes.h"
 #include "kinds/add/add.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 #include "problems.h"
 #include "state.h"
 

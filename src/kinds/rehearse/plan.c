@@ -13,7 +13,7 @@
 #include "engine/recover/undo-job.h"
 #include "estimate.h"
 #include "kinds/add/add.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 #include "problems.h"
 #include "scratch.h"
 #include "state.h"

@@ -3,7 +3,7 @@
 /* A replacement between two runs of the Deephaven installer, in the same way as "grow" is an addition between them. */
 
 #include "kinds/grow/grow.h"
-#include "kinds/install/install.h"
+#include "installer/install.h"
 #include "kinds/replace/replace.h"
 
 /* clang-format off */

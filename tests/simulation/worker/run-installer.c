@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Replaces src/kinds/install/run-installer.c. The model runs a program in phases, and each phase is one call. */
+/* Replaces src/installer/run-installer.c. The model runs a program in phases, and each phase is one call. */
 
-#include "kinds/install/run-installer.h"
+#include "installer/run-installer.h"
 
 #include "basic/json-util.h"
 #include "model.h"

@@ -36,7 +36,7 @@ int installer_check_downgrade(Work *w, const Installer *i, Error **reterr) _must
 /* Refuses the job, or warns, if something is known that would make it fail while Deephaven is stopped. */
 int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **reterr) _must_check_;
 
-/* ---- processes.c ---- */
+/* ---- every-node.c ---- */
 
 /* Notes what monit monitors on every node before the job changes anything. "dhetcd install" has no earlier step, so for
  * that job this also calls obstacles_check(). */
