@@ -72,8 +72,8 @@ means that something is likely to stop working, or could not be checked. A _note
 	A learner does not respond. No node can be added until it is removed.
 
 *learner-left* (warning)
-	A learner has not been promoted, and no job is running that would promote it. A promotion by hand does
-	not compare its data with the leader's. To have that checked, remove the learner and add it with dhetcd.
+	A learner has not been promoted, and no job is running that would promote it. Remove the learner and add
+	the node with dhetcd, because a promotion by hand does not compare its data with the leader's.
 
 *peer-unreachable* (error)
 	A member cannot send 16 kB to the peer port of another member, using its own certificate and CAs. The
@@ -111,8 +111,9 @@ means that something is likely to stop working, or could not be checked. A _note
 ## Data
 
 *data-differs* (error)
-	The voters report different hashes for the same revision. Either side may be missing writes, so the
-	suggested command saves a backup of each.
+	The voters report different hashes for the same revision, or different auth revisions, which count the
+	changes of users and roles. Either side may be missing writes, so the suggested command saves a backup
+	of each.
 
 *data-damaged* (error)
 	A member does not start, and its journal reports a damaged database or write-ahead log (WAL).

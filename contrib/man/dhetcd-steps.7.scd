@@ -136,8 +136,11 @@ command in the Deephaven procedure "Add etcd nodes", that command is mentioned.
 	so the job restarts it. etcd 3.4.20 is refused, because a restart does not help there.
 
 	The job then writes a test key, and is rolled back if the leader and the learner give it different
-	revisions, because one of them has missed a write. Other clients, compaction and expiring leases do not
-	affect this comparison.
+	revisions, because one of them has missed a write. It is also rolled back if their database files differ
+	in the auth revision, which counts the changes of users and roles, in whether authentication is enabled,
+	or in one of the first 100,000 leases. Other clients, compaction and expiring leases do not affect these
+	comparisons. The job warns if it can compare only the auth revisions in the metrics because a file is
+	unreadable, or if users change so often that their comparison is not exact.
 
 *promote*
 	Makes the learner a voter, like "etcdctl.sh member promote". The last promotion is

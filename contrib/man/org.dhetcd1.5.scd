@@ -276,6 +276,9 @@ require *org.dhetcd1.inspect*, and all others require *org.dhetcd1.host-manage*.
 *AdminUser*
 	Reports DH_ADMIN_USER, and the other users and groups that _dh_users_ sets.
 
+*ReadDatabase*
+	Reports the auth revision and the lease IDs in the database file of the host's member.
+
 *TryConnect*
 	Tests whether ports on other hosts are reachable.
 

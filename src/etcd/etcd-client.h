@@ -189,6 +189,12 @@ typedef struct EtcdMetrics {
 /* Reads ENDPOINT/metrics. -EPROTO or -ENODATA where the member serves its metrics elsewhere. */
 int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetrics *ret, Error **reterr) _must_check_;
 
+/* Reads the number that this member increments with each change of a user or a role. If the member serves its metrics
+ * elsewhere and `use_raft` is set, the request is AuthStatus. A learner refuses that request, and it crashes the
+ * members of the cluster that run etcd 3.4. */
+int etcd_auth_revision(EtcdClient *c, const char *endpoint, bool use_raft, uint64_t timeout, uint64_t *ret,
+                       Error **reterr) _must_check_;
+
 /* These return 1 or 0, as the member itself sees it. They need neither a login nor a quorum. */
 int etcd_has_leader(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;
 int etcd_is_learner(EtcdClient *c, const char *endpoint, uint64_t timeout, Error **reterr) _must_check_;

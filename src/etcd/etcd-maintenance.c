@@ -517,3 +517,42 @@ int etcd_metrics(EtcdClient *c, const char *endpoint, uint64_t timeout, EtcdMetr
         }
         return 0;
 }
+
+static int request_auth_status(EtcdClient *c, const char *endpoint, uint64_t timeout, uint64_t *ret, Error **reterr) {
+        _cleanup_message_ Pb__AuthStatusResponse *answer = NULL;
+        Pb__AuthStatusRequest request = PB__AUTH_STATUS_REQUEST__INIT;
+        EtcdRequest q = {
+                .endpoint = endpoint,
+                .method = "etcdserverpb.Auth/AuthStatus",
+                .message = &request.base,
+                .deadline = deadline_after(timeout),
+        };
+        int r;
+
+        r = etcd_unary(c, q, &pb__auth_status_response__descriptor, &answer, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = answer->auth_revision;
+        return 0;
+}
+
+int etcd_auth_revision(EtcdClient *c, const char *endpoint, bool use_raft, uint64_t timeout, uint64_t *ret,
+                       Error **reterr) {
+        _cleanup_free_ Error *why = NULL;
+        _cleanup_free_ char *text = NULL;
+        double revision = 0;
+        int r;
+
+        r = read_metrics(c, endpoint, timeout, &text, &why);
+        if (r >= 0)
+                r = find_metric(text, endpoint, "etcd_debugging_auth_revision", &revision, &why);
+        if (r >= 0) {
+                *ret = bytes_of(revision);
+                return 0;
+        }
+        if (!use_raft || r == -ECANCELED || r == -ETIMEDOUT)
+                return fail_with(reterr, r, why);
+
+        return request_auth_status(c, endpoint, timeout, ret, reterr);
+}

@@ -58,6 +58,7 @@ host_sources = files(
   'methods/own-data-directory.c',
   'methods/prepare-data-directory.c',
   'methods/prune-data.c',
+  'methods/read-database.c',
   'methods/renew.c',
   'methods/restore.c',
   'methods/revoke-key.c',

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Compares the voters' data by HashKV. */
+/* Compares the voters' data by HashKV, and their users and roles by the auth revision. */
 
 #include "gather.h"
 
+#include "auth-revision.h"
 #include "basic/error.h"
+#include "hazards.h"
 #include "systemd/host-state.h"
 
 #define ROUNDS 4U
@@ -14,7 +16,8 @@
 typedef struct Hashed {
         ViewMember *member;
         EtcdHash hash;
-        bool lacks; /* it has applied the entries of that revision, and does not have the revision */
+        int64_t auth_offset; /* from the auth revision of the first voter */
+        bool lacks;          /* it has applied the entries of that revision, and does not have the revision */
 } Hashed;
 
 typedef struct Round {
@@ -118,8 +121,33 @@ static int hash_voters(const Inspector *in, const View *v, Round *round, Error *
         return 0;
 }
 
-static bool agree(const Hashed *a, const Hashed *b) {
+static int compare_auth(const Inspector *in, const View *v, Round *round, Error **reterr) {
+        bool use_raft = true;
+
+        FOREACH_VIEW_MEMBER (m, v)
+                if (!member_answers(m) || version_same_minor(m->status.version, "3.4.0"))
+                        use_raft = false;
+
+        for (Hashed *voter = round->voters + 1; voter < round->voters + round->n; voter++) {
+                AuthOffset offset = AUTH_OFFSET_UNKNOWN;
+                int r;
+
+                r = auth_offset_measure(in, round->voters[0].member->endpoint, voter->member->endpoint, use_raft,
+                                        &offset, reterr);
+                if (r < 0)
+                        return r;
+
+                voter->auth_offset = auth_offset_proven(&offset);
+        }
+        return 0;
+}
+
+static bool keys_agree(const Hashed *a, const Hashed *b) {
         return a->lacks == b->lacks && (a->lacks || a->hash.hash == b->hash.hash);
+}
+
+static bool agree(const Hashed *a, const Hashed *b) {
+        return keys_agree(a, b) && a->auth_offset == b->auth_offset;
 }
 
 static size_t count_agreeing(const Round *round, const Hashed *voter) {
@@ -166,13 +194,19 @@ static int run_round(const Inspector *in, View *v, unsigned number, Round *round
                 return r;
 
         v->cluster.data_revision = round->revision ?: round->voters[0].hash.revision;
+        v->cluster.keys_agree = true;
+        for (size_t i = 1; i < round->n; i++)
+                if (!keys_agree(round->voters, round->voters + i))
+                        v->cluster.keys_agree = false;
         judge_voters(round);
         return 0;
 }
 
 int inspect_data(const Inspector *in, View *v) {
         _cleanup_free_ Hashed *voters = xcalloc(v->cluster.n_members + 1, sizeof(Hashed));
+        _cleanup_free_ Error *auth_error = NULL;
         Round round = { .voters = voters };
+        int r;
 
         FOREACH_VIEW_MEMBER (m, v)
                 if (!m->learner && member_works(m))
@@ -180,12 +214,17 @@ int inspect_data(const Inspector *in, View *v) {
         if (round.n < 2)
                 return 0;
 
+        r = compare_auth(in, v, &round, &auth_error);
+        if (r == -ECANCELED)
+                return r;
+
         for (unsigned number = 0; number < ROUNDS; number++) {
                 _cleanup_free_ Error *why = NULL;
-                int r;
 
                 free(TAKE_PTR(v->cluster.data_error));
                 r = run_round(in, v, number, &round, &why);
+                if (r >= 0)
+                        v->cluster.data_error = TAKE_PTR(auth_error);
                 if (r >= 0 || r == -ECANCELED)
                         return r;
 

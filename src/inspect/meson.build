@@ -2,6 +2,7 @@
 # The view of an installation, how it is gathered, and the table of checks.
 inspect_sources = files(
   'alarm-text.c',
+  'auth-revision.c',
   'call-times.c',
   'certificate-dates.c',
   'cnf-match.c',

@@ -118,6 +118,7 @@ typedef struct ViewCluster {
 
         int64_t data_revision; /* at which the voters' data was compared */
         Error *data_error;     /* why it could not be */
+        bool keys_agree;       /* If the voters differ, then only in their auth revisions. */
 } ViewCluster;
 
 typedef struct ViewHost {

@@ -59,6 +59,13 @@ DEFINE_RECORD(ChangedAnswer, changed_answer,
         FIELD(kept, .empty = EMPTY_OMIT),
         FIELD(displaced, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(DatabaseAnswer, database_answer,
+        FIELD(unreadable),
+        FIELD(index, .required = true),
+        FIELD(auth_revision, .required = true),
+        FIELD(auth_enabled),
+        FIELD(leases));
+
 DEFINE_RECORD(PartAnswer, part_answer,
         FIELD(total, .required = true));
 /* clang-format on */

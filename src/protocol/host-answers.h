@@ -101,6 +101,19 @@ typedef struct ChangedAnswer {
 } ChangedAnswer;
 DECLARE_RECORD(ChangedAnswer, changed_answer);
 
+#define DATABASE_LEASES_MAX 100000U
+
+/* The answer of ReadDatabase. */
+typedef struct DatabaseAnswer {
+        Pool *pool;
+        const char *unreadable; /* why the other fields are empty, or NULL */
+        uint64_t index;         /* The database contains at least the raft entries up to this one. */
+        uint64_t auth_revision;
+        bool auth_enabled;
+        char *const *leases; /* the lowest DATABASE_LEASES_MAX IDs in ascending order, as 16 hexadecimal digits */
+} DatabaseAnswer;
+DECLARE_RECORD(DatabaseAnswer, database_answer);
+
 /* Comes with each part of a file that is fetched. */
 typedef struct PartAnswer {
         Pool *pool;

@@ -47,6 +47,7 @@ typedef enum MethodFlags {
         X(Examine, examine, METHOD_INSPECTS)                                                                           \
         X(Compare, compare, METHOD_INSPECTS)                                                                           \
         X(Changes, changes, METHOD_INSPECTS)                                                                           \
+        X(ReadDatabase, read_database, 0)                                                                              \
         X(ScriptOutput, script_output, 0)                                                                              \
         X(AdminUser, admin_user, METHOD_ADMIN | METHOD_TELLS_ADMIN)                                                    \
         X(TryConnect, try_connect, 0)                                                                                  \

@@ -228,6 +228,10 @@ int host_deliver(HostClient *h, const char *job, const void *data, size_t size, 
         return deliver(h, job, &(DeliverRequest){ .package = text, .digest = digest }, timeout, reterr);
 }
 
+int host_read_database(HostClient *h, DatabaseAnswer *ret, Error **reterr) {
+        return ask(h, HOST_METHOD(ReadDatabase), json_object(), CALL_TIMEOUT, database_answer_type(), ret, reterr);
+}
+
 int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, Error **reterr) {
         return ask(h, HOST_METHOD(CheckRestore), json_object(), timeout, check_restore_answer_type(), ret, reterr);
 }

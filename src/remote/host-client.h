@@ -142,6 +142,9 @@ int host_settings(HostClient *h, const char *job, uint64_t timeout, json_t **ret
 int host_deliver(HostClient *h, const char *job, const void *data, size_t size, const char *digest, uint64_t timeout,
                  Error **reterr) _must_check_;
 
+/* ReadDatabase(): the auth revision and the leases in the database file of this host's member. */
+int host_read_database(HostClient *h, DatabaseAnswer *ret, Error **reterr) _must_check_;
+
 /* CheckRestore(): which program would restore a backup on this host. */
 int host_check_restore(HostClient *h, uint64_t timeout, CheckRestoreAnswer *ret, Error **reterr) _must_check_;
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* The etcd user writes the database, and root reads its consistent index. */
+/* The etcd user writes the database, and root reads its consistent index, auth revision and leases. */
 
 #include <endian.h>
 #include <string.h>
@@ -13,6 +13,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         _cleanup_close_ int fd = memfd_create("db", MFD_CLOEXEC);
+        static DatabaseState state;
         uint64_t index;
 
         MUST(fd >= 0 && write_all(fd, data, size) >= 0);
@@ -20,5 +21,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
 
         /* An index is never made up, so its eight bytes are in the file. */
         MUST(index == 0 || memmem(data, size, &(uint64_t){ htobe64(index) }, sizeof(index)));
+
+        if (database_read_state(fd, &state) >= 0)
+                MUST(state.index == index && state.n_leases <= DATABASE_LEASES_MAX);
         return 0;
 }

@@ -410,7 +410,7 @@ static const struct {
             { M "name", "''" },
             { "hosts.1.facts", "null" },
             { "hosts.0.facts.open_jobs", "[{'job':'x'}]" } } },
-        { "learner-left", "10.0.0.2", "no job", "promote a2", false, { { M "learner", "true" } } },
+        { "learner-left", "10.0.0.2", "no job", "remove a2", false, { { M "learner", "true" } } },
         { "phantom-voter",
           "10.0.0.2",
           "never started",

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
+#include <fcntl.h>
 #include <sys/mman.h>
 
 #include "basic/fs.h"
@@ -36,9 +37,24 @@ static void test_sample(void **state) {
         assert_int_equal(index_of(data, size), 0);
 }
 
+static void test_state(void **state) {
+        _cleanup_close_ int fd = open(SAMPLE, O_RDONLY | O_CLOEXEC), empty = memfd_create("db", MFD_CLOEXEC);
+        static DatabaseState found;
+
+        assert_int_equal(database_read_state(fd, &found), 0);
+        assert_int_equal(found.index, INDEX);
+        assert_int_equal(found.auth_revision, 18);
+        assert_false(found.auth_enabled);
+        assert_int_equal(found.n_leases, 22);
+        for (size_t i = 1; i < found.n_leases; i++)
+                assert_true(found.leases[i - 1] < found.leases[i]);
+        assert_int_equal(database_read_state(empty, &found), -EBADMSG);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_sample),
+                cmocka_unit_test(test_state),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -275,21 +275,21 @@ static void advise_backup_of_each(Examiner *e, Finding *f) {
 }
 
 void check_data(Examiner *e) {
+        const ViewCluster *cluster = &e->view->cluster;
+        const char *what = cluster->keys_agree ? "user and role data"
+                                               : PURPOSE("data at revision %" PRId64, cluster->data_revision);
+
         FOREACH_VIEW_MEMBER (m, e->view) {
                 Finding *f;
 
                 if (m->data == DATA_DIFFERS && !is_taken_out(e, m)) {
                         f = finding_add(e, member_label(m), NULL,
-                                        "its data at revision %" PRId64
-                                        " differs from that of the majority, and either side may lack writes",
-                                        e->view->cluster.data_revision);
+                                        "its %s differs from that of the majority, and either side may lack writes",
+                                        what);
                         advise_backup_of_each(e, f);
                 }
                 if (m->data == DATA_DISPUTED) {
-                        f = finding_add(e, NULL, NULL,
-                                        "the voters have different data at revision %" PRId64
-                                        ", and no majority agrees",
-                                        e->view->cluster.data_revision);
+                        f = finding_add(e, NULL, NULL, "the voters have different %s, and no majority agrees", what);
                         advise_backup_of_each(e, f);
                         return;
                 }
@@ -381,11 +381,9 @@ void check_learner_left(Examiner *e, const ViewMember *m, const HostFacts *facts
                 return;
 
         f = finding_add(e, m->address, NULL, "member %" PRIx64 " answers, and no job of dhetcd is running", m->id);
-        finding_command(f, NULL, "%s member promote %" PRIx64, DH_ETCDCTL, m->id,
-                        advise_text("This does not compare the learner's data with the leader's. To have that checked, "
-                                    "or if the learner has not caught up, run \"member remove %" PRIx64
-                                    "\" instead, and add the node with dhetcd",
-                                    m->id));
+        finding_command(f, NULL, "%s member remove %" PRIx64, DH_ETCDCTL, m->id,
+                        advise_text("Then add the node with dhetcd, which compares its data with the leader's before "
+                                    "the promotion"));
 }
 
 /* A learner that the job has added and started has to answer for its clients and peers to be checked. */

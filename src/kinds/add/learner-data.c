@@ -5,7 +5,9 @@
  * Each member numbers the writes itself, so a write that one member lacks shifts all of its later revisions. The job
  * therefore writes a key, and compares the revision that each of the two members has given to that write. Other
  * clients, compaction and expiring leases do not affect the result. A hash is no alternative: a learner does not answer
- * HashKV, and the request would block the leader's writes. */
+ * HashKV, and the request would block the leader's writes.
+ *
+ * Changes of users, roles and leases have no revision of that kind, so learner-database.c compares them. */
 
 #include "learner-data.h"
 
@@ -17,18 +19,14 @@
 #include "engine/cluster/cluster.h"
 #include "engine/retry.h"
 #include "inspect/hazards.h"
+#include "learner-database.h"
 #include "learner.h"
 
 typedef struct Probe {
         const char *key;
         Host *leader;
         int64_t at_leader, at_learner; /* the revision of the key; 0 if the member lacks it */
-        EtcdStatus learner;            /* read only if the revisions differ */
 } Probe;
-
-static void probe_done(Probe *probe) {
-        etcd_status_done(&probe->learner);
-}
 
 static int write_key(Work *w, Probe *probe, Error **reterr) {
         int r;
@@ -78,7 +76,7 @@ static int confirm_difference(Work *w, Probe *probe, Error **reterr) {
         if (revision != probe->at_leader)
                 return fail(reterr, -EAGAIN, "the key %s was written again during the comparison", probe->key);
 
-        return etcd_status(w->etcd, work_node(w)->client_url, ETCD_TIMEOUT, &probe->learner, reterr);
+        return 0;
 }
 
 static int compare_once(Work *w, void *userdata, Error **reterr) {
@@ -117,24 +115,48 @@ static Advice *advise_raft_snapshot(const EtcdStatus *learner) {
                             learner->raft_applied_index - 1));
 }
 
-int learner_check_data(Work *w, Error **reterr) {
-        _cleanup_free_ char *key = cluster_probe_key(w);
-        _cleanup_(probe_done) Probe probe = { .key = key };
+/* Returns -EUCLEAN with the difference. */
+static int compare_keys(Work *w, const char *key, Error **reterr) {
+        Probe probe = { .key = key };
         int r;
 
         r = work_retry(w, &(Retry){ .timeout = GATE_TIMEOUT }, compare_once, &probe, reterr);
         if (r < 0)
                 return r;
-
-        /* If this fails, the verification or the rollback deletes the key. */
-        (void) (cluster_forget_probe(w, NULL) < 0);
         if (probe.at_learner == probe.at_leader)
                 return 0;
 
-        return fail(reterr, -EUCLEAN,
-                    "the learner on %s has different data than the leader %s, and was not promoted: a test write has "
-                    "revision %" PRId64 " on the leader, but %s on the learner",
-                    work_node(w)->address, probe.leader->address, probe.at_leader,
-                    probe.at_learner > 0 ? PURPOSE("%" PRId64, probe.at_learner) : "is missing",
-                    advise_upgrade(&probe.learner), advise_raft_snapshot(&probe.learner));
+        return fail(reterr, -EUCLEAN, "a test write has revision %" PRId64 " on %s, but %s on the learner",
+                    probe.at_leader, probe.leader->address,
+                    probe.at_learner > 0 ? PURPOSE("%" PRId64, probe.at_learner) : "is missing");
+}
+
+static int read_status(Work *w, void *userdata, Error **reterr) {
+        return etcd_status(w->etcd, work_node(w)->client_url, ETCD_TIMEOUT, userdata, reterr);
+}
+
+int learner_check_data(Work *w, Error **reterr) {
+        _cleanup_free_ char *key = cluster_probe_key(w);
+        _cleanup_(etcd_status_done) EtcdStatus learner = {};
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = compare_keys(w, key, &why);
+        if (r >= 0)
+                r = learner_compare_database(w, key, &why);
+        if (r < 0 && r != -EUCLEAN)
+                return fail_with(reterr, r, why);
+
+        /* If this fails, the verification or the rollback deletes the key. */
+        (void) (cluster_forget_probe(w, NULL) < 0);
+        if (r >= 0)
+                return 0;
+
+        r = work_wait_out(w, read_status, &learner, reterr);
+        if (r < 0)
+                return r;
+
+        return fail(reterr, -EUCLEAN, "the learner on %s has different data than the cluster, and was not promoted: %s",
+                    work_node(w)->address, CAUSE(why, -EUCLEAN), advise_upgrade(&learner),
+                    advise_raft_snapshot(&learner));
 }

@@ -22,6 +22,9 @@ class ForcedByHand(LabCase):
     seconds = 90
     lab_options = {"hosts": 3, "members": 2, "keys": 20, "etcd_version": "3.5.16", "switches": {"ca": "same"}}
 
+    change, difference = ("put", "/last-write", "precious"), "a test write has revision"
+    query, answer = ("get", "/last-write"), "precious"
+
     def start_once_with(self, line):
         key = line.partition(":")[0]
         by_hand.sh(self.lab, "dh1", f"cp {CONFIG} /root/config && sed -i '/^{key}:/d' {CONFIG} && "
@@ -29,7 +32,7 @@ class ForcedByHand(LabCase):
                    f"cat /root/config >{CONFIG} && systemctl restart dh-etcd")
 
     def test_the_addition_is_rolled_back_and_succeeds_after_the_advice(self):
-        self.lab.etcdctl("dh1", "put", "/last-write", "precious")
+        self.lab.etcdctl("dh1", *self.change)
         time.sleep(1)  # etcd commits its database every 100 ms.
         self.lab.cut_power("dh1")
         self.lab.cut_power("dh2")
@@ -40,6 +43,7 @@ class ForcedByHand(LabCase):
 
         before = members(self.lab)
         said = " ".join(self.add(address(3), expect=ROLLED_BACK).split())
+        self.assertIn(self.difference, said)
         self.assertEqual(members(self.lab), before)
         steps = {line.get("DHETCD_STEP") for line in self.journal(self.newest_job()["job"])}
         self.assertIn("sync", steps)
@@ -48,16 +52,25 @@ class ForcedByHand(LabCase):
 
         self.start_once_with(re.search(r"snapshot-count: \d+", said)[0])
         self.add(address(3))
-        read = self.lab.etcdctl("dh1", "get", "/last-write", endpoints=f"https://{address(3)}:2379")
-        self.assertIn("precious", read.stdout)
+        read = self.lab.etcdctl("dh1", *self.query, endpoints=f"https://{address(3)}:2379")
+        self.assertIn(self.answer, read.stdout)
+
+
+class LostLease(ForcedByHand):
+    """The last write has no key, so only the database files show it."""
+
+    change, difference = ("lease", "grant", "3600"), "the lease"
+    query, answer = ("lease", "list"), "found 1 leases"
 
 
 class Churn(threading.Thread):
-    """Attaches keys to leases that expire, and compacts the history, as fast as etcd allows."""
+    """Attaches keys to leases that expire, and compacts the history, as fast as etcd allows. Also changes users
+    up to ten times a second."""
 
     def __init__(self, lab):
         super().__init__(daemon=True)
         self.client, self.stopped, self.rounds = Client(lab), threading.Event(), 0
+        self.next_user = 0.0
 
     def run(self):
         while not self.stopped.wait(0.01):
@@ -72,6 +85,11 @@ class Churn(threading.Thread):
         answer = self.client.call("KV/Put", field(1, f"/leased/{lease}") + field(2, "x") + field(3, lease))
         revision = dict(grpc.fields(dict(grpc.fields(answer))[1]))[3]
         self.client.call("KV/Compact", field(1, revision))
+        if time.monotonic() < self.next_user:
+            return
+        self.next_user = time.monotonic() + 0.2
+        self.client.call("Auth/UserAdd", field(1, f"user-{lease}") + field(3, field(1, 1)))  # It has no password.
+        self.client.call("Auth/UserDelete", field(1, f"user-{lease}"))
 
 
 class BusyCluster(RealHostCase):
@@ -80,7 +98,7 @@ class BusyCluster(RealHostCase):
     seconds = 60
     lab_options = {"hosts": 3, "members": 1, "keys": 100, "switches": {"ca": "same"}}
 
-    def test_writes_compaction_and_expiring_leases_cause_no_false_alarm(self):
+    def test_writes_compaction_users_and_expiring_leases_cause_no_false_alarm(self):
         churn = Churn(self.lab)
         churn.start()
         self.addCleanup(churn.join)
@@ -94,7 +112,11 @@ class BusyCluster(RealHostCase):
         self.wait("leases expire", leases_expire, 30)
         with self.lab.writer(name="fast", rate=0) as fast:
             rounds = churn.rounds
-            self.add(address(2), address(3))
+            summary = self.add(address(2), address(3))
+            self.assertNotIn("compared", summary)
+            report = self.lab.exec("dh1", ["dhetcd", "doctor"], check=False, timeout=120).stdout
+            self.assertIn("last good backup", report)
+            self.assertNotIn("data-differs", report)
             self.assertGreater(churn.rounds, rounds + 20)
             fast.stop()
             print(f"{churn.rounds - rounds} leases and compactions, and {fast.check(expect_writes=200)}")

@@ -219,7 +219,8 @@ FAULTS = {
     "cannot-restart": defect("cannot-restart", "TryStart"),
     "firewall": defect("firewall", "Enable"),
     "bad-clients": defect("bad-clients", "Enable"),
-    "lost-write": defect("lost-write", "Enable"),
+    **{name: defect(name, "Enable")
+       for name in ("lost-write", "lost-user", "lost-auth", "lost-lease", "lost-revocation")},
 
     "fail-midway": Fault("error", lambda site, call: call.is_installer_phase(), fail_midway),
     "upgrade-midway": Fault("error", lambda site, call: call.method == "copy", upgrade_midway),

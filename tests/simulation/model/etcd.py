@@ -70,7 +70,7 @@ class Cluster:
         self.gone = 0  # the host that was lost before the job, if any
         self.found_dead = 0  # the member to be replaced, if it was lost before the job had examined it
         self.removed_dead = False  # That member has been removed.
-        self.defects: dict[int, str] = {}  # by host: "firewall", "bad-clients", "cannot-restart" or "lost-write"
+        self.defects: dict[int, str] = {}  # by host: the name of a defect in harness/faults.py
         self.keys = dict(INITIAL_KEYS)
         self.mod_revisions: dict[bytes, int] = {}
         self.index = 100_000
@@ -270,6 +270,10 @@ class Cluster:
         """Listing the alarms goes through the raft log. The worker uses that to test the quorum without a write."""
         self.commit()
 
+    def auth_status(self, at: int, request: Json) -> Json:
+        self.commit()
+        return {"auth_revision": self.auth_revision(at)}
+
     def hash_kv(self, at: int, request: Json) -> Json:
         return {"hash": 1, "compact_revision": 1, "hash_revision": request.get("revision", self.revision)}
 
@@ -299,7 +303,19 @@ class Cluster:
 
     METHODS = {"MemberAdd": member_add, "MemberPromote": member_promote, "MemberRemove": member_remove,
                "MemberList": member_list, "MoveLeader": move_leader, "Authenticate": authenticate, "Status": status,
-               "Alarm": alarm, "HashKV": hash_kv, "Snapshot": snapshot, "Range": get, "Put": put, "DeleteRange": delete}
+               "Alarm": alarm, "HashKV": hash_kv, "Snapshot": snapshot, "Range": get, "Put": put, "DeleteRange": delete,
+               "AuthStatus": auth_status}
+
+    def auth_revision(self, at: int) -> int:
+        return 20 - (self.defects.get(at) == "lost-user")
+
+    def database(self, at: int) -> Json:
+        """The answer to ReadDatabase. Each write grants a lease, which only the leader has committed so far."""
+        defect = self.defects.get(at)
+        leases = {"lost-lease": [1], "lost-revocation": [1, 2, 3]}.get(defect, [1, 2])
+        leases.append(self.index - (at != self.leader))
+        return {"index": self.index, "auth_revision": self.auth_revision(at), "auth_enabled": defect != "lost-auth",
+                "leases": [f"{lease:016x}" for lease in leases]}
 
     def metrics(self, at: int) -> str:
         if at not in self.processes:
@@ -308,4 +324,5 @@ class Cluster:
         peers = [f'etcd_network_active_peers{{Local="{own:x}",Remote="{self.members[number].id:x}"}} 1'
                  for number in self.connected() if number != at]
         return "\n".join([f"etcd_server_quota_backend_bytes {2 << 30}", f"etcd_server_has_leader {self.leader > 0:d}",
+                          f"etcd_debugging_auth_revision {self.auth_revision(at)}",
                           f"etcd_mvcc_db_total_size_in_bytes {len(DATABASE)}", *peers, ""])

@@ -228,4 +228,5 @@ class Host:
                "Configure": configure, "ManageUnit": manage_unit, "Enable": enable, "Undo": undo,
                "ReadHistory": read_history, "WriteHistory": write_history, "Unlock": unlock, "Recall": recall,
                "Compare": compare, "StartProcesses": start_processes,
+               "ReadDatabase": lambda host, request: host.etcd.database(host.number),
                "RevokeKey": lambda host, request: None, **facts.METHODS}
