@@ -33,7 +33,9 @@ job. dhetcd replaces these secrets with "[masked]":
 - The passwords in the client directories and the configuration package of the host that runs the script. A
   password with fewer than eight characters is masked only where it appears as a whole word.
 - Private keys in PEM format, if they are printed with their BEGIN line.
-- Answers that *Answer=* has read from a file, except in the output of the installer.
+- The answers that *Answer=* takes from files.
+- Other answers, the variables of *Environment=* and, for the installer, the settings in _cluster.cnf_, if the prompt
+  or name contains "pass", "secret" or "credential". Paths and values shorter than six characters are not masked.
 
 Masking is best effort. It does not recognize encoded or newly generated passwords, and a separate
 installation host usually has no passwords to compare with. Log files that a script writes itself are not

@@ -102,6 +102,12 @@ int answers_add(char ***list, const char *value, const char **ret_wrong) {
         return 0;
 }
 
+const char *answer_of(const char *item) {
+        const char *answer = strstr(item, ARROW) + strlen(ARROW);
+
+        return answer + strspn(answer, BLANKS);
+}
+
 const char *answers_find(char *const *list, const char *question) {
         const char *found = NULL;
 
@@ -114,7 +120,7 @@ const char *answers_find(char *const *list, const char *question) {
                 while (n > 0 && strchr(BLANKS, (*item)[n - 1]))
                         n--;
                 if (memmem(question, strlen(question), *item, n))
-                        found = arrow + strlen(ARROW);
+                        found = answer_of(*item);
         }
-        return found ? found + strspn(found, BLANKS) : NULL;
+        return found;
 }

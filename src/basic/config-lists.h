@@ -17,5 +17,9 @@ unsigned host_ports_find(char *const *list, const char *address, unsigned usual)
 int assignments_add(char ***list, const char *value, const char **ret_wrong);
 
 /* Answer=: an item is "TEXT => ANSWER". The lookup returns NULL if the question contains no item's text. */
+#define ANSWER_FROM_FILE "file:"
+#define ANSWER_FILE_SIZE_MAX 4096U
 int answers_add(char ***list, const char *value, const char **ret_wrong);
 const char *answers_find(char *const *list, const char *question);
+/* Returns the ANSWER of an item. */
+const char *answer_of(const char *item);

@@ -5,8 +5,10 @@
 #include <ctype.h>
 #include <fcntl.h>
 
+#include "basic/config-lists.h"
 #include "basic/fs.h"
 #include "basic/names.h"
+#include "basic/record.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
 #include "package-archive.h"
@@ -16,6 +18,7 @@
 #define PASSWORD_FILE_SIZE_MAX 4096U
 #define PASSWORD_SIZE_MAX 1024U
 #define DISTINCTIVE_SIZE 8U /* a shorter password is masked only where it is a whole word */
+#define GUESSED_SIZE_MIN 6U /* A shorter value is more likely a word such as "yes" or "false". */
 #define KEY_TEXT_SIZE 48U   /* a full line of PEM has at least 64 characters, and few paths have this many */
 #define KEY_GAP_LINES 8U    /* a trace has other lines between those of a key */
 #define KEY_LABEL "PRIVATE KEY-----"
@@ -72,6 +75,45 @@ void secrets_add_host(Secrets *s) {
                         secrets_add(s, text);
         }
         secrets_add_package(s, DH_PACKAGE);
+}
+
+/* Adds the value if the first `size` bytes of its name or prompt suggest a password. A path is not a password. */
+static void add_if_password(Secrets *s, const char *name, size_t size, const char *value) {
+        static const char *const words[] = { "pass", "secret", "credential" };
+
+        if (strlen(value) < GUESSED_SIZE_MIN || *value == '/')
+                return;
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++) {
+                const char *found = strcasestr(name, words[i]);
+
+                if (found && found < name + size)
+                        secrets_add(s, value);
+        }
+}
+
+void secrets_add_settings(Secrets *s, const Config *config) {
+        STRV_FOREACH (item, config->script_answers) {
+                _cleanup_(free_secretp) char *text = NULL;
+                const char *answer = answer_of(*item);
+
+                if (strncmp(answer, ANSWER_FROM_FILE, strlen(ANSWER_FROM_FILE)) != 0)
+                        add_if_password(s, *item, (size_t) (answer - *item), answer);
+                else if (untrusted_path_read(answer + strlen(ANSWER_FROM_FILE), ANSWER_FILE_SIZE_MAX, &text, NULL,
+                                             NULL) >= 0)
+                        secrets_add(s, text);
+        }
+
+        STRV_FOREACH (item, config->script_environment) {
+                size_t size = strcspn(*item, "=");
+
+                add_if_password(s, *item, size, *item + size + 1);
+        }
+}
+
+void secrets_add_cnf(Secrets *s, const ClusterCnf *cnf) {
+        FOREACH_ITEM (entry, cnf, entries)
+                add_if_password(s, entry->key, strlen(entry->key), entry->value);
 }
 
 /* ---- finding them ---- */

@@ -8,6 +8,8 @@
 #include <stddef.h>
 
 #include "basic/cleanup.h"
+#include "basic/config.h"
+#include "cnf/cluster-cnf.h"
 
 #define SECRET_MASK "[masked]"
 #define SECRET_LINE_SIZE 8192U
@@ -27,6 +29,11 @@ void secrets_add(Secrets *s, const char *text);
  * that cannot be read are skipped. */
 void secrets_add_package(Secrets *s, const char *path);
 void secrets_add_host(Secrets *s);
+
+/* These add what the scripts and the installer are given: every answer that Answer= takes from a file, and those other
+ * answers, variables of Environment= and settings of cluster.cnf whose prompt or name suggests a password. */
+void secrets_add_settings(Secrets *s, const Config *config);
+void secrets_add_cnf(Secrets *s, const ClusterCnf *cnf);
 
 /* Returns the next line of the output with its secrets masked. A NUL becomes a space. Caller frees. */
 char *secrets_mask(Secrets *s, const char *line, size_t size);

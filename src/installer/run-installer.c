@@ -222,11 +222,21 @@ static int run_installer_unit(const Run *r, const Program *p, char **ret_result,
         return transient_unit_run(r->bus, &u, r->timeout + STOP_TIMEOUT, ret_result, reterr);
 }
 
+/* The unit reads the settings when it starts, so they may be newer than those of the job. */
+static void collect_secrets(Secrets *secrets, const Installer *installer) {
+        _cleanup_(config_freep) Config *config = config_load_lenient(/* dir= */ NULL);
+
+        secrets_add_settings(secrets, config);
+        if (installer->cnf)
+                secrets_add_cnf(secrets, installer->cnf);
+        secrets_add_host(secrets);
+}
+
 static int start_installer_unit(Run *r, const Program *p, sd_event *event, char **ret_result, Error **reterr) {
         int k;
 
         if (!r->is_check)
-                secrets_add_host(&r->secrets);
+                collect_secrets(&r->secrets, p->installer);
 
         k = unit_io_open_fifo(r->unit, p->installer->uid, &r->fifo, reterr);
         if (k < 0)

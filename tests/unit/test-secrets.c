@@ -39,6 +39,25 @@ static void test_passwords(void **state) {
         expect_unchanged(&s, "");
 }
 
+static void test_settings_and_cluster_cnf(void **state) {
+        static const char text[] = "DH_KEYSTORE_PASSWORD='from the cnf'\nDH_PASSWORD_FILE=/etc/passwords\n"
+                                   "DH_USE_PASSWORD=false\nDH_DOMAIN_ROOT=example.com\n";
+        const Config config = {
+                .script_answers = (char *[]){ "Passphrase => from-the-answer", "Change the password? => yes",
+                                              "Host => passenger", "Key => file:/nonexistent", NULL },
+                .script_environment = (char *[]){ "LDAP_SECRET=from-a-variable", "MODE=passive", NULL },
+        };
+        _cleanup_(cluster_cnf_freep) ClusterCnf *cnf = NULL;
+        _cleanup_(secrets_done) Secrets s = {};
+
+        assert_int_equal(cluster_cnf_parse(text, strlen(text), &cnf, NULL), 0);
+        secrets_add_cnf(&s, cnf);
+        secrets_add_settings(&s, &config);
+
+        expect(&s, "from the cnf, from-the-answer, from-a-variable", "[masked], [masked], [masked]");
+        expect_unchanged(&s, "/etc/passwords false example.com yes passenger passive");
+}
+
 static void test_private_keys(void **state) {
         Secrets s = {};
 
@@ -97,6 +116,7 @@ static void test_password_anywhere_in_a_long_line(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_passwords),
+                cmocka_unit_test(test_settings_and_cluster_cnf),
                 cmocka_unit_test(test_private_keys),
                 cmocka_unit_test(test_label_without_a_key),
                 cmocka_unit_test(test_password_in_two_reads),

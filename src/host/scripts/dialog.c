@@ -25,8 +25,6 @@
 #define DISCARD_AFTER_STOP_SEC 5U /* shorter than the stop timeouts of the units */
 #define UNANSWERED_MAX 20U
 #define REPEATS_MAX 20U /* how often one answer is typed in a row */
-#define ANSWER_SIZE_MAX 4096U
-#define FROM_FILE "file:"
 
 /* A secret may arrive in several reads, so output is held back until its line is complete. */
 typedef struct HeldLine {
@@ -155,18 +153,16 @@ static int type_answer(const Dialog *d, const char *answer, Error **reterr) {
         struct termios modes;
         int r;
 
-        if (strncmp(answer, FROM_FILE, strlen(FROM_FILE)) == 0) {
-                const char *path = answer + strlen(FROM_FILE);
+        if (strncmp(answer, ANSWER_FROM_FILE, strlen(ANSWER_FROM_FILE)) == 0) {
+                const char *path = answer + strlen(ANSWER_FROM_FILE);
 
                 r = root_owned_check(path, reterr);
                 if (r < 0)
                         return r;
 
-                r = read_file(path, ANSWER_SIZE_MAX, /* follow= */ true, &text, NULL);
+                r = read_file(path, ANSWER_FILE_SIZE_MAX, /* follow= */ true, &text, NULL);
                 if (r < 0)
-                        return fail_to_read(reterr, r, path, ANSWER_SIZE_MAX);
-                if (d->secrets)
-                        secrets_add(d->secrets, text);
+                        return fail_to_read(reterr, r, path, ANSWER_FILE_SIZE_MAX);
                 answer = text;
         }
 

@@ -62,6 +62,8 @@ static int run_masked(char *const *argv, const Config *config) {
 
         secrets_add_host(&secrets);
 
+        secrets_add_settings(&secrets, config);
+
         /* On a new node, only the package in the working directory contains the passwords. */
         secrets_add_package(&secrets, PACKAGE_NAME);
 

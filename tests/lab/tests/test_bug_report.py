@@ -47,6 +47,11 @@ class BugReport(InstallationCase):
 
     def test_secrets_from_the_installer(self):
         secrets = self.prepare_secrets("dh1")
+        secrets.append("answer-from-a-file")
+        self.lab.write("dh1", "/etc/dhetcd/keystore", secrets[-1] + "\n")
+        self.lab.write("dh1", "/root/print-secrets", "cat /etc/dhetcd/keystore" + PRINT_SECRETS)
+        self.lab.write("dh1", "/etc/dhetcd/dhetcd.conf.d/95-answer.conf",
+                       "[scripts]\nAnswer=Keystore => file:/etc/dhetcd/keystore\n")
         self.sh("dh1", f"""for file in /opt/deephaven/installer/{{master_install.sh,*.jar}}; do
             before $file '^record master_install' 'bash /root/print-secrets {PASSWORD}'; done""")
         done = self.dhetcd("install", "--installer-dir=/opt/deephaven/installer", "--expect=success")
