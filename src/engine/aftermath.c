@@ -23,7 +23,3 @@ Aftermath job_aftermath(Work *w) {
 bool job_has_changed_members(Work *w) {
         return job_aftermath(w).changed_members;
 }
-
-bool job_has_run_installer(Work *w) {
-        return !txn_is_reverted(w->transaction) && job_aftermath(w).installer_began;
-}

@@ -13,13 +13,9 @@ void view_set_job(View *v, const Work *w) {
         v->job.vendor_cluster_id = w->roster.cluster_id;
         v->job.leaving = old ? old->member_id : 0;
         v->job.move_data_aside = w->request->move_data_aside;
-        v->job.unit_runs_installer = w->config->install_directory && *w->config->install_directory;
         v->job.options = &w->request->options;
         v->job.force = w->request->force;
-        v->job.before_installer = w->before_installer;
-        v->job.after_installer = w->after_installer;
-        v->job.installer_output = w->installer_output;
-        v->job.may_upgrade = w->may_upgrade;
+        w->lookup.hooks->describe_job(w, v);
 }
 
 static bool sets_baseline(Moment moment) {

@@ -19,9 +19,6 @@ int member_refuse_upgrade(Work *w, Examined *x, Error **reterr) _must_check_;
 /* Fails if the job may stop a member whose unit does not allow that. */
 int member_refuse_unit(Work *w, Examined *x, Error **reterr) _must_check_;
 
-/* Fails if the job's installer may stop a member that the job could not start again. */
-int member_refuse_installer(Work *w, Examined *x, Error **reterr) _must_check_;
-
 /* For a member that has left the cluster: stops and disables its etcd, and moves its data aside. The job must have
  * locked the host. */
 #define MEMBER_RETIRE_STEP "remove-stop" /* names the calls, and the folder of the data */

@@ -9,11 +9,6 @@ DEFINE_RECORD(KnownKey, known_key,
         FIELD(key),
         FIELD(revision));
 
-DEFINE_RECORD(HandledService, handled_service,
-        FIELD(host, .required = true),
-        FIELD(name, .required = true),
-        FIELD(started, .empty = EMPTY_OMIT));
-
 DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD_RECORD(known_key, known_key, .key = "known-key"),
         FIELD(failed_checks, .key = "failed-checks"),
@@ -25,16 +20,9 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(current_boot, .key = "current-boot"),
         FIELD(fencing),
         FIELD(fenced),
-        FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
-        FIELD_LIST(handled_services, handled_service, .key = "handled-services"),
-        FIELD(start_forbidden, .key = "start-forbidden"),
         FIELD(without_etcd, .key = "without-etcd"),
-        FIELD(installs),
-        FIELD(cuts_off, .key = "cuts-off"),
-        FIELD(lost_roles, .key = "lost-roles"),
         FIELD(dead_member, .key = "dead-member"),
-        FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
-        FIELD(first_run_left_out, .key = "first-run-left-out"));
+        FIELD(cuts_off, .key = "cuts-off"));
 /* clang-format on */
 
 struct Notes {
@@ -110,17 +98,20 @@ int notes_share(Work *w, const RecordType *type, const void *record) {
         return json_object_update_missing(w->roster.notes, notes) < 0 ? -EILSEQ : 0;
 }
 
+/* Several threads may call this, and so share no JSON. */
+static void copy_note(const Work *w, const char *key, json_t *notes) {
+        const json_t *value = recall(w, key);
+
+        if (value)
+                (void) json_object_set_new(notes, key, json_deep_copy(value));
+}
+
 json_t *notes_for_takeover(const Work *w) {
-        static const char *const keys[] = { "already-members", "deephaven-before", "first-run-left-out" };
         _cleanup_json_ json_t *notes = w->roster.notes ? json_deep_copy(w->roster.notes) : json_object();
 
-        /* Several threads may call this, and so share no JSON. */
-        for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
-                const json_t *value = recall(w, keys[i]);
-
-                if (value)
-                        (void) json_object_set_new(notes, keys[i], json_deep_copy(value));
-        }
+        copy_note(w, "already-members", notes);
+        for (const char *const *key = w->lookup.hooks->takeover_notes; *key; key++)
+                copy_note(w, *key, notes);
         return json_object_size(notes) > 0 ? TAKE_PTR(notes) : NULL;
 }
 

@@ -4,7 +4,6 @@
 /* The state of a job that survives a crash: notes in its log. A kind declares its notes as one record, in which each
  * member is a note. A member that was never noted is false, 0 or NULL. A probe keeps its notes in memory. */
 
-#include "protocol/deephaven-facts.h"
 #include "protocol/job-notes.h"
 #include "work.h"
 
@@ -45,7 +44,8 @@ int notes_append(Work *w, const RecordType *type, const void *record, size_t off
 /* Puts notes into the roster, with which they reach a host that takes the job over. Those that it has already stay. */
 int notes_share(Work *w, const RecordType *type, const void *record) _must_check_;
 
-/* Returns those notes, and the engine's own that such a host needs; NULL if there are none. Caller frees. */
+/* Returns those notes, and those of the engine and its hooks that such a host needs; NULL if there are none.
+ * Caller frees. */
 json_t *notes_for_takeover(const Work *w);
 
 /* Sets the text with which the job ends if it succeeds. */
@@ -60,14 +60,6 @@ typedef struct KnownKey {
 } KnownKey;
 DECLARE_RECORD_PART(KnownKey, known_key);
 
-/* A service that the job has started after the installer, or has seen running since. If the service is stopped later, a
- * person has probably done that. */
-typedef struct HandledService {
-        const char *host, *name;
-        bool started; /* by the job */
-} HandledService;
-DECLARE_RECORD_PART(HandledService, handled_service);
-
 typedef struct EngineNotes {
         const KnownKey *known_key;             /* cluster/data-check.h */
         const char *failed_checks;             /* what the verification has found after the job */
@@ -75,20 +67,11 @@ typedef struct EngineNotes {
         const json_t *relayed; /* { ADDRESS: [UNIT] }: the scripts whose output this host's journal has */
         const char *given_up;  /* what recover/way-out.h has given up, and the next command */
         bool trial_failed;
-        char *const *lost;                      /* the addresses of the hosts that the job goes on without */
-        const char *current_boot;               /* recover/overtaken.h */
-        bool fencing, fenced;                   /* a takeover has begun to take the hosts' locks, and has all of them */
-        const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
-        size_t n_deephaven_before;
-        const HandledService *handled_services;
-        size_t n_handled_services;
-        const char *start_forbidden; /* see services_forbid_start() */
-        bool first_run_left_out;     /* the installer is to run only after the addition */
-        char *const *without_etcd;   /* as in PlanAnswer, like the next two */
-        const char *installs, *cuts_off;
-        char *const *lost_roles; /* as in PlanAnswer */
-        const char *dead_member; /* the ID of the replaced member, if the checks before the installer found it dead */
-        const LeftTask *restart_tasks; /* processes/restarts.h */
-        size_t n_restart_tasks;
+        char *const *lost;         /* the addresses of the hosts that the job goes on without */
+        const char *current_boot;  /* recover/overtaken.h */
+        bool fencing, fenced;      /* a takeover has begun to take the hosts' locks, and has all of them */
+        char *const *without_etcd; /* as in PlanAnswer, like the next one */
+        const char *cuts_off;
+        const char *dead_member; /* the ID of the replaced member, if an earlier examination found it dead */
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

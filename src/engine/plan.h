@@ -10,11 +10,9 @@
 #include "protocol/job-kind.h"
 #include "txn/step.h"
 #include "txn/txn-log.h"
+#include "hooks.h"
 
 struct Aftermath;
-struct ClusterStatus;
-struct CnfNodes;
-struct StartFacts;
 struct Tasks;
 struct HistoryEntry;
 struct Host;
@@ -58,26 +56,18 @@ typedef struct Plan {
         void (*describe_aftermath)(struct Work *w, struct Aftermath *aftermath); /* see aftermath.h */
         /* Adds the tasks of a job that has gone forward, and calls restarts_add_tasks() where those belong. */
         void (*list_tasks)(struct Work *w, struct Tasks *left);
-        /* Gathers the input of processes_may_start(). Without this function, the job starts no Deephaven process. */
-        void (*gather_start_facts)(struct Work *w, TxnState state, struct StartFacts *ret);
-        /* Runs a shell command on a node of cluster.cnf, in the installer's login. Returns its exit status and its
-         * output. Several threads may call this at once. */
-        int (*run_on_node)(struct Work *w, const char *node, const char *command, char **ret_output, Error **reterr);
-        /* Gets the output of "dhetcd cluster" from another host, for a job whose host has no root client. The members
-         * have valid addresses, and a quorum has confirmed them unless `lost` is set. */
-        int (*query_cluster)(struct Work *w, struct ClusterStatus *ret);
-        /* Asks a node for its addresses through the installer's login. */
-        int (*query_addresses)(struct Work *w, const char *node, char ***ret);
-        /* Lists the nodes of the installer's cluster.cnf. A plan with run_on_node must have this function too. */
-        int (*list_nodes)(struct Work *w, struct CnfNodes **ret, Error **reterr);
         /* Adds to the entry of a job that has gone forward. */
         int (*describe_entry)(struct Work *w, struct HistoryEntry *entry);
 } Plan;
 
 #define PLAN_STEPS(array) .steps = (array), .n = ELEMENTSOF(array)
 
-/* Finds a kind by its name; NULL names the default kind. Returns NULL for an unknown name. */
-typedef const Plan *(*PlanLookup)(const char *name, const JobKind **ret_kind);
+/* What the program supplies to the engine. */
+typedef struct PlanLookup {
+        /* Finds a kind by its name; NULL names the default kind. Returns NULL for an unknown name. */
+        const Plan *(*find)(const char *name, const JobKind **ret_kind);
+        const Hooks *hooks;
+} PlanLookup;
 
 typedef struct StepList {
         const Step **steps; /* those with a node are owned */

@@ -3,7 +3,6 @@
 #include "probe.h"
 
 #include "basic/error.h"
-#include "engine/ending/client-servers.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "engine/steps/steps.h"
@@ -142,7 +141,7 @@ static int forecast_or_refuse(Work *w, ClusterStatus *cluster, Forecast *forecas
         if (w->request->kind->nodes_max > 0) { /* the hazards are those of a change of members */
                 warn_of_versions(w, cluster);
                 warn_of_locks(w);
-                client_servers_check_before(w);
+                w->lookup.hooks->check_plan(w);
         }
         forecast_job(w, &w->steps, forecast);
         return 0;
@@ -164,7 +163,7 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
         for (size_t i = 0; i < json_array_size(w->reporter.remarks); i++)
                 strv_append(&remarks, json_string_value(json_array_get(w->reporter.remarks, i)));
 
-        *ret = plan_answer_write(&(PlanAnswer){
+        PlanAnswer answer = {
                 .cluster = cluster.members ? &cluster : NULL,
                 .forecast = r < 0 ? NULL : &forecast,
                 .refused = r < 0,
@@ -176,10 +175,10 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .hazard_commands = w->reporter.commands,
                 .remarks = remarks,
                 .without_etcd = NOTES(w, engine_notes).without_etcd,
-                .installs = NOTES(w, engine_notes).installs,
                 .cuts_off = NOTES(w, engine_notes).cuts_off,
-                .lost_roles = NOTES(w, engine_notes).lost_roles,
-        });
+        };
+        w->lookup.hooks->describe_plan(w, &answer);
+        *ret = plan_answer_write(&answer);
         return *ret ? 0 : -EILSEQ;
 }
 

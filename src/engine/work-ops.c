@@ -2,16 +2,11 @@
 
 /* What surrounds the steps of a job: snapshots before each, and the journal. */
 
-#include "aftermath.h"
 #include "basic/error.h"
 #include "basic/names.h"
 #include "deephaven/package-listing.h"
 #include "engine/cluster/quorum.h"
-#include "engine/ending/client-servers.h"
-#include "engine/ending/left-to-do.h"
 #include "engine/ending/remains.h"
-#include "engine/processes/conclude.h"
-#include "engine/processes/hands-off.h"
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "engine/recover/way-out.h"
@@ -72,7 +67,7 @@ static int snapshot_hosts(void *world, const Step *step, json_t *digests, Error 
 /* A host answers with -ESTALE once another host has taken the job over. */
 static int heed_takeover(Work *w, int result) {
         if (result == -ESTALE)
-                w->may_be_taken_over = true;
+                w->lookup.hooks->heed_takeover(w, true);
         return result;
 }
 
@@ -215,10 +210,12 @@ static void report(void *world, const TxnReport *report) {
 }
 
 static void pause_before_retry(void *world, uint64_t usec) {
+        Work *w = world;
+
         /* Stopping the unit does not end the retries of a rollback. The stop is recorded now, because the person may go
          * on to kill the worker or reboot the host. */
-        services_heed_stop(world);
-        (void) (work_sleep(world, usec) < 0);
+        w->lookup.hooks->heed_stop(w);
+        (void) (work_sleep(w, usec) < 0);
 }
 
 static Error *missing(void *world) {
@@ -270,13 +267,12 @@ static Error *canceled(void *world) {
         if (sleep_or_cancel(w->cancel_fd, 0) == 0 || !work_stop_cause(w))
                 return NULL;
 
-        services_heed_stop(w);
+        w->lookup.hooks->heed_stop(w);
         return error_new("%s", work_stop_cause(w));
 }
 
 static int conclude(void *world, TxnState state, Error **reterr) {
         Work *w = world;
-        int r;
 
         if (state == TXN_REFUSED)
                 return 0;
@@ -284,36 +280,19 @@ static int conclude(void *world, TxnState state, Error **reterr) {
         work_no_cancel(w);
         if (state == TXN_ROLLED_BACK && w->plan->after_rollback)
                 w->plan->after_rollback(w);
-        if (state == TXN_ROLLED_BACK || (state != TXN_STUCK && job_has_run_installer(w)))
-                etcd_note_trouble(w);
-
-        r = processes_conclude(w, state, reterr);
-        if (r < 0)
-                return r;
-
-        /* The job has stopped waiting for Deephaven by now, so these checks do not count as downtime. */
-        if (state == TXN_SUCCEEDED) {
-                verify_after_installer(w);
-                client_servers_check_after(w);
-        }
-        return 0;
+        return w->lookup.hooks->conclude(w, state, reterr);
 }
 
-/* While the rollback waits for an unreachable host, Deephaven's services can be started on the others. */
-static bool start_services_early(void *world, uint64_t waited) {
+static bool while_waiting(void *world, uint64_t waited) {
         Work *w = world;
 
-        if (now_boot() < w->next_early_start || (!w->waited_in_vain && waited < FAULT_PATIENCE))
-                return false;
+        return w->lookup.hooks->while_waiting(w, waited);
+}
 
-        if (processes_start_early(w) && NOTES(w, engine_notes).n_handled_services > 0) {
-                w->next_early_start = UINT64_MAX;
-                return true;
-        }
+static void ending(void *world, TxnState state, const Error *why, bool complete) {
+        Work *w = world;
 
-        /* Try again later, because whatever prevents the start, such as a lost quorum, may be temporary. */
-        w->next_early_start = now_boot() + FAULT_PATIENCE;
-        return false;
+        w->lookup.hooks->ending(w, state, why, complete);
 }
 
 static bool is_refusal(void *world) {
@@ -337,11 +316,11 @@ const TxnOps work_ops = {
         .going_down = going_down,
         .advice = advice,
         .way_out = way_out_find,
-        .while_waiting = start_services_early,
+        .while_waiting = while_waiting,
         .give_up = lost_host_give_up,
         .conclude = conclude,
         .missing = missing,
-        .ending = left_to_do_report,
+        .ending = ending,
         .may_begin = may_begin,
         .canceled = canceled,
         .is_refusal = is_refusal,

@@ -29,7 +29,8 @@ static int load_order(Work *w, const JobRecord *record, PlanLookup lookup, const
         int r;
 
         w->lookup = lookup;
-        w->plan = lookup(order->kind, &kind);
+        w->hook_state = lookup.hooks->state_new();
+        w->plan = lookup.find(order->kind, &kind);
         if (!w->plan || (w->job && !order->kind))
                 return fail(reterr, -EBADMSG, "%s: the job's kind is unknown to this version of dhetcd", source);
 
@@ -109,9 +110,8 @@ Work *work_free(Work *w) {
         request_free((Request *) w->request);
         config_free(w->config);
         notes_free(w->notes);
-        pool_free(w->cnf_pool);
-        json_decref(w->host_addresses);
-        strv_free(w->installer_output);
+        if (w->hook_state)
+                w->lookup.hooks->state_free(w->hook_state);
         if (w->state)
                 w->plan->state_free(w->state);
         free(w->taken_over_from);

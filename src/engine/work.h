@@ -32,6 +32,7 @@ struct Work {
         const Plan *plan;
         PlanLookup lookup; /* for the kinds of earlier jobs */
         void *state;       /* of the kind, in this process alone; notes.h has the state that survives a crash */
+        void *hook_state;  /* the same for lookup.hooks */
         Config *config;
         Roster roster;
         Reporter reporter;
@@ -51,23 +52,11 @@ struct Work {
         _Atomic bool waited_in_vain;  /* see work_stop_waiting() */
         _Atomic unsigned login_waits; /* how often the job has started to wait for a login that fails */
 
-        /* Whether this worker may start Deephaven's services; see processes/may-start.h. */
-        bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
-        const char *start_forbidden; /* see services_forbid_start() */
-        uint64_t next_early_start; /* CLOCK_BOOTTIME: a waiting rollback does not try to start them before this time */
-
-        Pool *cnf_pool;         /* has the results of work_match_cnf() */
-        json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
-
         EtcdClient *etcd;
         EtcdAccess access;
         uint64_t late_since; /* CLOCK_BOOTTIME: when etcd last left a change of members unanswered; 0: never */
 
         /* What the examination and the backup have found. */
-        bool before_installer;     /* the examination leaves out what the vendor's installer will bring */
-        bool after_installer;      /* it refuses a new node to which the installer has not brought that */
-        char **installer_output;   /* the last lines of a failed first run, which that refusal quotes */
-        bool may_upgrade;          /* the installer is not known to bring the installed version of Deephaven */
         const char *needless;      /* why no further step has anything to do, static; or NULL */
         uint64_t db_size;          /* bytes of the largest member's database */
         bool elects_early;         /* the only member will be told to elect itself after a restart */
@@ -96,7 +85,7 @@ static inline bool work_is_reverted(const Work *w) {
         return txn_is_back(w->transaction) && txn_is_reverted(w->transaction);
 }
 
-/* A needless job skips all steps but those that the transaction does not control, such as the vendor's installer. */
+/* A needless job skips all steps but those that the transaction does not control. */
 static inline bool work_skips(const Work *w, const Step *step) {
         return w->needless && !step->abandon;
 }

@@ -3,13 +3,14 @@
 #include "cnf-members.h"
 
 #include "basic/advice.h"
-#include "engine/cluster/member-query.h"
-#include "engine/ending/job-site.h"
+#include "installer/member-query.h"
+#include "installer/ending/job-site.h"
 #include "engine/retry.h"
 #include "guidance/next-steps-text.h"
 #include "install.h"
 #include "outcome.h"
 #include "state.h"
+#include "node-queries.h"
 
 #define CANNOT_PASS "cannot pass " INSTALLER_EXPECTED
 
@@ -36,7 +37,7 @@ static Advice *advise_correction(Work *w, const Installer *i, char *const *membe
         facts->schedules = NULL;
         facts->requested = nodes;
         facts->edited = *s;
-        facts->awaits_nodes = facts->awaits_nodes || w->after_installer;
+        facts->awaits_nodes = facts->awaits_nodes || installer_state(w)->after_installer;
         next_steps_find(&(Situation){ .site = facts }, &steps);
 
         if (steps.give_up.n == 0)

@@ -5,9 +5,9 @@
 #include "basic/fs.h"
 #include "deephaven/installation-host.h"
 #include "disk/own-address.h"
-#include "engine/cnf-status.h"
-#include "engine/processes/ask.h"
-#include "engine/processes/conclude.h"
+#include "installer/cnf-status.h"
+#include "installer/processes/ask.h"
+#include "installer/processes/conclude.h"
 #include "examination.h"
 #include "folder.h"
 #include "install.h"
@@ -20,9 +20,9 @@
 static bool is_among_hosts(const Work *w, const CnfNode *node, char *const *hosts) {
         /* The job does not call the host of a dead member. If that host has other roles, the installer still does. */
         if (old_node_is_dead(w, node))
-                return !node->other_roles || NOTES(w, engine_notes).lost_roles;
+                return !node->other_roles || NOTES(w, install_notes).lost_roles;
 
-        return cnf_node_among(node, hosts, w->host_addresses) ||
+        return cnf_node_among(node, hosts, installer_state(w)->host_addresses) ||
                (cnf_node_is_in_job(w, node) && !on_installation_host());
 }
 

@@ -6,7 +6,7 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
-#include "engine/cluster/member-query.h"
+#include "installer/member-query.h"
 #include "folder.h"
 #include "inspect/installation.h"
 #include "install.h"
@@ -285,7 +285,7 @@ int install_examine_again(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = installer_refuse_upgrade(w, &i, NOTES(w, engine_notes).installs ?: "", reterr);
+        r = installer_refuse_upgrade(w, &i, NOTES(w, install_notes).installs ?: "", reterr);
         if (r < 0)
                 return r;
 

@@ -10,11 +10,10 @@
 #include "basic/digest.h"
 #include "basic/names.h"
 #include "disk/installer-run.h"
-#include "engine/aftermath.h"
-#include "engine/cnf-status.h"
+#include "installer/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/processes/hands-off.h"
+#include "installer/processes/hands-off.h"
 #include "examination.h"
 #include "folder.h"
 #include "inspect/installation.h"
@@ -260,7 +259,7 @@ static int abandon(void *world, Error **reterr) {
 #define RUNS_NEXT "cluster.cnf is edited in the next step"
 
 static bool first_run_is_left_out(const Work *w) {
-        return NOTES(w, engine_notes).first_run_left_out;
+        return NOTES(w, install_notes).first_run_left_out;
 }
 
 static const char *explain_single_run(const Work *w) {
@@ -355,7 +354,7 @@ static int install_apply(void *world, Error **reterr) {
         int r;
 
         forget_examination(w);
-        w->after_installer = true;
+        installer_state(w)->after_installer = true;
 
         /* After a cancellation or the end of the window, the next step of an addition rolls the job back. */
         r = run_all(w, install_expects_setup_check(w) || w->request->kind->adds, reterr);
@@ -463,18 +462,3 @@ const Step step_install_again = {
         .apply = install_again_apply,
         .abandon = abandon,
 };
-
-void install_describe_aftermath(Work *w, Aftermath *aftermath) {
-        bool complete = NOTES(w, install_notes).complete, back = txn_is_back(w->transaction);
-
-        aftermath->installer_dir = installer_dir(w);
-        aftermath->installer_ran = complete && !back;
-        aftermath->installer_awaits_nodes = install_expects_setup_check(w) && !complete && !back;
-
-        /* The log of an earlier release, or of a takeover, has no time of the first run. */
-        aftermath->installer_began = NOTES(w, job_notes).installer_began_usec > 0 ||
-                                     (!first_run_is_left_out(w) && work_was_begun(w, &step_install, 0));
-        aftermath->edited_cnf = w->request->kind->adds &&
-                                (NOTES(w, job_notes).edited_cnf || work_was_begun(w, &step_prepare_installer, 0) ||
-                                 work_was_begun(w, &step_install, 0));
-}

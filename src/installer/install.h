@@ -3,7 +3,7 @@
 
 /* The vendor's installer, also for a kind that runs it before and after other steps. */
 
-#include "engine/aftermath.h"
+#include "engine/work.h"
 
 /* Of the first two, one is skipped: the installer is only prepared if every new node is ready. */
 extern const Step step_prepare_installer, step_install, step_install_again;
@@ -35,22 +35,6 @@ int install_skip_if_complete(Work *w, Error **reterr) _must_check_;
  * the examined cluster, to start the services. */
 int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) _must_check_;
 
-/* Returns that ID, or 0 if the job may be an upgrade. It is also 0 for a job of release 1.10.0 or earlier. */
-uint64_t install_reinstalls_for(const Work *w);
-
-/* Returns whether nothing of master_install.sh can still be running. If a reinstallation was ended by its timeout, a
- * crash or a reboot, this waits a minute for the commands that it has left on the nodes. */
-bool install_await_end(Work *w);
-
-/* A job may use the installer's login. The doctor may not, and neither may a plan with --no-ssh-check. */
-bool install_may_log_in(const Work *w);
-
-/* For Plan.query_addresses and Plan.list_nodes. */
-int install_query_addresses(Work *w, const char *node, char ***ret) _must_check_;
-int install_list_nodes(Work *w, struct CnfNodes **ret, Error **reterr) _must_check_;
-
-/* For Plan.after_rollback, Plan.run_on_node, Plan.describe_aftermath and Plan.missing_after_takeover. */
+/* For Plan.after_rollback and Plan.missing_after_takeover. */
 void install_undo_cnf(Work *w);
-int install_run_on_node(Work *w, const char *name, const char *command, char **ret_output, Error **reterr) _must_check_;
-void install_describe_aftermath(Work *w, Aftermath *aftermath);
 Error *install_again_missing(Work *w);

@@ -17,3 +17,10 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) _must_check
 /* Returns 1 if the path exists on the node, 0 if not, and an error if that cannot be found out. */
 int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path,
                         Error **reterr) _must_check_;
+
+/* Lists the nodes of the installer's cluster.cnf. */
+int install_list_nodes(Work *w, CnfNodes **ret, Error **reterr) _must_check_;
+
+/* Runs a shell command on one of those nodes. Returns its exit status and its output. Several threads may call this at
+ * once. */
+int install_run_on_node(Work *w, const char *name, const char *command, char **ret_output, Error **reterr) _must_check_;

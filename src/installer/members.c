@@ -7,6 +7,7 @@
 #include "engine/retry.h"
 #include "guidance/next-steps.h"
 #include "inspect/hazards.h"
+#include "state.h"
 
 #define NOT_STARTED "it was stopped while the installer ran, and was not started, because "
 
@@ -135,7 +136,7 @@ bool members_are_missing(Work *w) {
 }
 
 static int inspect_once(Work *w, void *userdata, Error **reterr) {
-        const EngineNotes notes = NOTES(w, engine_notes);
+        const InstallNotes notes = NOTES(w, install_notes);
         MembersBefore *ret = userdata;
         ProcessHosts *hosts = &ret->hosts;
         int r;
@@ -169,4 +170,60 @@ int members_await(Work *w, MembersBefore *ret, Error **reterr) {
         if (!w->request->kind->adds || !etcd_error_is_transient(r))
                 return 0;
         return fail_with(reterr, r, why);
+}
+
+/* ---- before the job ---- */
+
+/* Returns why the installer may stop the host's member, or NULL. The installer stops everything that monit
+ * supervises. */
+static const char *why_installer_stops(Host *h) {
+        _cleanup_(deephaven_facts_done) DeephavenFacts monit = {};
+
+        if (host_describe_deephaven(h->client, &monit, NULL) < 0 || (monit.error && !monit.monit_down))
+                return "monit cannot be queried and may supervise etcd";
+
+        FOREACH_ITEM (service, &monit, processes)
+                if (!service->no_daemon && strcasestr(service->name ?: "", "etcd"))
+                        return "monit has a service for etcd";
+        return NULL;
+}
+
+/* After the installer, the job starts a stopped member only if its binary has the minor version that ran before. */
+static int check_restartable(const View *v, Host *h, Error **reterr) {
+        const ViewMember *m = view_member_at(v, h->address);
+        const ViewHost *seen = view_host(v, h->address);
+        const char *installed, *stops;
+
+        if (!seen || !member_works(m))
+                return 0;
+
+        installed = seen->survey.etcd.version;
+        if (installed && version_same_minor(installed, m->status.version))
+                return 0;
+
+        stops = why_installer_stops(h);
+        if (!stops)
+                return 0;
+
+        return fail(reterr, -EUCLEAN,
+                    "%s: the Deephaven installer may stop this member, because %s. The job could not start it again, "
+                    "because it found no binary of the running etcd %s",
+                    h->address, stops, m->status.version,
+                    advise_text("Name that binary in ExecStart=, or link it as /usr/local/bin/etcd"),
+                    advise_on(h->address, "For details, run", "systemctl cat " DH_ETCD_UNIT));
+}
+
+int members_check_restartable(Work *w, const View *v, Error **reterr) {
+        int result = 0;
+
+        if (!installer_state(w)->before_installer)
+                return 0;
+
+        FOREACH_HOST (h, w, HOSTS_MEMBERS) {
+                _cleanup_free_ Error *why = NULL;
+                int r = check_restartable(v, h, &why);
+
+                result = fail_also(reterr, result, r, why);
+        }
+        return result;
 }

@@ -3,7 +3,7 @@
 
 /* The installer may stop an etcd member, for example if monit supervises etcd. The job starts such a member once. */
 
-#include "engine/processes/ask.h"
+#include "installer/processes/ask.h"
 #include "inspect/view.h"
 #include "run-installer.h"
 
@@ -26,3 +26,6 @@ bool members_are_missing(Work *w);
 /* Starts each member that the run has stopped, if that is safe, and records the others in the job's notes.
  * Returns whether any member was found stopped. */
 bool members_put_back(Work *w, MembersBefore *before, const ProgramEnd *end);
+
+/* Fails if the job's installer may stop a member that the job could not start again. */
+int members_check_restartable(Work *w, const View *v, Error **reterr) _must_check_;

@@ -2,12 +2,13 @@
 
 #include "node-queries.h"
 
-#include "engine/processes/login.h"
+#include "installer/processes/login.h"
 #include "inspect/cnf-match.h"
 #include "install.h"
 #include "node-replies.h"
 #include "state.h"
 #include "systemd/host-state.h"
+#include "installer-ssh.h"
 
 #define LAST_LOGIN_USEC (120 * USEC_PER_SEC) /* No further node is tried after this time. */
 
@@ -104,7 +105,7 @@ int install_query_addresses(Work *w, const char *node, char ***ret) {
         _cleanup_free_ char *output = NULL;
         int r;
 
-        if (!installer_dir(w) || !install_may_log_in(w))
+        if (!job_has_login(w) || !install_may_log_in(w))
                 return -EPERM;
 
         r = login_run(w, node, ADDRESS_QUERY, &output, NULL);

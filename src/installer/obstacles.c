@@ -5,8 +5,8 @@
 
 #include "basic/advice.h"
 #include "basic/time-of-day.h"
-#include "engine/cluster/member-query.h"
-#include "engine/cnf-status.h"
+#include "installer/member-query.h"
+#include "installer/cnf-status.h"
 #include "engine/hosts.h"
 #include "examination.h"
 #include "folder.h"
@@ -88,7 +88,7 @@ static void check_script_owners(Obstacles *o) {
         FOREACH_HOST (h, o->work, HOSTS_PRESENT)
                 if (host_is_member(h) && h->facts.scripts_need_permission)
                         member = h;
-        if (!member || NOTES(o->work, engine_notes).first_run_left_out)
+        if (!member || NOTES(o->work, install_notes).first_run_left_out)
                 return;
 
         FOREACH_HOST (h, o->work, HOSTS_NEW)

@@ -12,7 +12,7 @@ static const CnfNode *find_old_node(const Work *w, const CnfNodes *nodes) {
         char *const old[] = { (char *) w->request->old, NULL };
 
         for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++)
-                if (node->etcd && cnf_node_among(node, old, w->host_addresses))
+                if (node->etcd && cnf_node_among(node, old, installer_state(w)->host_addresses))
                         return node;
         return cnf_nodes_find(nodes, w->request->old);
 }
@@ -77,7 +77,7 @@ static int decide_on_other_roles(Work *w, const CnfNode *node, Error **reterr) {
 
         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                    "%s will be deleted from " CNF_FILE ", and the site loses its other roles (%s)", old, roles);
-        return NOTE(w, engine_notes, lost_roles, node->other_roles, reterr);
+        return NOTE(w, install_notes, lost_roles, node->other_roles, reterr);
 }
 
 Advice *old_node_advise_all_roles(const Work *w, const CnfNode *node) {
@@ -124,7 +124,7 @@ int old_node_decide(Work *w, const Installer *i, Error **reterr) {
 }
 
 int old_node_find_edit(const Work *w, const Installer *i, bool for_last_run, OldNodeEdit *ret) {
-        const OldNodeEdit edit = { NOTES(w, install_notes).old_node, NOTES(w, engine_notes).lost_roles };
+        const OldNodeEdit edit = { NOTES(w, install_notes).old_node, NOTES(w, install_notes).lost_roles };
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         const CnfNode *node;
         int r;

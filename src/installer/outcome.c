@@ -4,11 +4,13 @@
 
 #include "basic/advice.h"
 #include "cnf-members.h"
-#include "engine/cluster/member-query.h"
+#include "installer/member-query.h"
 #include "engine/hosts.h"
 #include "inspect/installation.h"
 #include "install.h"
 #include "installer-ssh.h"
+#include "node-queries.h"
+#include "state.h"
 
 /* ---- a run up to the check of etcd ---- */
 
@@ -57,8 +59,8 @@ static int check_new_nodes(Work *w, const Installer *i, const CnfNodes *nodes, c
 
                 if (!node->etcd || !label)
                         continue;
-                if (cnf_node_among(node, members, w->host_addresses) &&
-                    !cnf_node_among(node, w->request->named, w->host_addresses))
+                if (cnf_node_among(node, members, installer_state(w)->host_addresses) &&
+                    !cnf_node_among(node, w->request->named, installer_state(w)->host_addresses))
                         continue;
 
                 r = node_has_deephaven(w, i, node, &facts, &why);
@@ -94,7 +96,7 @@ static bool node_is_prepared(const Work *w, HostClient *node, const HostFacts *m
 
         if (host_describe(node, CALL_TIMEOUT, &facts, NULL) < 0 || !host_has_deephaven(&facts))
                 return false;
-        if (!w->may_upgrade && facts.deephaven_version && member->deephaven_version &&
+        if (!installer_state(w)->may_upgrade && facts.deephaven_version && member->deephaven_version &&
             !streq(facts.deephaven_version, member->deephaven_version))
                 return false;
         if (host_survey(node, /* job= */ NULL, &request, &installed, NULL) < 0)

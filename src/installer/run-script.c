@@ -5,7 +5,7 @@
 #include "basic/advice.h"
 #include "disk/installer-run.h"
 #include "engine/hosts.h"
-#include "engine/processes/hands-off.h"
+#include "installer/processes/hands-off.h"
 #include "engine/retry.h"
 #include "engine/window.h"
 #include "examination.h"
@@ -151,7 +151,7 @@ static int note_complete(Work *w, Error **reterr) {
 }
 
 bool install_last_run_is_awaited(const Work *w) {
-        const EngineNotes notes = NOTES(w, engine_notes);
+        const InstallNotes notes = NOTES(w, install_notes);
         _cleanup_(installer_run_done) InstallerRun earlier = {};
 
         return deephaven_awaits_last_run(NOTES(w, job_notes).installer_began_usec > 0,
@@ -335,8 +335,8 @@ static int finish_run(Work *w, ScriptRun *run, int result, const Error *why, Err
                 return 0;
 
         /* The preflight may still find that the run has not prepared a node. */
-        strv_free(w->installer_output);
-        w->installer_output = TAKE_PTR(run->end.lines);
+        strv_free(installer_state(w)->installer_output);
+        installer_state(w)->installer_output = TAKE_PTR(run->end.lines);
         work_progress(w, "the first installer run exited with status %d, and the new nodes have Deephaven",
                       run->end.status);
         return 0;
@@ -382,26 +382,7 @@ int install_run_script(Work *w, const Installer *i, bool expects, Error **reterr
 /* ---- after the runs ---- */
 
 int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) {
-        if (w->may_upgrade)
+        if (installer_state(w)->may_upgrade)
                 return 0;
         return NOTE(w, install_notes, reinstalls_for, ID_TEXT(cluster_id), reterr);
-}
-
-uint64_t install_reinstalls_for(const Work *w) {
-        return etcd_id_from_text(NOTES(w, install_notes).reinstalls_for);
-}
-
-bool install_await_end(Work *w) {
-        if (!NOTES(w, install_notes).exit_unconfirmed)
-                return true;
-        if (install_reinstalls_for(w) == 0 || program_stop_all(w, /* reterr= */ NULL) < 0)
-                return false;
-
-        work_progress(w, "waiting a minute for commands that the installer may have left running on the nodes");
-        for (uint64_t end = now_boot() + FAULT_PATIENCE; now_boot() < end; sleep(1))
-                if (work_is_stopped(w) || host_goes_down())
-                        return false;
-
-        (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
-        return true;
 }

@@ -116,7 +116,7 @@ static char *explain_first_run(const Work *w) {
         }
         if (reasons)
                 return strv_join(reasons, ", and ");
-        return w->may_upgrade ? xstrdup("it may install another version of Deephaven") : NULL;
+        return installer_state(w)->may_upgrade ? xstrdup("it may install another version of Deephaven") : NULL;
 }
 
 static bool has_deephaven_of_members(const Work *w, const Host *node) {
@@ -134,7 +134,7 @@ static void suggest_installing_etcd(Work *w) {
         _cleanup_strv_ char **nodes = NULL;
         _cleanup_free_ char *list = NULL;
 
-        if (w->may_upgrade || (!w->shows_plan && !w->request->kind->rehearses))
+        if (installer_state(w)->may_upgrade || (!w->shows_plan && !w->request->kind->rehearses))
                 return;
 
         FOREACH_HOST (h, w, HOSTS_NEW) {
@@ -170,7 +170,7 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         if (r < 0)
                 return r;
 
-        w->may_upgrade = !keeps_version(i, &version);
+        installer_state(w)->may_upgrade = !keeps_version(i, &version);
         reason = explain_first_run(w);
         if (reason && work_replaces_in_place(w))
                 return refuse_first_run_in_place(w, reason, reterr);
@@ -183,13 +183,13 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         else
                 runs = xstrdup("The installer runs once, after the nodes have joined, because every new node is ready");
 
-        work_event(w, EVENT_JOB_NOTE, w->may_upgrade ? LOG_WARNING : work_risk_priority(w), NULL,
+        work_event(w, EVENT_JOB_NOTE, installer_state(w)->may_upgrade ? LOG_WARNING : work_risk_priority(w), NULL,
                    "%s. Deephaven may be down on every node from the installer's first start until its last run has "
                    "finished. %s",
                    runs, version);
         suggest_installing_etcd(w);
 
-        r = NOTE(w, engine_notes, installs, installer_version(i), reterr);
+        r = NOTE(w, install_notes, installs, installer_version(i), reterr);
         if (r < 0)
                 return r;
 
@@ -197,7 +197,7 @@ int runs_decide(Work *w, const Installer *i, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return NOTE(w, engine_notes, first_run_left_out, adds && !reason, reterr);
+        return NOTE(w, install_notes, first_run_left_out, adds && !reason, reterr);
 }
 
 const char *install_describe_runs(const Work *w) {

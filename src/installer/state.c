@@ -3,6 +3,11 @@
 #include "state.h"
 
 /* clang-format off */
+DEFINE_RECORD(HandledService, handled_service,
+        FIELD(host, .required = true),
+        FIELD(name, .required = true),
+        FIELD(started, .empty = EMPTY_OMIT));
+
 DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(complete, .key = "installer-complete"),
         FIELD(cnf_original, .key = "cnf-original"),
@@ -12,5 +17,26 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(reinstalls_for, .key = "reinstalls-for"),
         FIELD(old_node, .key = "old-node"),
         FIELD(old_is_alive, .key = "old-is-alive"),
-        FIELD(runs, .key = "installer-runs"));
+        FIELD(runs, .key = "installer-runs"),
+        FIELD_LIST(deephaven_before, deephaven_facts, .key = "deephaven-before"),
+        FIELD_LIST(handled_services, handled_service, .key = "handled-services"),
+        FIELD(start_forbidden, .key = "start-forbidden"),
+        FIELD(installs),
+        FIELD(lost_roles, .key = "lost-roles"),
+        FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
+        FIELD(first_run_left_out, .key = "first-run-left-out"));
 /* clang-format on */
+
+void *installer_state_new(void) {
+        return xcalloc(1, sizeof(InstallerState));
+}
+
+void installer_state_free(void *p) {
+        InstallerState *state = p;
+
+        etcd_members_free(state->members_before);
+        strv_free(state->installer_output);
+        pool_free(state->cnf_pool);
+        json_decref(state->host_addresses);
+        free(state);
+}

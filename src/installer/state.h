@@ -2,21 +2,75 @@
 #pragma once
 
 #include "engine/notes.h"
+#include "protocol/deephaven-facts.h"
+
+/* What this layer knows about a job in this process alone. InstallNotes has the state that survives a crash. */
+typedef struct InstallerState {
+        bool before_installer;   /* the examination leaves out what the installer will provide */
+        bool after_installer;    /* the examination refuses a new node for which the installer has not provided that */
+        char **installer_output; /* the last lines of a failed first run, which that refusal quotes */
+        bool may_upgrade;        /* the installer is not known to install the current version of Deephaven */
+        EtcdMembers *members_before; /* the member list before the installer; NULL in a recovery */
+
+        /* Whether this worker may start Deephaven's services; see processes/may-start.h. */
+        bool may_be_taken_over;      /* another host has the job, or this recovery has not ruled that out yet */
+        const char *start_forbidden; /* see services_forbid_start() */
+        uint64_t next_early_start; /* CLOCK_BOOTTIME: a waiting rollback does not try to start them before this time */
+
+        Pool *cnf_pool;         /* has the results of work_match_cnf() */
+        json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
+} InstallerState;
+
+void *installer_state_new(void);
+void installer_state_free(void *state);
+
+static inline InstallerState *installer_state(const Work *w) {
+        return w->hook_state;
+}
+
+/* A service that the job has started after the installer, or has seen running since. If the service is stopped later, a
+ * person has probably done that. */
+typedef struct HandledService {
+        const char *host, *name;
+        bool started; /* by the job */
+} HandledService;
+DECLARE_RECORD_PART(HandledService, handled_service);
 
 typedef struct InstallNotes {
         bool complete;                         /* the installer has run to its end */
-        bool exit_unconfirmed;                 /* see install_await_end() */
+        bool exit_unconfirmed;                 /* master_install.sh may not have exited by itself */
         bool old_is_alive;                     /* the replaced member was running when the job started */
         const char *runs;                      /* see install_describe_runs() */
         const char *cnf_original, *cnf_edited; /* SHA-256 of cluster.cnf before the job's edit, and after the jar */
         const char *cluster_unknown;           /* why install_query_cluster() failed last */
-        const char *reinstalls_for;            /* see install_reinstalls_for() */
+        const char *reinstalls_for;            /* see install_note_reinstallation() */
         const char *old_node;                  /* the label of the replaced member in cluster.cnf; see old-node.h */
+        bool first_run_left_out;               /* the installer is to run only after the addition */
+        const char *installs;                  /* as in PlanAnswer, like the next one */
+        char *const *lost_roles;
+
+        const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
+        size_t n_deephaven_before;
+        const HandledService *handled_services;
+        size_t n_handled_services;
+        const char *start_forbidden;   /* see services_forbid_start() */
+        const LeftTask *restart_tasks; /* processes/restarts.h */
+        size_t n_restart_tasks;
 } InstallNotes;
 DECLARE_RECORD_PART(InstallNotes, install_notes);
 
 static inline const char *installer_dir(const Work *w) {
         return w->request->options.installer_dir;
+}
+
+/* Returns whether the job can reach the nodes of cluster.cnf through the installer's ssh login. */
+static inline bool job_has_login(const Work *w) {
+        return installer_dir(w) && (w->request->kind->runs_installer || w->request->kind->rehearses);
+}
+
+/* Returns whether the job is of a type that starts the services which its installer has left stopped. */
+static inline bool job_starts_services(const Work *w) {
+        return w->request->kind->runs_installer && w->request->kind->adds;
 }
 
 /* Returns whether the installer is to run only up to the failure that the Deephaven procedure expects. */

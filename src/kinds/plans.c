@@ -4,6 +4,8 @@
 
 #include <assert.h>
 
+#include "installer/hooks.h"
+
 #define X(name) &plan_##name,
 static const Plan *const plans[] = { KIND_LIST };
 #undef X
@@ -17,7 +19,9 @@ const Plan *plan_of(const JobKind *kind) {
         return plans[i];
 }
 
-const Plan *plan_find(const char *name, const JobKind **ret_kind) {
+static const Plan *plan_find(const char *name, const JobKind **ret_kind) {
         *ret_kind = name ? job_kind_from_string(name) : &kind_add;
         return *ret_kind ? plan_of(*ret_kind) : NULL;
 }
+
+const PlanLookup plan_lookup = { plan_find, &installer_hooks };

@@ -14,4 +14,4 @@ KIND_LIST
 
 const Plan *plan_of(const JobKind *kind);
 
-const Plan *plan_find(const char *name, const JobKind **ret_kind); /* a PlanLookup */
+extern const PlanLookup plan_lookup;

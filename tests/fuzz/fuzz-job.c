@@ -39,7 +39,7 @@ static Work *load(const json_t *request) {
         if (r < 0)
                 return NULL;
 
-        r = work_new_probe(&order, plan_find, fuzz_dir(), -1, &w, &why);
+        r = work_new_probe(&order, plan_lookup, fuzz_dir(), -1, &w, &why);
 
         MUST_EXPLAIN(r, why);
         return w;

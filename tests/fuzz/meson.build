@@ -25,10 +25,10 @@ if get_option('fuzz')
     'last-words' : [[], remote, []],
     'listen-urls' : [[], basic, []],
     'log' : [['../../src/dhetcdd/job-steps.c'], [txn, protocol], []],
-    'monit-output' : [['../../src/engine/processes/login.c'], inspect, []],
+    'monit-output' : [[], installer, []],
     'node-replies' : [['../../src/installer/node-replies.c'], protocol, []],
     'package' : [[], disk, []],
-    'port-test' : [['../../src/engine/ending/server-endpoints.c'], inspect, []],
+    'port-test' : [[], installer, []],
     'sshd' : [[], disk, []],
     'survey' : [[], inspect, []],
   }

@@ -13,7 +13,7 @@ static inline Work *work_fixture(const char *kind, const char *const *nodes, con
         Work *w = NULL;
 
         assert_non_null(json);
-        if (work_new_probe(&order, plan_find, dir, /* cancel_fd= */ -1, &w, &why) < 0)
+        if (work_new_probe(&order, plan_lookup, dir, /* cancel_fd= */ -1, &w, &why) < 0)
                 fail_msg("%s", text_of(why));
         return w;
 }

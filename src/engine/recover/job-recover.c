@@ -24,7 +24,6 @@
 #include "engine/cluster/cluster.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/processes/hands-off.h"
 #include "engine/steps/steps.h"
 #include "later-job.h"
 #include "lost-host.h"
@@ -134,8 +133,8 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         int r;
 
         assert(w->transaction);
-        w->stop_fd = -1; /* no installer is begun */
-        w->may_be_taken_over = true;
+        w->stop_fd = -1;
+        w->lookup.hooks->heed_takeover(w, true);
 
         r = txn_log_read(w->dir, &records, NULL, reterr);
         if (r < 0)
@@ -154,8 +153,8 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
         if (course == COURSE_REVERT_CHECK)
                 return take_state(work_recover_revert_check(w, &how->limits, reterr), ret);
 
-        w->may_be_taken_over = w->taken_over_from;
-        services_heed_interruption(w, records);
+        w->lookup.hooks->heed_takeover(w, w->taken_over_from);
+        w->lookup.hooks->heed_interruption(w, records);
         txn_explain_death(w->transaction, describe_death(w, records));
         return take_state(txn_recover(w->transaction, reterr), ret);
 }

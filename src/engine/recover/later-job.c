@@ -24,7 +24,7 @@ static void later_done(Later *l) {
 static bool can_be_rolled_back(const Work *w, const HistoryEntry *e, const HistoryEntry *last) {
         const JobKind *kind;
 
-        return w->lookup(e->kind, &kind) && job_adds_members(kind) && !kind->removes && !e->ends &&
+        return w->lookup.find(e->kind, &kind) && job_adds_members(kind) && !kind->removes && !e->ends &&
                entry_has_member(last, e->host);
 }
 

@@ -12,7 +12,6 @@
 #include "engine/gather.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
-#include "engine/processes/ask.h"
 #include "engine/judge.h"
 #include "engine/steps/lock.h"
 #include "engine/steps/steps.h"
@@ -258,12 +257,9 @@ int work_check_revert(Work *w, bool force, Error **reterr) {
         if (r < 0)
                 return r;
 
-        /* The processes that the job has left stopped stay in its account. */
-        if (!job_has_lost_processes(w)) {
-                r = processes_note_roster(w, reterr);
-                if (r < 0)
-                        return r;
-        }
+        r = w->lookup.hooks->note_baseline(w, reterr);
+        if (r < 0)
+                return r;
 
         w->revert = REVERT_GOES; /* whoever takes the job over from here on rolls it back as well */
         return distribute_plan(w, reterr);

@@ -9,9 +9,7 @@
 #include "basic/error.h"
 #include "basic/names.h"
 #include "choose-hosts.h"
-#include "deephaven/installation-host.h"
 #include "engine/cluster/data-check.h"
-#include "engine/ending/job-site.h"
 #include "engine/forecast.h"
 #include "engine/history/exchange.h"
 #include "engine/history/view-history.h"
@@ -20,7 +18,6 @@
 #include "engine/member-stop.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"
-#include "engine/processes/ask.h"
 #include "engine/recover/left-out.h"
 #include "engine/retry.h"
 #include "engine/roster-file.h"
@@ -286,14 +283,6 @@ static int identify_cluster(Work *w, Examined *x, Error **reterr) {
 
 /* ---- the whole ---- */
 
-/* A rescue and a restore work without the root client, so they miss the hint that other jobs get for its absence. */
-static int point_to_guide(const Work *w, int error, Error **reterr) {
-        if (!reterr || error == -ECANCELED || !has_flag(w, EXAMINE_MENDS) || !on_installation_host())
-                return error;
-
-        return fail(reterr, error, "%s", CAUSE(*reterr, error), advise_separate_installer());
-}
-
 /* "dhetcd report" includes these lines. They have no job ID, which keeps them out of the journal that people read.
  * After an early refusal, only this host's versions are known. */
 static void log_versions(const Work *w, const Examined *x) {
@@ -314,6 +303,10 @@ static void log_versions(const Work *w, const Examined *x) {
                                   h->facts.system ?: "unknown system", SHORT(etcd ?: "unknown"),
                                   SHORT(h->facts.version ?: "unknown"));
         }
+}
+
+static int run_hook(Work *w, Examined *x, Error **reterr) {
+        return w->lookup.hooks->examine(w, &x->view, reterr);
 }
 
 static int examine_once(Work *w, void *userdata, Error **reterr) {
@@ -337,7 +330,7 @@ static int examine_once(Work *w, void *userdata, Error **reterr) {
                 kind->conclude,
                 member_refuse_unit,
                 member_refuse_upgrade,
-                member_refuse_installer,
+                run_hook,
         };
         _cleanup_(examined_done) Examined x = {};
 
@@ -353,8 +346,7 @@ static int examine_once(Work *w, void *userdata, Error **reterr) {
                 r = stages[i](w, &x, reterr);
                 if (r < 0) {
                         log_versions(w, &x);
-                        job_site_advise_replacement(w, &x.view, reterr);
-                        return point_to_guide(w, r, reterr);
+                        return w->lookup.hooks->explain_refusal(w, &x.view, r, reterr);
                 }
         }
         log_versions(w, &x);
@@ -395,12 +387,9 @@ int examine_apply(void *world, Error **reterr) {
         if (r < 0 || w->needless || !w->transaction)
                 return r;
 
-        /* A job with the installer has asked before that. */
-        if (!w->request->kind->rehearses && !NOTES(w, engine_notes).deephaven_before) {
-                r = processes_note_roster(w, reterr);
-                if (r < 0)
-                        return r;
-        }
+        r = w->lookup.hooks->note_baseline(w, reterr);
+        if (r < 0)
+                return r;
 
         if (w->roster.examined && !has_flag(w, EXAMINE_MENDS | EXAMINE_NO_KEY)) {
                 r = data_remember(w, reterr);

@@ -7,7 +7,6 @@
 #include <assert.h>
 
 #include "basic/advice.h"
-#include "engine/aftermath.h"
 #include "engine/cluster/data-check.h"
 #include "engine/member-stop.h"
 #include "engine/notes.h"
@@ -89,7 +88,7 @@ static int judge_outcome(Work *w, void *userdata, Error **reterr) {
 }
 
 /* Fails if the cluster cannot be judged yet. Otherwise *ret_found names the new findings that last, or stays NULL. */
-static int find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) {
+int verify_find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) {
         const Retry retry = { .timeout = HOST_UNREACHABLE_USEC, .interval = VERIFY_INTERVAL, .announce = true };
         _cleanup_(verdict_done) Verdict verdict = { .how = how };
         _cleanup_free_ Error *found = NULL;
@@ -124,7 +123,7 @@ int verify_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        r = find_lasting(w, how, &found, reterr);
+        r = verify_find_lasting(w, how, &found, reterr);
         if (r < 0)
                 return r;
 
@@ -147,7 +146,7 @@ static int find_lasting_after_rollback(Work *w, void *ret_found, Error **reterr)
         if (r < 0)
                 return r;
 
-        return find_lasting(w, &(Verification){ .moment = MOMENT_SHRUNK }, ret_found, reterr);
+        return verify_find_lasting(w, &(Verification){ .moment = MOMENT_SHRUNK }, ret_found, reterr);
 }
 
 int verify_rollback(Work *w, Error **reterr) {
@@ -173,45 +172,6 @@ int verify_rollback(Work *w, Error **reterr) {
         if (!found)
                 return NOTE(w, engine_notes, failed_checks_of_rollback, NULL, reterr);
         return NOTE_ERROR(w, engine_notes, failed_checks_of_rollback, found, reterr);
-}
-
-/* All logins are tested again, because the installer may also have changed the users in etcd. */
-static int find_lasting_after_installer(Work *w, Error **ret_found, Error **reterr) {
-        int r;
-
-        if (work_is_stopped(w))
-                return fail(reterr, -ECANCELED, "the job was stopped");
-
-        work_progress(w, "verifying members and clients after the installer");
-        r = work_open_etcd(w, reterr);
-        if (r < 0)
-                return r;
-
-        return find_lasting(w, &(Verification){ .moment = MOMENT_VERIFY }, ret_found, reterr);
-}
-
-void verify_after_installer(Work *w) {
-        _cleanup_free_ Error *found = NULL, *why = NULL;
-        _cleanup_strv_ char **problems = NULL;
-        ToleranceNote note;
-        int r;
-
-        if (!NOTES(w, job_notes).tolerance || !job_aftermath(w).installer_ran)
-                return;
-
-        r = find_lasting_after_installer(w, &found, &why);
-        if (r >= 0 && !found)
-                return;
-
-        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL, "The checks after the installer did not pass: %s",
-                   found ?: CAUSE(why, r));
-        for (size_t i = 0; found && i < found->n_reasons; i++)
-                strv_append(&problems, found->reasons[i].text);
-
-        note = *NOTES(w, job_notes).tolerance;
-        note.problems = problems;
-        note.not_checked = r < 0 ? error_first_cause(why, r) : NULL;
-        (void) (NOTE(w, job_notes, tolerance, &note, NULL) < 0);
 }
 
 static Error *describe_failed_checks(const Work *w, const char *done, const char *noted) {

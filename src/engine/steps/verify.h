@@ -21,9 +21,8 @@ int verify_apply(void *world, Error **reterr) _must_check_;
 /* The same once a finished job is undone on its hosts. Nothing that it finds holds up the rollback. */
 int verify_rollback(Work *w, Error **reterr) _must_check_;
 
-/* Repeats the checks of a successful job whose installer has run since, and may have changed any file. The result is
- * added to JobNotes.tolerance, and does not change the job's state. */
-void verify_after_installer(Work *w);
+/* Runs the checks until they pass or their time is up. *ret_found is NULL, or describes the findings that remain. */
+int verify_find_lasting(Work *w, const Verification *how, Error **ret_found, Error **reterr) _must_check_;
 
 /* Returns a sentence on the findings that have lasted, or on what the job has given up; else NULL. Caller frees. */
 Error *verify_failure(const Work *w);

@@ -3,8 +3,8 @@
 /* The examination before the installer, whose changes nobody can undo. "plan" and "schedule" run the same step. */
 
 #include "basic/advice.h"
-#include "engine/cluster/member-query.h"
-#include "engine/ending/client-servers.h"
+#include "installer/member-query.h"
+#include "installer/ending/client-servers.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/other-job.h"
@@ -13,6 +13,7 @@
 #include "kinds/add/add.h"
 #include "kinds/add/traits.h"
 #include "installer/install.h"
+#include "installer/state.h"
 
 #define EXAMINATIONS_MAX 3U
 
@@ -136,9 +137,9 @@ static int grow_examine_apply(void *world, Error **reterr) {
         if (r < 0)
                 return r;
 
-        w->before_installer = true;
+        installer_state(w)->before_installer = true;
         r = examine_cluster(w, reterr);
-        w->before_installer = false;
+        installer_state(w)->before_installer = false;
         if (r < 0)
                 return r;
         if (r > 0 && w->request->options.timer)
@@ -157,15 +158,10 @@ static int grow_examine_apply(void *world, Error **reterr) {
                 return r;
 
         client_servers_check_before(w);
-        w->state = TAKE_PTR(w->roster.examined);
-        if (!w->state)
+        installer_state(w)->members_before = TAKE_PTR(w->roster.examined);
+        if (!installer_state(w)->members_before)
                 return 0;
-
-        return install_note_reinstallation(w, ((const EtcdMembers *) w->state)->cluster_id, reterr);
-}
-
-void grow_free_state(void *state) {
-        etcd_members_free(state);
+        return install_note_reinstallation(w, installer_state(w)->members_before->cluster_id, reterr);
 }
 
 const Step step_examine = {

@@ -3,5 +3,4 @@ kind_traits += files('traits.c')
 kind_sources += files(
   'examine.c',
   'plan.c',
-  'put-back.c',
 )

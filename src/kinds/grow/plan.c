@@ -22,7 +22,6 @@ static const Step *const steps[] = {
 const Plan plan_grow = {
         PLAN_STEPS(steps),
         ADDITION_PLAN,
-        INSTALLER_PLAN,
+        .missing_after_takeover = install_again_missing,
         .after_rollback = install_undo_cnf,
-        .describe_aftermath = install_describe_aftermath,
 };

@@ -5,7 +5,7 @@
  * no point of no return: its last step is the ordinary rollback, and its recovery always goes back. */
 
 #include "basic/error.h"
-#include "engine/ending/client-servers.h"
+#include "installer/ending/client-servers.h"
 #include "engine/gather.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
@@ -18,6 +18,7 @@
 #include "scratch.h"
 #include "state.h"
 #include "unready.h"
+#include "installer/state.h"
 
 #define SCRATCH_GATE_TIMEOUT (5 * USEC_PER_SEC) /* etcd may need an election after its unit is active */
 
@@ -127,7 +128,7 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        w->before_installer = true;
+        installer_state(w)->before_installer = true;
         r = examine_apply(w, reterr);
         if (r < 0)
                 return r;
@@ -136,7 +137,7 @@ static int examine_all(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        if (w->may_upgrade)
+        if (installer_state(w)->may_upgrade)
                 problems_log_untried(w, "the scripts of another version of Deephaven, which the installer may install");
         return install_examine_nodes(w, reterr);
 }
@@ -409,7 +410,4 @@ const Plan plan_rehearse = {
         PLAN_STEPS(steps),
         .examination = &examination,
         .is_refusal = problems_refuse_addition,
-        .run_on_node = install_run_on_node,
-        .query_addresses = install_query_addresses,
-        .list_nodes = install_list_nodes,
 };

@@ -17,11 +17,6 @@ static const Step *const steps[] = {
 };
 /* clang-format on */
 
-static void describe_aftermath(Work *w, Aftermath *aftermath) {
-        install_describe_aftermath(w, aftermath);
-        replace_describe_aftermath(w, aftermath);
-}
-
 /* Once the dead member has been removed, the edited cluster.cnf is the one that the next attempt needs. */
 static void undo_cnf(Work *w) {
         if (!replace_removed_dead(w))
@@ -31,7 +26,7 @@ static void undo_cnf(Work *w) {
 const Plan plan_replace_install = {
         PLAN_STEPS(steps),
         REPLACEMENT_PLAN,
-        INSTALLER_PLAN,
+        .missing_after_takeover = install_again_missing,
         .after_rollback = undo_cnf,
-        .describe_aftermath = describe_aftermath,
+        .describe_aftermath = replace_describe_aftermath,
 };

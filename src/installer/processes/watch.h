@@ -6,6 +6,7 @@
 #include "ask.h"
 #include "compare.h"
 #include "engine/notes.h"
+#include "installer/state.h"
 
 typedef struct ServiceWatch {
         Work *work;
@@ -16,7 +17,7 @@ typedef struct ServiceWatch {
         bool has_started;      /* the job has told monit to start something; it then waits even if canceled */
         bool notes_running;    /* each answer adds the services that are running to `handled` */
 
-        /* A copy of EngineNotes.handled_services. */
+        /* A copy of InstallNotes.handled_services. */
         const HandledService *handled;
         size_t n_handled;
 } ServiceWatch;

@@ -5,8 +5,8 @@
 #include "basic/advice.h"
 #include "deephaven/downgrade.h"
 #include "engine/aftermath.h"
-#include "engine/cluster/member-query.h"
-#include "engine/cnf-status.h"
+#include "installer/member-query.h"
+#include "installer/cnf-status.h"
 #include "engine/hosts.h"
 #include "engine/judge.h"
 #include "engine/notes.h"
@@ -14,6 +14,8 @@
 #include "guidance/job-command.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
+#include "installer/state.h"
+#include "installer/effects.h"
 
 #define SEE_MANUAL_REPLACEMENT "see \"Replacing a member step by step\" in runbook.md"
 
@@ -143,10 +145,10 @@ static void find_outdated_hosts(const Work *w, JobSite *site) {
 }
 
 /* After a takeover, the installer and the record of its run are on the job's former host. */
-static bool find_unfinished_run(Work *w, const Aftermath *job, JobSite *site) {
+static bool find_unfinished_run(Work *w, const InstallerEffects *job, JobSite *site) {
         bool interrupted = job->installer_dir && job->installer_began && !job->installer_ran;
 
-        if (!NOTES(w, engine_notes).deephaven_before)
+        if (!NOTES(w, install_notes).deephaven_before)
                 return false;
         if (!w->taken_over_from || !interrupted || txn_is_reverted(w->transaction))
                 return installation_is_unfinished(&site->run);
@@ -178,7 +180,8 @@ static bool follows_failed_replacement(JobSite *site) {
 }
 
 void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
-        const Aftermath job = job_aftermath(w);
+        const InstallerEffects job = installer_effects(w);
+        const Aftermath aftermath = job_aftermath(w);
         bool back = txn_is_back(w->transaction), unfinished, affected;
         bool not_added = job_adds_members(w->request->kind) && back && !work_is_reverted(w);
         SiteFacts *facts = &ret->facts;
@@ -188,7 +191,8 @@ void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
 
         /* A job that another job or host has ended no longer knows what became of its change. */
         affected = (complete || w->request->kind->runs_installer) && state != TXN_STUCK &&
-                   (job.changed_members || job.edited_cnf || job.installer_awaits_nodes || job.restored_backup);
+                   (aftermath.changed_members || job.edited_cnf || job.installer_awaits_nodes ||
+                    aftermath.restored_backup);
         if (!affected && !unfinished && !(not_added && complete && follows_failed_replacement(ret)))
                 return;
 
@@ -198,7 +202,7 @@ void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
                 return;
 
         facts->after_job = true;
-        facts->members_changed = affected && job.changed_members;
+        facts->members_changed = affected && aftermath.changed_members;
         facts->edited_by_job = job.edited_cnf && !job.installer_began && not_added;
         facts->dir = pool_take(&ret->pool, installer_dir_unless_older(copy_or_null(job.installer_dir)));
         if (not_added && (unfinished || facts->edited_by_job))

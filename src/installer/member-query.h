@@ -6,7 +6,7 @@
 #include "engine/work.h"
 #include "protocol/cluster-status.h"
 
-/* Returns whether the job learns about the cluster through Plan.query_cluster, because this host cannot ask etcd. */
+/* Returns whether the job learns about the cluster from another node, because this host cannot ask etcd. */
 bool cluster_is_queried_elsewhere(const Work *w);
 
 /* cluster_query_status() gets what "dhetcd cluster" shows, with or without a quorum. member_is_seen_down() returns
@@ -15,6 +15,6 @@ int cluster_query_status(Work *w, ClusterStatus *ret) _must_check_;
 bool member_is_seen_down(Work *w, const MemberStatus *member);
 
 /* Return the current members according to a quorum, or only their addresses. Both functions connect to etcd if
- * necessary. A list that comes from Plan.query_cluster contains only the peer URLs and `learner`. */
+ * necessary. A list that comes from another node contains only the peer URLs and `learner`. */
 int cluster_list_members(Work *w, EtcdMembers **ret) _must_check_;
 int member_addresses(Work *w, char ***ret) _must_check_;

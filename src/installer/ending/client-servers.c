@@ -5,14 +5,17 @@
 #include "basic/threads.h"
 #include "deephaven/port-test.h"
 #include "engine/aftermath.h"
-#include "engine/cluster/member-query.h"
-#include "engine/cnf-status.h"
+#include "installer/member-query.h"
+#include "installer/cnf-status.h"
 #include "engine/notes.h"
-#include "engine/processes/login.h"
+#include "installer/processes/login.h"
 #include "guidance/client-servers.h"
 #include "inspect/installation.h"
 #include "server-endpoints.h"
 #include "systemd/host-state.h"
+#include "installer/installer-ssh.h"
+#include "installer/state.h"
+#include "installer/effects.h"
 
 #define NO_LOGIN "this needs the installer's ssh login"
 
@@ -41,16 +44,12 @@ static void server_check_done(ServerCheck *c) {
         pool_free(c->pool);
 }
 
-static bool has_login(const Work *w) {
-        return w->plan->run_on_node && w->request->options.installer_dir;
-}
-
 /* ---- the servers ---- */
 
 static int read_nodes(Work *w, CnfNodes **ret, Error **reterr) {
         /* After a takeover, the installer directory is on another host. */
-        if (has_login(w) && !w->taken_over_from)
-                return w->plan->list_nodes(w, ret, reterr);
+        if (job_has_login(w) && !w->taken_over_from)
+                return install_list_nodes(w, ret, reterr);
         return installed_cnf_nodes(ret, reterr);
 }
 
@@ -63,7 +62,7 @@ static int list_servers(ServerCheck *c, Error **reterr) {
         int r;
 
         r = read_nodes(c->work, &c->nodes, reterr);
-        if (r == -ENOENT && !has_login(c->work)) /* Without a cluster.cnf, no further server is known. */
+        if (r == -ENOENT && !job_has_login(c->work)) /* Without a cluster.cnf, no further server is known. */
                 return 0;
         if (r < 0)
                 return r;
@@ -139,7 +138,7 @@ static int list_targets_after(ServerCheck *c) {
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         bool has_members = cluster_list_members(c->work, &members) >= 0;
 
-        c->reads_endpoints = job_aftermath(c->work).installer_ran;
+        c->reads_endpoints = installer_effects(c->work).installer_ran;
         c->targets = pool_calloc(&c->pool, has_members ? members->n : c->nodes->n, sizeof(PortTarget));
         if (has_members) {
                 add_members(c, members);
@@ -195,7 +194,7 @@ static int judge_test(ServerCheck *c, const ServerTest *t, ClientServer *server)
 /* The endpoints are read as the user that has run dh_monit through the same login. */
 static char *build_script(const ServerCheck *c) {
         _cleanup_free_ char *connections = port_test_command(c->targets, c->n_targets), *endpoints = NULL;
-        const EngineNotes notes = NOTES(c->work, engine_notes);
+        const InstallNotes notes = NOTES(c->work, install_notes);
         const char *admin = NULL;
 
         if (!c->reads_endpoints)
@@ -209,7 +208,7 @@ static char *build_script(const ServerCheck *c) {
         return format("%s; %s", connections, endpoints);
 }
 
-/* Plan.run_on_node has a deadline for each login, and all logins run at the same time. */
+/* login_run() has a deadline for each login, and all logins run at the same time. */
 static int test_servers(ServerCheck *c) {
         _cleanup_free_ char *command = build_script(c);
         _cleanup_free_ ServerTest *tests = xcalloc(c->n_servers, sizeof(ServerTest));
@@ -313,7 +312,7 @@ void client_servers_check_before(Work *w) {
         if (w->transaction && job_adds_members(w->request->kind) && is_between_installer_runs())
                 return;
 
-        if (!has_login(w))
+        if (!job_has_login(w))
                 obstacle = NO_LOGIN;
         else if (w->request->options.no_ssh_check)
                 obstacle = "--no-ssh-check was given";
@@ -321,16 +320,15 @@ void client_servers_check_before(Work *w) {
 }
 
 void client_servers_check_after(Work *w) {
-        const Aftermath aftermath = job_aftermath(w);
-        bool added = job_adds_members(w->request->kind) && aftermath.changed_members;
+        bool added = job_adds_members(w->request->kind) && job_has_changed_members(w);
         const char *obstacle = NULL;
 
         if (txn_is_reverted(w->transaction))
                 return;
-        if (!added && (!aftermath.installer_began || is_between_installer_runs()))
+        if (!added && (!installer_effects(w).installer_began || is_between_installer_runs()))
                 return;
 
-        if (!has_login(w))
+        if (!job_has_login(w))
                 obstacle = NO_LOGIN;
         else if (host_goes_down() || work_is_stopped(w))
                 obstacle = "the job was stopped";

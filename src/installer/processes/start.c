@@ -4,6 +4,7 @@
 
 #include "hands-off.h"
 #include "systemd/host-state.h"
+#include "installer/state.h"
 
 #define SILENT_HOST_INTERVAL (3 * USEC_PER_SEC)
 

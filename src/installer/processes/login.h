@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-/* Asks and tells monit on a node that has no dhetcd, with Plan.run_on_node. The commands are fixed, but for the
- * account, which must not be root, and the names of services. The answers are untrusted. */
+/* Asks and tells monit on a node that has no dhetcd, through the installer's login. The commands are fixed, but
+ * for the account, which must not be root, and the names of services. The answers are untrusted. */
 
 #include "engine/work.h"
 

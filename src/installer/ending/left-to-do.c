@@ -9,8 +9,8 @@
 #include "engine/cluster/rolling-restart.h"
 #include "engine/notes.h"
 #include "engine/outline.h"
-#include "engine/processes/restarts.h"
-#include "former-access.h"
+#include "installer/processes/restarts.h"
+#include "engine/ending/former-access.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
 #include "job-site.h"
@@ -152,8 +152,7 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
         return note_steps(w, &steps);
 }
 
-void left_to_do_report(void *world, TxnState state, const Error *why, bool complete) {
-        Work *w = world;
+void left_to_do_report(Work *w, TxnState state, const Error *why, bool complete) {
         int r;
 
         if (state == TXN_REFUSED)

@@ -2,14 +2,15 @@
 
 #include "watch.h"
 
-#include "engine/aftermath.h"
 #include "inspect/installation.h"
 #include "systemd/host-state.h"
+#include "installer/state.h"
+#include "installer/effects.h"
 
 #define SECOND_LOOK (20 * USEC_PER_SEC)
 
 static void load_handled(ServiceWatch *s) {
-        const EngineNotes notes = NOTES(s->work, engine_notes);
+        const InstallNotes notes = NOTES(s->work, install_notes);
 
         s->handled = notes.handled_services;
         s->n_handled = notes.n_handled_services;
@@ -24,7 +25,7 @@ int service_watch_open(Work *w, ServiceWatch *ret) {
         if (r < 0)
                 return r;
 
-        ret->answers = (Comparison){ NOTES(w, engine_notes).deephaven_before, ret->hosts.facts, ret->hosts.n,
+        ret->answers = (Comparison){ NOTES(w, install_notes).deephaven_before, ret->hosts.facts, ret->hosts.n,
                                      job_has_run_installer(w) };
         ret->answers.is_installed = ret->answers.installer_ran && !installation_is_unfinished(&run);
         for (size_t i = 0; i < ret->hosts.n; i++)
@@ -65,13 +66,13 @@ const HandledService *service_watch_find_handled(const ServiceWatch *s, const ch
 }
 
 int service_watch_note_handled(ServiceWatch *s, const HandledService *services, size_t n) {
-        const EngineNotes addition = { .handled_services = services, .n_handled_services = n };
+        const InstallNotes addition = { .handled_services = services, .n_handled_services = n };
         int r;
 
         if (n == 0)
                 return 0;
 
-        r = notes_append(s->work, engine_notes_type(), &addition, offsetof(EngineNotes, handled_services),
+        r = notes_append(s->work, install_notes_type(), &addition, offsetof(InstallNotes, handled_services),
                          /* error= */ NULL, /* reterr= */ NULL);
         if (r < 0)
                 return r;
@@ -126,7 +127,7 @@ int service_watch_ask_first(ServiceWatch *s, bool skip_silent) {
                 const Host *h = work_find_host(s->work, before->host);
                 ProcessHost *host = s->hosts.items + i;
 
-                host->by_login = before->by_login && s->work->plan->run_on_node;
+                host->by_login = before->by_login && job_has_login(s->work);
                 host->admin = before->admin;
                 host->wanted = s->answers.installer_ran || (service_watch_has_baseline(s) && !before->silent);
                 if (h && host_is_lost(h))

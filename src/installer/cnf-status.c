@@ -2,10 +2,12 @@
 
 #include "cnf-status.h"
 
-#include "gather.h"
-#include "hosts.h"
+#include "engine/gather.h"
+#include "engine/hosts.h"
 #include "inspect/installation.h"
 #include "inspect/site-facts.h"
+#include "node-queries.h"
+#include "state.h"
 
 #define ASKING_USEC (120 * USEC_PER_SEC) /* After this time, the nodes that were not asked yet remain undecided. */
 
@@ -22,7 +24,8 @@ static bool shows_member(const JobRecord *job, const void *userdata) {
 
         if (!streq(job->state, "succeeded") && !streq(job->state, "failed") && !job->why_revert)
                 return false;
-        if (!job->order.kind || !node->w->lookup(job->order.kind, &kind) || (!job_adds_members(kind) && !kind->removes))
+        if (!job->order.kind || !node->w->lookup.find(job->order.kind, &kind) ||
+            (!job_adds_members(kind) && !kind->removes))
                 return false;
 
         return strv_contains(job->order.nodes, node->address) || streq(job->order.options.old, node->address);
@@ -38,7 +41,7 @@ bool address_was_member(const Work *w, const char *address) {
 
 /* Returns CnfEvidence.answers. A lost host has an empty answer, so that it is not asked. Caller frees. */
 static json_t *collect_answers(const Work *w) {
-        json_t *answers = json_copy(w->host_addresses) ?: json_object();
+        json_t *answers = json_copy(installer_state(w)->host_addresses) ?: json_object();
 
         FOREACH_HOST (h, w, HOSTS_ALL)
                 if (h->facts.addresses || (host_is_lost(h) && !json_object_get(answers, h->address)))
@@ -53,16 +56,17 @@ static int ask_next_host(Work *w, char *const *hosts) {
                 _cleanup_strv_ char **by_login = NULL;
                 int r;
 
-                if (json_object_get(w->host_addresses, *host))
+                if (json_object_get(installer_state(w)->host_addresses, *host))
                         continue;
 
                 r = describe_address(w, *host, &facts);
                 if (r < 0)
                         return r;
-                if (r == 0 && w->plan->query_addresses)
-                        (void) w->plan->query_addresses(w, *host, &by_login);
+                if (r == 0)
+                        (void) (install_query_addresses(w, *host, &by_login) < 0);
 
-                if (json_object_set_new(w->host_addresses, *host, json_from_strv(facts.addresses ?: by_login)) < 0)
+                if (json_object_set_new(installer_state(w)->host_addresses, *host,
+                                        json_from_strv(facts.addresses ?: by_login)) < 0)
                         return -EILSEQ;
                 return 1;
         }
@@ -75,13 +79,13 @@ int work_match_cnf(Work *w, const ClusterCnf *cnf, char *const *members, CnfDiff
         json_t *answers = collect_answers(w);
         int r;
 
-        json_decref(w->host_addresses);
-        w->host_addresses = answers;
+        json_decref(installer_state(w)->host_addresses);
+        installer_state(w)->host_addresses = answers;
 
-        site_read_history(&site, /* run= */ NULL, &w->cnf_pool);
+        site_read_history(&site, /* run= */ NULL, &installer_state(w)->cnf_pool);
 
         do {
-                r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers }, &w->cnf_pool, ret);
+                r = cnf_match_file(cnf, &(CnfEvidence){ &site, answers }, &installer_state(w)->cnf_pool, ret);
                 if (r < 0 || now_boot() >= deadline)
                         return r;
 

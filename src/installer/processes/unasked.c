@@ -5,6 +5,7 @@
 #include "compare.h"
 #include "engine/notes.h"
 #include "inspect/installation.h"
+#include "installer/state.h"
 
 #define NOT_CHECKED "this job has no login there"
 
@@ -13,7 +14,7 @@ static const json_t *find_logged_note(const void *records, const char *key) {
 }
 
 static bool is_known_to_job(const Work *w, const char *address) {
-        const EngineNotes notes = NOTES(w, engine_notes);
+        const InstallNotes notes = NOTES(w, install_notes);
 
         FOREACH_ITEM (host, &notes, deephaven_before)
                 if (streq(host->host, address))
@@ -75,7 +76,7 @@ void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *no
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *dir = NULL;
         const DeephavenNote *earlier;
-        EngineNotes engine = {};
+        InstallNotes noted = {};
         JobNotes job = {};
 
         if (w->request->kind->runs_installer || !job_adds_members(w->request->kind))
@@ -87,13 +88,13 @@ void processes_add_unasked_servers(const Work *w, Pool **pool, DeephavenNote *no
         if (txn_log_read(dir, &records, NULL, NULL) < 0) /* The job may have been pruned. */
                 return;
 
-        record_read_members(engine_notes_type(), find_logged_note, records, pool, &engine);
+        record_read_members(install_notes_type(), find_logged_note, records, pool, &noted);
         record_read_members(job_notes_type(), find_logged_note, records, pool, &job);
 
         /* If nothing is stopped on the hosts of this job, somebody has started Deephaven since. */
         earlier = has_stopped_service(note) ? job.deephaven : NULL;
 
-        FOREACH_ITEM (server, &engine, deephaven_before) {
+        FOREACH_ITEM (server, &noted, deephaven_before) {
                 if (!server->host || is_known_to_job(w, server->host))
                         continue;
 

@@ -4,13 +4,14 @@
 
 #include "conclude.h"
 
-#include "engine/aftermath.h"
-#include "engine/cluster/member-query.h"
+#include "installer/member-query.h"
 #include "engine/cluster/rolling-restart.h"
 #include "engine/gather.h"
 #include "engine/notes.h"
 #include "guidance/next-steps.h"
 #include "systemd/host-state.h"
+#include "installer/node-queries.h"
+#include "installer/effects.h"
 
 /* A member that the job has found dead, or has gone on without, is no news. */
 static bool is_silent(const Work *w, const View *v, const ViewMember *m) {
@@ -50,7 +51,7 @@ static const char *ask_etcd(Work *w, char ***silent, json_t *errors) {
 static const char *ask_other_host(Work *w, char ***silent) {
         _cleanup_(cluster_status_done) ClusterStatus cluster = {};
 
-        if (w->plan->query_cluster(w, &cluster) < 0)
+        if (install_query_cluster(w, &cluster) < 0)
                 return ETCD_UNKNOWN;
 
         /* Without a quorum, a running member has no status, and is reported as having no leader. */

@@ -3,15 +3,20 @@
 /* The installer cannot be undone, but the job can start the services that the installer has left
  * stopped. This file gathers the facts on which that depends. */
 
-#include "engine/cluster/member-query.h"
+#include "start-facts.h"
+
+#include <unistd.h>
+
+#include "installer/member-query.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
-#include "engine/processes/hands-off.h"
-#include "engine/processes/may-start.h"
+#include "installer/processes/hands-off.h"
+#include "installer/processes/may-start.h"
 #include "engine/recover/takeover.h"
 #include "engine/retry.h"
-#include "grow.h"
-#include "installer/install.h"
+#include "installer/run-installer.h"
+#include "systemd/host-state.h"
+#include "installer/state.h"
 
 static bool members_are_same(const EtcdMembers *before, const EtcdMembers *now) {
         for (const EtcdMember *m = before->items; m < before->items + before->n; m++)
@@ -24,14 +29,36 @@ static int list_current_members(Work *w, void *ret, Error **reterr) {
         return cluster_list_members(w, ret);
 }
 
-void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
+/* Returns the ID of the examined cluster, or 0 if the job may be an upgrade or is of release 1.10.0 or earlier. */
+static uint64_t install_reinstalls_for(const Work *w) {
+        return etcd_id_from_text(NOTES(w, install_notes).reinstalls_for);
+}
+
+/* Returns whether nothing of master_install.sh can still be running. If a reinstallation was ended by its timeout, a
+ * crash or a reboot, this waits a minute for the commands that it has left on the nodes. */
+static bool install_await_end(Work *w) {
+        if (!NOTES(w, install_notes).exit_unconfirmed)
+                return true;
+        if (install_reinstalls_for(w) == 0 || program_stop_all(w, /* reterr= */ NULL) < 0)
+                return false;
+
+        work_progress(w, "waiting a minute for commands that the installer may have left running on the nodes");
+        for (uint64_t end = now_boot() + FAULT_PATIENCE; now_boot() < end; sleep(1))
+                if (work_is_stopped(w) || host_goes_down())
+                        return false;
+
+        (void) (NOTE(w, install_notes, exit_unconfirmed, false, NULL) < 0);
+        return true;
+}
+
+void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
-        const EtcdMembers *before = w->state; /* NULL in a worker that recovers the job */
+        const EtcdMembers *before = installer_state(w)->members_before;
         uint64_t cluster_id = install_reinstalls_for(w);
 
         *ret = (StartFacts){
-                .may_be_taken_over = w->may_be_taken_over,
+                .may_be_taken_over = installer_state(w)->may_be_taken_over,
                 .forbidden = services_start_is_forbidden(w),
                 .interrupted = work_is_interrupted(w),
                 .was_stuck = txn_stuck_since(w->transaction) > 0,
@@ -55,7 +82,7 @@ void grow_gather_start_facts(Work *w, TxnState state, StartFacts *ret) {
         /* Check again whether another host has taken the job over. This host may have been disconnected until a moment
          * ago, and would not have heard of it. */
         if (state == TXN_STUCK && others_were_asked(w) && takeover_was_lost(w) > 0)
-                ret->may_be_taken_over = w->may_be_taken_over = true;
+                ret->may_be_taken_over = installer_state(w)->may_be_taken_over = true;
 
         ret->interrupted = work_is_interrupted(w);
         ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : cluster_id));

@@ -4,7 +4,7 @@
 /* cluster.cnf and the members as a job sees them. */
 
 #include "inspect/cnf-match.h"
-#include "work.h"
+#include "engine/work.h"
 
 /* Matches the file with these members, and asks the hosts for their addresses where that matters. Each host is asked
  * only once in a job. The result lasts as long as the job. */

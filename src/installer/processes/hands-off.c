@@ -3,19 +3,20 @@
 #include "hands-off.h"
 
 #include "basic/names.h"
-#include "engine/aftermath.h"
 #include "engine/notes.h"
 #include "systemd/host-state.h"
+#include "installer/state.h"
+#include "installer/effects.h"
 
 #define RECOVERY_DELAY_MAX (3 * 3600 * USEC_PER_SEC)
 #define WORKER_WAS_STOPPED "somebody has stopped the job's worker"
 
 const char *services_start_is_forbidden(const Work *w) {
-        return w->start_forbidden ?: NOTES(w, engine_notes).start_forbidden;
+        return installer_state(w)->start_forbidden ?: NOTES(w, install_notes).start_forbidden;
 }
 
 static bool can_forbid_start(Work *w) {
-        return w->plan->gather_start_facts && job_has_run_installer(w) && !services_start_is_forbidden(w);
+        return job_starts_services(w) && job_has_run_installer(w) && !services_start_is_forbidden(w);
 }
 
 void services_forbid_start(Work *w, const char *reason) {
@@ -23,8 +24,8 @@ void services_forbid_start(Work *w, const char *reason) {
                 return;
 
         /* The flag keeps this worker from starting services even if the job log cannot be written. */
-        w->start_forbidden = reason;
-        (void) (NOTE(w, engine_notes, start_forbidden, reason, NULL) < 0);
+        installer_state(w)->start_forbidden = reason;
+        (void) (NOTE(w, install_notes, start_forbidden, reason, NULL) < 0);
 }
 
 /* Returns whether somebody is stopping the worker's unit. Waiting for SIGTERM is not enough: systemd sends none to an

@@ -7,6 +7,7 @@
 #include "inspect/gather.h"
 #include "inspect/installation.h"
 #include "inspect/running-clients.h"
+#include "installer/state.h"
 
 #define MEMBER_REASONS (RESTART_ADDITION | RESTART_NO_MEMBER)
 
@@ -404,13 +405,13 @@ int restarts_conclude(Work *w, const Comparison *answers, bool changed_members, 
         if (r < 0)
                 return r;
 
-        if (ret->tasks.n + NOTES(w, engine_notes).n_restart_tasks == 0)
+        if (ret->tasks.n + NOTES(w, install_notes).n_restart_tasks == 0)
                 return 0;
-        return NOTE_LIST(w, engine_notes, restart_tasks, ret->tasks.items, ret->tasks.n, NULL);
+        return NOTE_LIST(w, install_notes, restart_tasks, ret->tasks.items, ret->tasks.n, NULL);
 }
 
 void restarts_add_tasks(const Work *w, Tasks *left) {
-        const EngineNotes notes = NOTES(w, engine_notes);
+        const InstallNotes notes = NOTES(w, install_notes);
 
         FOREACH_ITEM (task, &notes, restart_tasks)
                 tasks_add_copy(left, task);

@@ -3,12 +3,13 @@
 #include "member-query.h"
 
 #include "basic/fs.h"
-#include "cluster.h"
+#include "engine/cluster/cluster.h"
 #include "engine/gather.h"
-#include "quorum.h"
+#include "engine/cluster/quorum.h"
+#include "node-queries.h"
 
 bool cluster_is_queried_elsewhere(const Work *w) {
-        return w->plan->query_cluster && path_exists(DH_ROOT_CLIENT_DIR) == 0;
+        return w->request->kind->runs_installer && !w->request->kind->adds && path_exists(DH_ROOT_CLIENT_DIR) == 0;
 }
 
 static int list_members_elsewhere(Work *w, EtcdMembers **ret) {
@@ -16,7 +17,7 @@ static int list_members_elsewhere(Work *w, EtcdMembers **ret) {
         _cleanup_(etcd_members_freep) EtcdMembers *list = NULL;
         int r;
 
-        r = w->plan->query_cluster(w, &cluster);
+        r = install_query_cluster(w, &cluster);
         if (r < 0)
                 return r;
         if (cluster.lost)
@@ -44,7 +45,7 @@ int cluster_query_status(Work *w, ClusterStatus *ret) {
         int r;
 
         if (cluster_is_queried_elsewhere(w))
-                return w->plan->query_cluster(w, ret);
+                return install_query_cluster(w, ret);
 
         r = view_open(w, &own, NULL);
         if (r < 0)

@@ -10,6 +10,9 @@
 #include "systemd/host-state.h"
 #include "unasked.h"
 #include "watch.h"
+#include "start-facts.h"
+#include "installer/state.h"
+#include "installer/effects.h"
 
 typedef struct Conclusion {
         ServiceWatch watch;
@@ -138,7 +141,7 @@ static int note_conclusion(Conclusion *c, bool is_final) {
  * After a complete installation, monit gets its time first. `facts` is NULL if this kind of job starts nothing. */
 static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts) {
         ServiceWatch *s = &c->watch;
-        bool is_complete = facts && state != TXN_STUCK && job_aftermath(s->work).installer_ran;
+        bool is_complete = facts && state != TXN_STUCK && installer_effects(s->work).installer_ran;
         int r;
 
         if (is_complete) {
@@ -164,14 +167,14 @@ static int start_or_await(Conclusion *c, TxnState state, const StartFacts *facts
 static int look_and_start(Conclusion *c, TxnState state, bool skip_silent) {
         ServiceWatch *s = &c->watch;
         Work *w = s->work;
-        bool starts = s->answers.installer_ran && w->plan->gather_start_facts;
+        bool starts = s->answers.installer_ran && job_starts_services(w);
         StartFacts facts;
         int r;
 
         /* This comes first, because it waits for a terminated installer, which may still be stopping services. */
         if (starts) {
                 services_heed_stop(w);
-                w->plan->gather_start_facts(w, state, &facts);
+                start_facts_gather(w, state, &facts);
                 s->notes_running =
                         facts.keeps_version == FACT_YES && facts.installer_ended && !start_facts_find_veto(&facts);
         } else if (s->answers.installer_ran)
@@ -240,7 +243,7 @@ int processes_conclude(Work *w, TxnState state, Error **reterr) {
 
         if (state != TXN_STUCK)
                 find_restarts(&c);
-        if (!NOTES(w, engine_notes).deephaven_before)
+        if (!NOTES(w, install_notes).deephaven_before)
                 return 0;
 
         r = note_conclusion(&c, /* is_final= */ true);
@@ -253,7 +256,7 @@ int processes_conclude(Work *w, TxnState state, Error **reterr) {
 bool processes_start_early(Work *w) {
         _cleanup_(conclusion_done) Conclusion c = {};
 
-        if (!w->plan->gather_start_facts || !job_has_run_installer(w) || txn_stuck_since(w->transaction) > 0)
+        if (!job_starts_services(w) || !job_has_run_installer(w) || txn_stuck_since(w->transaction) > 0)
                 return false;
         if (host_goes_down() || service_watch_open(w, &c.watch) < 0)
                 return false;

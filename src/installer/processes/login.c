@@ -4,6 +4,7 @@
 
 #include "deephaven/monit-output.h"
 #include "systemd/scheduled-shutdown.h"
+#include "installer/installer-ssh.h"
 
 #define VERSION_MARK "\nlatest="
 #define PID_MARK "\n/proc/"
@@ -64,7 +65,7 @@ static char *command_for_any_shell(const char *script) {
 int login_run(Work *w, const char *node, const char *script, char **ret_output, Error **reterr) {
         _cleanup_free_ char *command = command_for_any_shell(script);
 
-        return w->plan->run_on_node(w, node, command, ret_output, reterr);
+        return install_run_on_node(w, node, command, ret_output, reterr);
 }
 
 /* Returns the exit status, unless the node lacks the account. */

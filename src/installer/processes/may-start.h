@@ -7,7 +7,7 @@
 #include "engine/history/verdicts.h"
 
 typedef struct StartFacts {
-        bool may_be_taken_over; /* as in Work */
+        bool may_be_taken_over; /* as in InstallerState */
         const char *forbidden;  /* see services_forbid_start() */
         bool interrupted;       /* this worker has been told to exit, as by a shutdown */
         bool was_stuck;         /* the job has been reported as stuck before */

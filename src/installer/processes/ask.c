@@ -13,6 +13,7 @@
 #include "inspect/installation.h"
 #include "login.h"
 #include "systemd/host-state.h"
+#include "installer/state.h"
 
 #define QUICK_FAILURE (2 * USEC_PER_SEC)
 
@@ -72,7 +73,7 @@ static int process_hosts_open(Work *w, char *const *addresses, ProcessHosts *ret
 }
 
 int process_hosts_open_noted(Work *w, ProcessHosts *ret) {
-        const EngineNotes notes = NOTES(w, engine_notes);
+        const InstallNotes notes = NOTES(w, install_notes);
         _cleanup_strv_ char **addresses = NULL;
 
         FOREACH_ITEM (host, &notes, deephaven_before)
@@ -171,7 +172,7 @@ int process_hosts_start(ProcessHosts *hosts) {
 /* ---- before the job ---- */
 
 int process_hosts_ask_first(Work *w, char *const *addresses, size_t n_own, const char *admin, ProcessHosts *ret) {
-        bool has_login = w->plan->run_on_node && w->revert == REVERT_NONE;
+        bool has_login = job_has_login(w) && w->revert == REVERT_NONE;
         int r;
 
         r = process_hosts_open(w, addresses, ret);
@@ -213,14 +214,14 @@ int processes_note_before(ProcessHosts *hosts, Error **reterr) {
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
         _cleanup_free_ char *dir =
                 installation_is_unfinished(&run) && run.job ? format(DHETCD_JOBS_DIR "/%s", run.job) : NULL;
-        EngineNotes earlier = {};
+        InstallNotes earlier = {};
 
         if (dir && txn_log_read(dir, &records, NULL, NULL) >= 0)
-                record_read_members(engine_notes_type(), find_note, records, &hosts->pool, &earlier);
+                record_read_members(install_notes_type(), find_note, records, &hosts->pool, &earlier);
 
         for (size_t i = 0; i < hosts->n; i++)
                 processes_inherit(earlier.deephaven_before, earlier.n_deephaven_before, hosts->facts + i);
-        return NOTE_LIST(hosts->work, engine_notes, deephaven_before, hosts->facts, hosts->n, reterr);
+        return NOTE_LIST(hosts->work, install_notes, deephaven_before, hosts->facts, hosts->n, reterr);
 }
 
 bool job_has_lost_processes(const Work *w) {

@@ -1,7 +1,0 @@
-/* SPDX-License-Identifier: LGPL-2.1-or-later */
-#pragma once
-
-#include "engine/work.h"
-
-/* TxnOps.ending: finds the next steps, logs them, and stores them in the job's log. It cannot fail the job. */
-void left_to_do_report(void *world, TxnState state, const Error *why, bool complete);

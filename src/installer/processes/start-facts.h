@@ -1,0 +1,8 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+#include "engine/work.h"
+#include "may-start.h"
+
+/* Gathers the input of processes_may_start(). */
+void start_facts_gather(Work *w, TxnState state, StartFacts *ret);
