@@ -14,6 +14,6 @@ deephaven = declare_dependency(
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',
     include_directories : src_inc,
     c_args : path_args,
-    dependencies : [protocol, libyaml, libarchive, libcrypto]),
+    dependencies : [protocol, libyaml, libarchive, libcrypto, zlib]),
   dependencies : [protocol, libarchive])
 install_data('print-environment', install_dir : libexec, install_mode : 'rwxr-xr-x')

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* gzip and tar are taken apart in two passes: the first unpacks all of it under a limit and proves its checksum, the
- * second reads the tar from memory. libarchive itself neither checks gzip's checksum nor reads on to its end. */
+/* gzip and tar are taken apart in two passes: zlib unpacks all of it under a limit and verifies its checksum, and
+ * libarchive reads the tar from memory. libarchive itself neither checks gzip's checksum nor reads on to its end. */
 
 #include "package-archive.h"
 
 #include <archive.h>
 #include <stdint.h>
+#include <zlib.h>
 
 #include "basic/fs.h"
 #include "basic/string-util.h"
@@ -15,7 +16,7 @@
 
 #define UNPACKED_MAX (64U * 1024U * 1024U)
 #define ENTRIES_MAX 4096U
-#define GZIP_TRAILER_SIZE 8U
+#define GZIP_FORMAT (16 + MAX_WBITS)
 #define CHUNK_SIZE (256U * 1024U)
 
 static void archive_free_reader(struct archive *a) {
@@ -94,54 +95,6 @@ static int fail_damaged_archive(struct archive *a, const char *what, Error **ret
         return fail(reterr, -EBADMSG, "%s: %s", what, archive_error_string(a) ?: "damaged");
 }
 
-static uint32_t crc32_of(const char *data, size_t size) {
-        uint32_t table[256], crc = UINT32_MAX;
-
-        for (uint32_t i = 0; i < 256; i++) {
-                table[i] = i;
-                for (unsigned bit = 0; bit < 8; bit++)
-                        table[i] = table[i] >> 1 ^ (table[i] & 1 ? UINT32_C(0xEDB88320) : 0);
-        }
-        for (size_t i = 0; i < size; i++)
-                crc = crc >> 8 ^ table[(crc ^ (unsigned char) data[i]) & 0xFF];
-        return ~crc;
-}
-
-static uint32_t little_endian(const unsigned char *p) {
-        return (uint32_t) p[0] | (uint32_t) p[1] << 8 | (uint32_t) p[2] << 16 | (uint32_t) p[3] << 24;
-}
-
-static int read_archive_data(struct archive *a, Secret *ret, Error **reterr) {
-        for (;;) {
-                ssize_t n;
-
-                secret_reserve(ret, CHUNK_SIZE);
-                n = archive_read_data(a, ret->data + ret->size, CHUNK_SIZE);
-                if (n < 0)
-                        return fail_damaged_archive(a, "it cannot be unpacked", reterr);
-                if (n == 0)
-                        return 0;
-                ret->size += (size_t) n;
-                if (ret->size > UNPACKED_MAX)
-                        return fail(reterr, -EBADMSG, "it is larger than %u bytes when unpacked", UNPACKED_MAX);
-        }
-}
-
-/* Zeros may follow the gzip stream, as tar writes them to fill a block. The trailer may itself end with zeros. */
-static bool has_trailer_of(const unsigned char *packed, size_t size, const Secret *unpacked) {
-        uint32_t crc = crc32_of(unpacked->data, unpacked->size);
-
-        for (; size > GZIP_TRAILER_SIZE; size--) {
-                const unsigned char *trailer = packed + size - GZIP_TRAILER_SIZE;
-
-                if (little_endian(trailer) == crc && little_endian(trailer + 4) == (uint32_t) unpacked->size)
-                        return true;
-                if (packed[size - 1] != 0)
-                        break;
-        }
-        return false;
-}
-
 /* libarchive warns of a name that is not ASCII, since our locale is "C". It keeps the name's bytes all the same. */
 static bool header_is_whole(struct archive *a, int result) {
         const char *text = archive_error_string(a) ?: "";
@@ -151,22 +104,31 @@ static bool header_is_whole(struct archive *a, int result) {
 }
 
 static int gunzip(const void *packed, size_t size, Secret *ret, Error **reterr) {
-        _cleanup_(archive_free_readerp) struct archive *a = check_alloc(archive_read_new());
-        struct archive_entry *entry;
-        int r;
+        _cleanup_(inflateEnd) z_stream z = { .next_in = (Bytef *) packed, .avail_in = (uInt) size };
+        int result;
 
-        if (archive_read_support_filter_gzip(a) != ARCHIVE_OK || archive_read_support_format_raw(a) != ARCHIVE_OK)
-                return -EIO;
-        if (size <= GZIP_TRAILER_SIZE || archive_read_open_memory(a, packed, size) != ARCHIVE_OK ||
-            archive_read_next_header(a, &entry) != ARCHIVE_OK || archive_filter_count(a) != 2 ||
-            archive_filter_code(a, 0) != ARCHIVE_FILTER_GZIP)
+        if (size < 2 || memcmp(packed, "\x1f\x8b", 2) != 0)
                 return fail(reterr, -EBADMSG, "it is not a gzip file");
+        if (inflateInit2(&z, GZIP_FORMAT) != Z_OK)
+                out_of_memory();
 
-        r = read_archive_data(a, ret, reterr);
-        if (r < 0)
-                return r;
-        if (!has_trailer_of(packed, size, ret))
-                return fail(reterr, -EBADMSG, "it is damaged: its checksum is wrong");
+        do {
+                secret_reserve(ret, CHUNK_SIZE);
+                z.next_out = (Bytef *) ret->data + ret->size;
+                z.avail_out = CHUNK_SIZE;
+                result = inflate(&z, Z_NO_FLUSH);
+                ret->size = z.total_out;
+                if (ret->size > UNPACKED_MAX)
+                        return fail(reterr, -EBADMSG, "it is larger than %u bytes when unpacked", UNPACKED_MAX);
+        } while (result == Z_OK);
+
+        if (result != Z_STREAM_END)
+                return fail(reterr, -EBADMSG, "it is damaged: %s", z.msg ?: "it is truncated");
+
+        /* Zeros may follow the gzip stream, as tar writes them to fill a block. */
+        for (size_t i = 0; i < z.avail_in; i++)
+                if (z.next_in[i] != 0)
+                        return fail(reterr, -EBADMSG, "it is damaged: other data follows its end");
         return 0;
 }
 
