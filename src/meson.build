@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 path_args = ['-DDHETCD_BIN_DIR="@0@"'.format(prefix / get_option('bindir')), '-DDHETCD_LIBEXEC_DIR="@0@"'.format(libexec)]
 
+protoc = [find_program('protoc-c', 'protoc'), '--c_out=@OUTDIR@', '--proto_path=@CURRENT_SOURCE_DIR@', '@INPUT@']
+
 # A folder may use only those before it.
 subdir('basic')
 subdir('protocol')

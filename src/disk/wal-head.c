@@ -13,83 +13,45 @@
 #include "basic/fs.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "disk/wal.pb-c.h"
 
 #define HEAD_SIZE 256U
 #define FILES_MAX 4096U
-#define RECORD_METADATA 1U
+#define RECORD_METADATA 1
 
-typedef struct Bytes {
-        const uint8_t *at;
-        size_t size;
-} Bytes;
+/* Returns the record of the frame at *offset, and moves *offset to the next frame. Returns NULL for a damaged one. */
+static Wal__Record *take_record(const uint8_t *head, size_t size, size_t *offset) {
+        size_t start = *offset + sizeof(uint64_t);
+        uint64_t sizes, length;
 
-/* Both messages have numbers as their fields 1 and 2. Field 3 of a record is its data. */
-typedef struct Message {
-        uint64_t first, second;
-        Bytes data;
-} Message;
+        if (start > size)
+                return NULL;
 
-static bool take_bytes(Bytes *from, uint64_t size, Bytes *ret) {
-        if (size > from->size)
-                return false;
-
-        *ret = (Bytes){ from->at, size };
-        *from = (Bytes){ from->at + size, from->size - size };
-        return true;
-}
-
-static bool take_varint(Bytes *from, uint64_t *ret) {
-        Bytes byte;
-
-        *ret = 0;
-        for (unsigned shift = 0; shift < 64 && take_bytes(from, 1, &byte); shift += 7) {
-                *ret |= (uint64_t) (*byte.at & 0x7f) << shift;
-                if (*byte.at < 0x80)
-                        return true;
-        }
-        return false;
-}
-
-static bool parse_message(Bytes from, Message *ret) {
-        *ret = (Message){};
-        while (from.size > 0) {
-                uint64_t tag, value;
-
-                if (!take_varint(&from, &tag) || !take_varint(&from, &value))
-                        return false;
-
-                if (tag == 1 << 3)
-                        ret->first = value;
-                else if (tag == 2 << 3)
-                        ret->second = value;
-                else if (tag != (3 << 3 | 2) || !take_bytes(&from, value, &ret->data))
-                        return false;
-        }
-        return true;
-}
-
-static bool take_record(Bytes *from, Message *ret) {
-        Bytes word, record, padding;
-        uint64_t sizes;
-
-        if (!take_bytes(from, sizeof(sizes), &word))
-                return false;
-        memcpy(&sizes, word.at, sizeof(sizes));
+        memcpy(&sizes, head + *offset, sizeof(sizes));
         sizes = le64toh(sizes);
+        length = sizes & (UINT64_MAX >> 8);
+        if (length > size - start)
+                return NULL;
 
-        return take_bytes(from, sizes & (UINT64_MAX >> 8), &record) && take_bytes(from, sizes >> 56 & 7, &padding) &&
-               parse_message(record, ret);
+        *offset = start + length + (sizes >> 56 & 7);
+        return wal__record__unpack(NULL, length, head + start);
 }
 
 MemberIdentity wal_parse_identity(const uint8_t *head, size_t size) {
-        Bytes rest = { head, size };
-        Message checksum, record, ids;
+        size_t offset = 0;
+        Wal__Record *checksum = take_record(head, size, &offset), *record = take_record(head, size, &offset);
+        MemberIdentity identity = {};
+        Wal__Metadata *ids = NULL;
 
-        if (!take_record(&rest, &checksum) || !take_record(&rest, &record) || record.first != RECORD_METADATA)
-                return (MemberIdentity){};
-        if (!parse_message(record.data, &ids) || ids.first == 0 || ids.second == 0)
-                return (MemberIdentity){};
-        return (MemberIdentity){ .member_id = ids.first, .cluster_id = ids.second };
+        if (checksum && record && record->type == RECORD_METADATA && offset <= size)
+                ids = wal__metadata__unpack(NULL, record->data.len, record->data.data);
+        if (ids && ids->member_id != 0 && ids->cluster_id != 0)
+                identity = (MemberIdentity){ .member_id = ids->member_id, .cluster_id = ids->cluster_id };
+
+        wal__metadata__free_unpacked(ids, NULL);
+        wal__record__free_unpacked(record, NULL);
+        wal__record__free_unpacked(checksum, NULL);
+        return identity;
 }
 
 /* etcd's account owns the directory, so no link is followed, and nothing but a regular file is opened for reading. */

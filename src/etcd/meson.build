@@ -1,9 +1,6 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 # May use basic. No bus; the only network is libcurl's.
-etcd_pb = custom_target('etcd-pb',
-  input : 'etcd.proto',
-  output : ['etcd.pb-c.c', 'etcd.pb-c.h'],
-  command : [find_program('protoc-c', 'protoc'), '--c_out=@OUTDIR@', '--proto_path=@CURRENT_SOURCE_DIR@', '@INPUT@'])
+etcd_pb = custom_target('etcd-pb', input : 'etcd.proto', output : ['etcd.pb-c.c', 'etcd.pb-c.h'], command : protoc)
 
 # Only what is generated is compiled without warnings.
 etcd_pb_lib = static_library('etcd-pb', etcd_pb,
