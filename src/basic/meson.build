@@ -26,6 +26,7 @@ basic_sources = files(
   'replaceable.c',
   'service-account.c',
   'string-util.c',
+  'tcp-table.c',
   'text-diff.c',
   'threads.c',
   'time-of-day.c',

@@ -2,18 +2,17 @@
 
 #include "revocation.h"
 
-#include <arpa/inet.h>
 #include <assert.h>
 #include <glob.h>
 #include <inttypes.h>
 
 #include "basic/error.h"
 #include "basic/process.h"
+#include "basic/tcp-table.h"
 #include "basic/untrusted-path.h"
 
 #define FILE_SIZE_MAX (16U * 1024U * 1024U)
 #define COMMAND_SECONDS 30U
-#define STATE_ESTABLISHED 1U
 
 /* ---- copies of the key ---- */
 
@@ -154,22 +153,6 @@ int revocation_check_command(const Sshd *sshd, const char *account, const char *
 
 /* ---- open connections ---- */
 
-/* The kernel prints an address as words of 32 bits in the processor's byte order. */
-static bool parse_address(const char *hex, char ret[static ADDRESS_MAX]) {
-        size_t n = strlen(hex) / 8;
-        struct in6_addr a = {};
-
-        for (size_t i = 0; i < n; i++)
-                if (sscanf(hex + 8 * i, "%8" SCNx32, a.s6_addr32 + i) != 1)
-                        return false;
-
-        if (n == 1)
-                return inet_ntop(AF_INET, a.s6_addr32, ret, ADDRESS_MAX);
-        if (IN6_IS_ADDR_V4MAPPED(&a))
-                return inet_ntop(AF_INET, a.s6_addr32 + 3, ret, ADDRESS_MAX);
-        return inet_ntop(AF_INET6, &a, ret, ADDRESS_MAX);
-}
-
 static bool is_among(const char *list, const char *address) {
         for (const char *p = list; *p; p += strcspn(p, ","), p += *p == ',')
                 if (strcspn(p, ",") == strlen(address) && strncmp(p, address, strlen(address)) == 0)
@@ -184,40 +167,23 @@ static bool has_port(const Sshd *sshd, unsigned port) {
         return false;
 }
 
-static int add_sockets(const char *path, const char *from, const Sshd *sshd, char ***list) {
-        _cleanup_(fclosep) FILE *f = fopen(path, "re");
-        _cleanup_free_ char *line = NULL;
-        size_t size = 0;
+typedef struct SocketSearch {
+        const char *from;
+        const Sshd *sshd;
+        char ***list;
+} SocketSearch;
 
-        if (!f)
-                return errno == ENOENT ? 0 : -errno;
+static void add_socket(const TcpEntry *entry, void *userdata) {
+        const SocketSearch *s = userdata;
+        _cleanup_free_ char *name = format("socket:[%" PRIu64 "]", entry->inode);
 
-        while (getline(&line, &size, f) > 0) {
-                char hex[33], address[ADDRESS_MAX], inode[21], name[32];
-                unsigned port, state;
-
-                if (sscanf(line, " %*u: %*[0-9A-F]:%x %32[0-9A-F]:%*x %x %*s %*s %*s %*s %*s %20[0-9]", &port, hex,
-                           &state, inode) != 4)
-                        continue;
-                if (state != STATE_ESTABLISHED || (sshd && !has_port(sshd, port)))
-                        continue;
-                if (!parse_address(hex, address) || !is_among(from, address))
-                        continue;
-
-                (void) snprintf(name, sizeof(name), "socket:[%s]", inode);
-                strv_append(list, name);
-        }
-        return ferror(f) ? -EIO : 0;
+        if (entry->state == TCP_ESTABLISHED && is_among(s->from, entry->remote) &&
+            (!s->sshd || has_port(s->sshd, entry->local_port)))
+                strv_append(s->list, name);
 }
 
 int revocation_list_sockets(const char *from, const Sshd *sshd, char ***ret) {
-        int r;
-
         assert(from);
 
-        r = add_sockets("/proc/self/net/tcp", from, sshd, ret);
-        if (r < 0)
-                return r;
-
-        return add_sockets("/proc/self/net/tcp6", from, sshd, ret);
+        return tcp_table_walk(add_socket, &(SocketSearch){ from, sshd, ret });
 }

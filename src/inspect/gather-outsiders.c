@@ -5,9 +5,7 @@
 
 #include "gather.h"
 
-#include <arpa/inet.h>
-#include <inttypes.h>
-
+#include "basic/tcp-table.h"
 #include "etcd/etcd-log.h"
 
 #define CALLERS_MAX 8U /* each may cost a timeout */
@@ -20,35 +18,16 @@ static void add_outsider(const View *v, const char *address, char ***list) {
         strv_append(list, address);
 }
 
-/* The kernel prints an address as one or four words in the machine's byte order. */
-static bool parse_socket_address(const char *hex, char ret[static ADDRESS_MAX]) {
-        struct in6_addr address = {};
-        uint32_t *words = address.s6_addr32;
-        int n;
+typedef struct Callers {
+        const View *view;
+        char ***list;
+} Callers;
 
-        n = sscanf(hex, "%8" SCNx32 "%8" SCNx32 "%8" SCNx32 "%8" SCNx32, words, words + 1, words + 2, words + 3);
-        if (n == 1)
-                return inet_ntop(AF_INET, words, ret, ADDRESS_MAX);
-        if (n == 4 && IN6_IS_ADDR_V4MAPPED(&address))
-                return inet_ntop(AF_INET, words + 3, ret, ADDRESS_MAX);
-        return n == 4 && inet_ntop(AF_INET6, &address, ret, ADDRESS_MAX);
-}
+static void add_caller(const TcpEntry *entry, void *userdata) {
+        const Callers *c = userdata;
 
-static void list_callers(const View *v, const char *table, char ***list) {
-        _cleanup_(fclosep) FILE *f = fopen(table, "re");
-        char line[512];
-
-        while (f && strv_length(*list) < CALLERS_MAX && fgets(line, sizeof(line), f)) {
-                char remote[33], address[ADDRESS_MAX];
-                unsigned port, remote_port;
-
-                if (sscanf(line, " %*u: %*[0-9A-F]:%x %32[0-9A-F]:%x", &port, remote, &remote_port) != 3)
-                        continue;
-                if (port != DH_ETCD_PEER_PORT || remote_port == 0 || !parse_socket_address(remote, address))
-                        continue;
-
-                add_outsider(v, address, list);
-        }
+        if (entry->local_port == DH_ETCD_PEER_PORT && entry->remote_port != 0 && strv_length(*c->list) < CALLERS_MAX)
+                add_outsider(c->view, entry->remote, c->list);
 }
 
 /* A connection that etcd has rejected may be in its journal only. */
@@ -68,10 +47,7 @@ static void list_rejected(const View *v, char *const *journal, char ***list) {
 static void add_callers(const Inspector *in, const View *v, char ***list) {
         _cleanup_strv_ char **callers = NULL;
 
-        list_callers(v, "/proc/self/net/tcp", &callers);
-
-        list_callers(v, "/proc/self/net/tcp6", &callers);
-
+        (void) tcp_table_walk(add_caller, &(Callers){ v, &callers });
         list_rejected(v, view_this_host(v)->facts.journal, &callers);
 
         STRV_FOREACH (address, callers) {
