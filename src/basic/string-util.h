@@ -17,6 +17,15 @@ static inline bool streq(const char *a, const char *b) {
         return a == b || (a && b && strcmp(a, b) == 0);
 }
 
+static inline bool starts_with(const char *text, const char *prefix) {
+        return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* Returns the size of the UTF-8 byte order mark with which the text starts, or 0. */
+static inline size_t bom_size(const char *text) {
+        return starts_with(text, "\xEF\xBB\xBF") ? 3 : 0;
+}
+
 /* Returns a copy that the caller frees; NULL for NULL. */
 static inline char *copy_or_null(const char *s) {
         return s ? xstrdup(s) : NULL;

@@ -74,7 +74,7 @@ static void read_environment_file(void) {
         if (read_file(ENVIRONMENT_FILE, TEXT_SIZE_MAX, /* follow= */ true, &text, NULL) < 0)
                 return;
 
-        for (rest = text + strspn(text, "\xef\xbb\xbf"); rest;) {
+        for (rest = text + bom_size(text); rest;) {
                 char *line = strsep(&rest, "\r\n"), *value;
 
                 line += strspn(line, " \t");

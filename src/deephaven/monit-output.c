@@ -11,10 +11,6 @@
 #define STATUS_SIZE_MAX 100U
 #define BOX_LINE "│"
 
-static bool begins_with(const char *text, const char *start) {
-        return strncmp(text, start, strlen(start)) == 0;
-}
-
 static char *trim(char *text) {
         size_t size = strlen(text);
 
@@ -131,14 +127,14 @@ static int read_columns(DeephavenFacts *facts, char *line, DeephavenProcess *pro
 }
 
 static int read_line(DeephavenFacts *facts, char *line, DeephavenProcess **current) {
-        if (*line == ' ' || begins_with(line, BOX_LINE))
+        if (*line == ' ' || starts_with(line, BOX_LINE))
                 return read_columns(facts, line, *current);
-        if (*line == '\0' || begins_with(line, "This incident ")) /* sudo says so after its refusal */
+        if (*line == '\0' || starts_with(line, "This incident ")) /* sudo says so after its refusal */
                 return 0;
 
         /* Only sudo's words are quoted. Every account can read the error, and monit may print its control file. */
         facts->error = NULL;
-        if (begins_with(line, "sudo: ") || strstr(line, " sudoers file") || strstr(line, " is not allowed to "))
+        if (starts_with(line, "sudo: ") || strstr(line, " sudoers file") || strstr(line, " is not allowed to "))
                 facts->error = pool_format(&facts->pool, "sudo refuses to run monit: \"%s\"", SHORT(line));
 
         if (strcasestr(line, "monit ") && strstr(line, " uptime: "))

@@ -10,10 +10,6 @@
 #define TEXT_SIZE_MAX 300U
 #define TIME_SIZE strlen("2000-01-01 00:00:00.000000")
 
-static bool starts_with(const char *line, const char *prefix) {
-        return strncmp(line, prefix, strlen(prefix)) == 0;
-}
-
 /* A line that was cut short does not parse, so the value is taken from the text. */
 static char *string_after(const char *line, const char *key) {
         const char *from = strstr(line, key);

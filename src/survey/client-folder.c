@@ -13,7 +13,6 @@
 
 #define FILE_SIZE_MAX (1024U * 1024U)
 #define BLANKS " \t\r\n"
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 static void pem_file_done(PemFile *file) {
         free_secret(file->text);
@@ -168,9 +167,7 @@ static int read_authority(const char *dir, ClientFolder *folder, Error **reterr)
         if (!text)
                 return 0;
 
-        word = text;
-        if (strncmp(word, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
-                word += strlen(BYTE_ORDER_MARK);
+        word = text + bom_size(text);
         word += strspn(word, BLANKS);
         word[strcspn(word, BLANKS)] = '\0';
         if (*word == '\0')

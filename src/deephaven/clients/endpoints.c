@@ -11,7 +11,6 @@
 
 #define BLANKS " \t\r"
 #define SEPARATORS ",\n" BLANKS
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 #define SCHEME "https://"
 
 /* An entry, as offsets into the text. */
@@ -26,8 +25,8 @@ static bool next_entry(const char *text, Entry *e) {
         for (;;) {
                 at += strspn(text + at, SEPARATORS);
                 /* Files that were joined have a byte order mark in the middle. */
-                if (strncmp(text + at, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0)
-                        at += strlen(BYTE_ORDER_MARK);
+                if (bom_size(text + at) > 0)
+                        at += bom_size(text + at);
                 else if (text[at] == '#')
                         at += strcspn(text + at, "\n");
                 else

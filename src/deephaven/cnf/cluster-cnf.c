@@ -14,7 +14,6 @@
 #define FINDINGS_MAX 100U
 #define COUNT_KEY "DH_NODE_COUNT"
 #define NODE_PREFIX "DH_NODE_"
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 static const char capitals[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
 static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_";
@@ -151,8 +150,8 @@ static void add_cnf_entry(ClusterCnf *c, CnfEntry e, const char *key, size_t key
 static void skip_line_prefix(ClusterCnf *c, size_t number, const char **text) {
         const char *key;
 
-        if (number == 1 && strncmp(*text, BYTE_ORDER_MARK, 3) == 0) {
-                *text += 3;
+        if (number == 1 && bom_size(*text) > 0) {
+                *text += bom_size(*text);
                 find_correctable(c, number, "1s/^\\xEF\\xBB\\xBF//",
                                  "the file begins with a byte order mark, which the installer's scripts take for "
                                  "part of a command");

@@ -20,10 +20,6 @@ static bool is_one_of(const char *const *list, const char *word) {
         return strv_contains((char *const *) list, word);
 }
 
-static bool starts_with(const char *text, const char *prefix) {
-        return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 static bool ends_with(const char *text, const char *suffix) {
         return strlen(text) >= strlen(suffix) && streq(text + strlen(text) - strlen(suffix), suffix);
 }

@@ -18,7 +18,6 @@
 
 #define DEPTH_MAX 16U
 #define VALUES_MAX 4096U
-#define BOM "\xEF\xBB\xBF"
 #define MERGE "<<"
 #define IGNORED_MAX 8U
 
@@ -530,7 +529,7 @@ static int build(Builder *b, yaml_parser_t *parser, Error **reterr) {
 int yaml_document_parse(const char *text, size_t size, YamlDocument **ret, Error **reterr) {
         _cleanup_(yaml_document_freep) YamlDocument *d = NULL;
         _cleanup_(yaml_parser_deletep) _unused_ yaml_parser_t *owner = NULL;
-        size_t bom = size >= strlen(BOM) && memcmp(text, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0;
+        size_t bom = size >= 3 ? bom_size(text) : 0;
         _cleanup_(builder_done) Builder b = { .text = text + bom, .size = size - bom, .bom = bom };
         yaml_parser_t parser;
         int r;

@@ -52,7 +52,7 @@ static size_t break_at(const Text *t, size_t at) {
 
 /* Of the line that `at` is in, behind a byte order mark; *ret_break: where the break before it begins. */
 static size_t line_start(const Text *t, size_t at, size_t *ret_break) {
-        size_t start = strncmp(t->data, "\xEF\xBB\xBF", 3) == 0 ? 3 : 0;
+        size_t start = bom_size(t->data);
 
         if (ret_break)
                 *ret_break = start;
