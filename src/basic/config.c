@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
 /* One table of keys; inih splits the lines. Its handler gets no line numbers (they are a build option of the
- * library), so the reader below counts them; it also gives the lines systemd's syntax. inih would append an indented
+ * library), so the reader below counts them. It also gives the lines systemd's syntax: inih would append an indented
  * line to the key above, ignore a backslash at a line's end, and cut a line in two that is longer than its buffer. */
 
 #include "config.h"
@@ -10,7 +10,6 @@
 #include <ini.h>
 #include <inttypes.h>
 #include <stddef.h>
-#include <sys/stat.h>
 
 #include "config-lists.h"
 #include "fs.h"
@@ -21,7 +20,6 @@
 #define FILE_SIZE_MAX (64U * 1024U)
 #define PROBLEMS_MAX 20U /* errors that are reported, and as many warnings */
 #define NO_ASSIGNMENT "the line is neither a [section] nor a Key=value"
-#define BOM "\xEF\xBB\xBF"
 
 typedef enum KeyType {
         KEY_STRING,
@@ -89,7 +87,7 @@ static const Key keys[] = {
 
 /* One file being read. */
 typedef struct Reader {
-        FILE *file;
+        char *rest; /* the lines that have not been read */
         const char *path;
         unsigned line;
         Config *config;
@@ -111,13 +109,8 @@ static void note_problem(Reader *r, char ***list, const char *what, const char *
 }
 
 static void set_string(char **field, const char *value) {
-        char *copy = NULL;
-
-        if (*value != '\0') { /* an empty value resets the setting */
-                copy = xstrdup(value);
-        }
         free(*field);
-        *field = copy;
+        *field = *value != '\0' ? xstrdup(value) : NULL; /* an empty value resets the setting */
 }
 
 /* The paths are kept with spaces between them, even if the file has tabs. */
@@ -315,132 +308,104 @@ static void strip_comment(char *line) {
                 }
 }
 
-/* Reads a character; CR and CR LF become LF. */
-static int read_character(FILE *file) {
-        int c = fgetc(file);
+/* Cuts the next line off the text, and returns it without its indentation and its comment. */
+static char *take_physical_line(Reader *r) {
+        size_t n = strcspn(r->rest, "\r\n");
+        char *line = r->rest;
 
-        if (c != '\r')
-                return c;
-
-        c = fgetc(file);
-        if (c != '\n' && c != EOF)
-                (void) ungetc(c, file);
-        return '\n';
-}
-
-/* Reads a line without its end, its indentation and its comment. Returns 0 at the end of the file, -E2BIG if the line
- * does not fit, and -EILSEQ at a NUL byte. */
-static int read_physical_line(Reader *r, char *buffer, size_t size) {
-        bool too_long = false;
-        size_t n = 0;
-        int c;
-
-        c = read_character(r->file);
-        if (c == EOF)
-                return 0;
+        r->rest += n + starts_with(line + n, "\r\n") + (line[n] != '\0');
         r->line++;
 
-        for (; c != EOF && c != '\n'; c = read_character(r->file)) {
-                if (c == '\0')
-                        return -EILSEQ;
-                if (n == 0 && (c == ' ' || c == '\t'))
-                        continue;
-
-                too_long = n + 1 >= size;
-                if (!too_long)
-                        buffer[n++] = (char) c;
-                if (n == strlen(BOM) && memcmp(buffer, BOM, n) == 0)
-                        n = 0;
-        }
-        buffer[n] = '\0';
-
-        strip_comment(buffer);
-        return too_long && !strchr("#;", *buffer) ? -E2BIG : 1;
+        line[n] = '\0';
+        line += bom_size(line);
+        line += strspn(line, " \t");
+        strip_comment(line);
+        return line;
 }
 
-/* Joins a line that ends with a backslash to the next one that is no comment. Returns as read_physical_line() does. */
-static int read_logical_line(Reader *r, char *buffer, size_t size) {
-        for (size_t n = 0;;) {
-                int k;
+/* Joins a line that ends with a backslash to the next one that is no comment. Caller frees. */
+static char *take_logical_line(Reader *r) {
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
-                if (n + 2 >= size)
-                        return -E2BIG;
+        for (bool continues = true; continues && *r->rest;) {
+                char *line = take_physical_line(r);
 
-                buffer[n] = '\0';
-                k = read_physical_line(r, buffer + n, size - n);
-                if (k < 0)
-                        return k;
-                if (k == 0)
-                        return n > 0;
-                if (buffer[n] == '#' || buffer[n] == ';')
+                if (*line == '#' || *line == ';')
                         continue;
 
-                n = strlen(buffer);
-                if (n == 0 || buffer[n - 1] != '\\')
-                        return 1;
-                buffer[n - 1] = ' ';
+                continues = *line && line[strlen(line) - 1] == '\\';
+                if (continues)
+                        line[strlen(line) - 1] = ' ';
+                fputs(line, f);
         }
+        return memstream_finish(&stream);
 }
 
 static char *read_config_line(char *buffer, int size, void *stream) {
+        _cleanup_free_ char *line = NULL;
         Reader *r = stream;
-        int k;
 
-        k = read_logical_line(r, buffer, (size_t) size - 1);
-        if (k == -EILSEQ)
-                note_problem(r, &r->errors, "the file has NUL bytes; if it is UTF-16, save it as UTF-8", "");
-        if (k == 0 || k == -EILSEQ)
+        if (*r->rest == '\0')
                 return NULL;
-        if (k < 0) {
-                note_problem(r, &r->errors, "the line is too long", "");
-                return strcpy(buffer, "\n");
-        }
 
-        /* inih would report only the first such line, and miscount after lines that were joined or skipped here. */
-        if (*buffer != '\0' && !strpbrk(buffer, *buffer == '[' ? "]" : "=:")) {
+        line = take_logical_line(r);
+        strcpy(buffer, "\n");
+
+        /* inih would report only the first malformed line, and miscount after lines that were joined or skipped. */
+        if (strlen(line) + 2 > (size_t) size)
+                note_problem(r, &r->errors, "the line is too long", "");
+        else if (*line != '\0' && !strpbrk(line, *line == '[' ? "]" : "=:"))
                 note_problem(r, &r->errors, NO_ASSIGNMENT, "");
-                return strcpy(buffer, "\n");
-        }
-        strcpy(buffer + strlen(buffer), "\n");
+        else
+                (void) snprintf(buffer, (size_t) size, "%s\n", line);
         return buffer;
+}
+
+/* As for systemd, a link to /dev/null disables a file. */
+static bool is_masked(const char *path) {
+        _cleanup_free_ char *target = realpath(path, NULL);
+
+        return streq(target, "/dev/null");
 }
 
 /* `text`, unless it is NULL, is read in place of the file. */
 static int read_one(Reader *r, const char *path, const char *text) {
-        _cleanup_(fclosep) FILE *file = text ? fmemopen((char *) text, strlen(text), "r") : fopen(path, "re");
-        struct stat st;
-        int line;
+        _cleanup_free_ char *content = copy_or_null(text);
+        size_t size = strlen(text ?: "");
+        int k;
 
-        if (!file)
-                return errno == ENOENT ? 0 : -errno;
-        if (!text && fstat(fileno(file), &st) >= 0 && st.st_size > FILE_SIZE_MAX)
-                return -EFBIG;
+        if (!text) {
+                k = read_file(path, FILE_SIZE_MAX, /* follow= */ true, &content, &size);
+                if (k < 0)
+                        return k == -ENOENT || is_masked(path) ? 0 : k;
+        }
 
-        r->file = file;
+        r->rest = content;
         r->path = path;
         r->line = 0;
-        line = ini_parse_stream(read_config_line, r, on_key, r);
-        if (line < 0)
+        if (strlen(content) != size) {
+                r->line = 1;
+                note_problem(r, &r->errors, "the file has NUL bytes; if it is UTF-16, save it as UTF-8", "");
+                return 0;
+        }
+
+        k = ini_parse_stream(read_config_line, r, on_key, r);
+        if (k < 0)
                 out_of_memory();
-        if (line > 0) { /* no handler returned 0, so it is a line inih could not split */
-                r->line = (unsigned) line;
+        if (k > 0) { /* no handler returned 0, so it is a line inih could not split */
+                r->line = (unsigned) k;
                 note_problem(r, &r->errors, NO_ASSIGNMENT, "");
         }
-
-        r->file = NULL;
-        r->path = NULL;
-        return ferror(file) ? -EIO : 0;
+        return 0;
 }
 
-static int set_defaults(Config *c) {
-        for (size_t i = 0; i < ELEMENTSOF(keys); i++) {
-                const char *wrong;
-                int r = keys[i].initial ? set_key(c, keys + i, keys[i].initial, &wrong) : 0;
+static void set_defaults(Config *c) {
+        const char *wrong;
 
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        for (size_t i = 0; i < ELEMENTSOF(keys); i++)
+                if (keys[i].initial)
+                        (void) set_key(c, keys + i, keys[i].initial, &wrong);
 }
 
 /* What may not stay empty goes back to its default; the identity's default counts only where the file is. */
