@@ -8,6 +8,7 @@ basic_sources = files(
   'config-values.c',
   'config.c',
   'digest.c',
+  'env-file.c',
   'error-draft.c',
   'error-read.c',
   'error.c',

@@ -2,17 +2,15 @@
 
 #include "notify-conf.h"
 
-#include <assert.h>
 #include <ctype.h>
 
+#include "basic/env-file.h"
 #include "basic/fs.h"
 #include "basic/json-util.h"
 #include "basic/string-util.h"
 
 #define FILE_SIZE_MAX (64U * 1024U)
-#define BOM "\xEF\xBB\xBF"
 #define BLANKS " \t"
-#define BREAKS "\r\n"
 
 enum { MAIL_TO, WEBHOOK, NOTIFY_ON, _SETTING_MAX };
 
@@ -66,39 +64,14 @@ static void report_line(Parser *p, const char *at, const char *fmt, ...) {
         strv_append(&p->ignored, text);
 }
 
-/* Copies a value without its quotes and escapes, and returns its end; NULL if a quote is not closed. Quotes count only
- * before the first character that is outside of quotes. */
-static const char *copy_value(const char *from, char *value) {
-        char *end = value;
-
-        for (from += strspn(from, BLANKS); *from == '"' || *from == '\''; from += strspn(from, BLANKS)) {
-                char quote = *from++;
-
-                for (; *from && *from != quote; *end++ = *from++)
-                        from += quote == '"' && *from == '\\' && from[1];
-                if (!*from++)
-                        return NULL;
-        }
-
-        for (; *from && !strchr(BREAKS, *from); *end++ = *from++)
-                from += *from == '\\' && from[1];
-        while (end > value && strchr(BLANKS BREAKS, end[-1]))
-                end--;
-        *end = '\0';
-        return from;
-}
-
 /* Returns the setting that a line means, however it spells the name: "export MAIL_TO", "MailTo". Otherwise -ENOENT. */
 static int find_setting(const char *line) {
         char letters[16];
         size_t n = 0;
 
-        if (strncmp(line, BOM, strlen(BOM)) == 0)
-                line += strlen(BOM);
-        if (strncmp(line, "export ", 7) == 0)
-                line += 7;
+        line = skip_prefix(line + bom_size(line), "export", " ");
 
-        for (line += strspn(line, BLANKS); *line && !strchr("=:" BLANKS BREAKS, *line); line++)
+        for (line += strspn(line, BLANKS); *line && !strchr(":" BLANKS, *line); line++)
                 if (*line != '_' && *line != '-' && n + 1 < sizeof(letters))
                         letters[n++] = (char) toupper((unsigned char) *line);
         letters[n] = '\0';
@@ -109,107 +82,67 @@ static int find_setting(const char *line) {
         return -ENOENT;
 }
 
-static bool assigns(const char *line, const char *name) {
-        size_t n = strlen(name);
-
-        return strncmp(line, name, n) == 0 && line[n + strspn(line + n, BLANKS)] == '=';
-}
-
-/* `value` is NULL for a line without "=". */
-static int take_setting(Parser *p, const char *line, const char *value) {
-        int i = find_setting(line), r;
+static void take_setting(Parser *p, const EnvLine *line) {
+        int i = find_setting(line->name);
 
         if (i < 0)
-                return 0;
-        if (strncmp(line, BOM, strlen(BOM)) == 0) {
-                report_line(p, line,
-                            "%s= is ignored, because a byte order mark (BOM) precedes it; save the file without one",
-                            settings[i].name);
-                return 0;
-        }
-        if (!assigns(line, settings[i].name)) {
-                report_line(p, line, "the line is ignored; it must begin with %s=", settings[i].name);
-                return 0;
-        }
+                return;
+        if (bom_size(line->name) > 0)
+                return report_line(
+                        p, line->start,
+                        "%s= is ignored, because a byte order mark (BOM) precedes it; save the file without one",
+                        settings[i].name);
+        if (!line->value || !streq(line->name, settings[i].name))
+                return report_line(p, line->start, "the line is ignored; it must begin with %s=", settings[i].name);
 
-        assert(value);
-        if (p->values[i] && *p->values[i] && !streq(p->values[i], value)) {
-                report_line(p, line, "%s= is set twice, and the value of line %u is dropped; %s", settings[i].name,
-                            p->lines[i], settings[i].advice);
-                r = 0;
-                if (r < 0)
-                        return r;
-        }
+        if (p->values[i] && *p->values[i] && !streq(p->values[i], line->value))
+                report_line(p, line->start, "%s= is set twice, and the value of line %u is dropped; %s",
+                            settings[i].name, p->lines[i], settings[i].advice);
 
         free(p->values[i]);
-        p->values[i] = xstrdup(value);
-        p->lines[i] = line_of(p, line);
-        return 0;
+        p->values[i] = xstrdup(line->value);
+        p->lines[i] = line_of(p, line->start);
 }
 
-/* Reads the line at *at, which begins with no blank, and moves *at to its end. */
-static int take_line(Parser *p, const char **at) {
-        const char *line = *at, *equals = line + strcspn(line, "=" BREAKS);
-        _cleanup_free_ char *value = NULL;
-        _cleanup_json_ json_t *utf8 = NULL;
+static void take_line(Parser *p, const EnvLine *line) {
+        _cleanup_json_ json_t *utf8 = json_string(line->value ?: "");
 
-        *at = line + strcspn(line, BREAKS);
-        if (*line == '#' || *line == ';')
-                return 0;
-        if (*equals != '=')
-                return take_setting(p, line, /* value= */ NULL);
-
-        value = xmalloc(strlen(equals));
-
-        *at = copy_value(equals + 1, value);
-        if (!*at) {
-                *at = line + strlen(line);
-                report_line(p, line, "a quote is not closed, so the value runs to the end of the file");
-                return 0;
-        }
-
-        utf8 = json_string(value);
-        if (!utf8) {
+        if (line->open_quote)
+                report_line(p, line->start, "a quote is not closed, so the value runs to the end of the file");
+        else if (!utf8) {
                 p->rejected = true;
-                report_line(p, line, "the value is not UTF-8, so the whole file is ignored; save it as UTF-8");
-                return 0;
-        }
-        return take_setting(p, line, value);
+                report_line(p, line->start, "the value is not UTF-8, so the whole file is ignored; save it as UTF-8");
+        } else
+                take_setting(p, line);
 }
 
 static bool is_set(const Parser *p, int setting) {
         return !p->rejected && p->values[setting] && *p->values[setting];
 }
 
-int notify_conf_parse(const char *text, size_t size, NotifyConf *ret) {
+NotifyConf notify_conf_parse(const char *text, size_t size) {
         _cleanup_(parser_done) Parser p = { .text = text, .rejected = strlen(text) != size };
-        int r;
-
-        assert(ret);
+        _cleanup_(env_line_done) EnvLine line = {};
 
         if (p.rejected)
                 report_line(&p, text, "the file has NUL bytes, and is ignored; if it is UTF-16, save it as UTF-8");
 
-        for (const char *at = text; !p.rejected && *(at += strspn(at, BLANKS BREAKS));) {
-                r = take_line(&p, &at);
-                if (r < 0)
-                        return r;
-        }
+        while (!p.rejected && env_file_next(text, &line))
+                take_line(&p, &line);
 
-        *ret = (NotifyConf){ .has_recipient = is_set(&p, MAIL_TO) || is_set(&p, WEBHOOK),
+        return (NotifyConf){ .has_recipient = is_set(&p, MAIL_TO) || is_set(&p, WEBHOOK),
                              .ignored = TAKE_PTR(p.ignored) };
-        return 0;
 }
 
 int notify_conf_read(NotifyConf *ret) {
         _cleanup_free_ char *text = NULL;
-        size_t size;
+        size_t size = 0;
         int r;
 
         r = read_file(NOTIFY_CONF, FILE_SIZE_MAX, /* follow= */ true, &text, &size);
-        if (r == -ENOENT)
-                return notify_conf_parse("", 0, ret);
-        if (r < 0)
+        if (r < 0 && r != -ENOENT)
                 return r;
-        return notify_conf_parse(text, size, ret);
+
+        *ret = notify_conf_parse(text ?: "", size);
+        return 0;
 }

@@ -18,7 +18,7 @@ typedef struct NotifyConf {
 
 void notify_conf_done(NotifyConf *conf);
 
-int notify_conf_parse(const char *text, size_t size, NotifyConf *ret) _must_check_;
+NotifyConf notify_conf_parse(const char *text, size_t size);
 
 /* Parses this host's file. A missing file has no recipient. */
 int notify_conf_read(NotifyConf *ret) _must_check_;

@@ -2,6 +2,7 @@
 
 #include "site-text.h"
 
+#include "basic/env-file.h"
 #include "disk/login-keys.h"
 #include "remote/known-hosts.h"
 
@@ -93,35 +94,31 @@ char *dropin_without_login(const char *text) {
 
 /* ---- notify.conf ---- */
 
-static bool sets_mail(const char *line) {
-        line += strspn(line, " \t");
-        if (strncmp(line, "MAIL_TO", 7) != 0)
-                return false;
-        return line[7 + strspn(line + 7, " \t")] == '=';
-}
-
 char *notify_with_mail(const char *text, const char *mail) {
-        bool written = false;
+        const char *copied;
         MemStream stream;
         FILE *f = memstream_open(&stream);
 
-        if (strncmp(text, "\xef\xbb\xbf", 3) == 0) /* systemd takes a byte order mark for part of a name */
-                text += 3;
-        while (*text) {
-                size_t n = strcspn(text, "\r\n"), breaks = strspn(text + n, "\r\n");
+        text += bom_size(text); /* systemd takes a byte order mark for part of a name */
+        copied = text;
 
-                if (sets_mail(text)) {
-                        fprintf(f, "MAIL_TO=%s", mail);
-                        written = true;
-                } else
-                        fwrite(text, 1, n, f);
-                fwrite(text + n, 1, breaks, f);
-                if (breaks == 0 && !written)
-                        fputc('\n', f);
-                text += n + breaks;
+        for (EnvLine line = {}; env_file_next(text, &line);) {
+                const char *start = line.start;
+
+                if (line.open_quote) /* the following lines are probably not meant as a part of the value */
+                        line.end = start + strcspn(start, "\r\n");
+                if (!streq(line.name, "MAIL_TO"))
+                        continue;
+
+                while (start > copied && strchr(" \t", start[-1]))
+                        start--;
+                fprintf(f, "%.*sMAIL_TO=%s", (int) (start - copied), copied, mail);
+                copied = line.end;
         }
-        if (!written)
-                fprintf(f, "MAIL_TO=%s\n", mail);
+
+        fputs(copied, f);
+        if (copied == text)
+                fprintf(f, "%sMAIL_TO=%s\n", *text && !strchr("\r\n", text[strlen(text) - 1]) ? "\n" : "", mail);
         return memstream_finish(&stream);
 }
 

@@ -4,6 +4,7 @@
 
 #include <sys/utsname.h>
 
+#include "basic/env-file.h"
 #include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/string-util.h"
@@ -16,17 +17,7 @@ static char *read_distribution(void) {
 
         if (read_file("/etc/os-release", OS_RELEASE_SIZE_MAX, /* follow= */ true, &text, NULL) < 0)
                 return NULL;
-
-        for (char *rest = text; rest;) {
-                const char *line = strsep(&rest, "\n"), *value = skip_prefix(line, "PRETTY_NAME", "=");
-
-                if (value == line)
-                        continue;
-
-                value += strspn(value, "\"'");
-                return xstrndup(value, strcspn(value, "\"'"));
-        }
-        return NULL;
+        return env_file_get(text, "PRETTY_NAME");
 }
 
 char *system_versions(sd_bus *bus) {

@@ -106,6 +106,8 @@ static void test_recipients(void **state) {
                 { "WEBHOOK=x", "WEBHOOK=x\nMAIL_TO=a@b\n" },
                 { "#MAIL_TO=c\r\n MAIL_TO = \"c\"\r\n\r\nMAIL_TOO=d", "#MAIL_TO=c\r\nMAIL_TO=a@b\r\n\r\nMAIL_TOO=d" },
                 { "\xef\xbb\xbfMAIL_TO=c", "MAIL_TO=a@b" },
+                { "MAIL_TO=c \\\n  d\nWEBHOOK=x\n", "MAIL_TO=a@b\nWEBHOOK=x\n" },
+                { "MAIL_TO=\"c\nWEBHOOK=x\n", "MAIL_TO=a@b\nWEBHOOK=x\n" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(table); i++) {

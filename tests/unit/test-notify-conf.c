@@ -32,7 +32,7 @@ static void test_lines(void **state) {
                 _cleanup_(notify_conf_done) NotifyConf conf = {};
                 const char *said;
 
-                assert_int_equal(notify_conf_parse(cases[i].text, strlen(cases[i].text), &conf), 0);
+                conf = notify_conf_parse(cases[i].text, strlen(cases[i].text));
                 said = conf.ignored ? conf.ignored[0] : "";
                 if (conf.has_recipient != cases[i].has_recipient ||
                     strv_length(conf.ignored) != (cases[i].ignored ? 1U : 0U) || !strstr(said, cases[i].ignored ?: ""))
@@ -45,7 +45,7 @@ static void test_utf16(void **state) {
         static const char text[] = "\xFF\xFEM\0A\0I\0L\0_\0T\0O\0=\0x\0";
         _cleanup_(notify_conf_done) NotifyConf conf = {};
 
-        assert_int_equal(notify_conf_parse(text, sizeof(text) - 1, &conf), 0);
+        conf = notify_conf_parse(text, sizeof(text) - 1);
         assert_false(conf.has_recipient);
         assert_non_null(strstr(conf.ignored[0], "UTF-16"));
 }

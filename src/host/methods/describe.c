@@ -15,6 +15,7 @@
 #include "basic/advice.h"
 #include "basic/config.h"
 #include "basic/digest.h"
+#include "basic/env-file.h"
 #include "basic/firewall.h"
 #include "basic/fs.h"
 #include "basic/names.h"
@@ -340,17 +341,22 @@ typedef struct Proxy {
         char *exempt;
 } Proxy;
 
-/* "NAME=VALUE"; a later one counts. */
-static void assign(Proxy *p, const char *assignment) {
-        const char *equals = strchr(assignment, '=');
-        size_t n = equals ? (size_t) (equals - assignment) : 0;
-
-        if (n == strlen("https_proxy") && strncasecmp(assignment, "https_proxy", n) == 0)
-                p->set = equals[1] != '\0';
-        if (n == strlen("no_proxy") && strncasecmp(assignment, "no_proxy", n) == 0) {
+/* A later assignment counts. */
+static void assign_variable(Proxy *p, const char *name, const char *value) {
+        if (strcasecmp(name, "https_proxy") == 0)
+                p->set = *value != '\0';
+        if (strcasecmp(name, "no_proxy") == 0) {
                 free(p->exempt);
-                p->exempt = xstrdup(equals + 1);
+                p->exempt = xstrdup(value);
         }
+}
+
+static void assign(Proxy *p, const char *assignment) {
+        size_t n = strcspn(assignment, "=");
+        _cleanup_free_ char *name = xstrndup(assignment, n);
+
+        if (assignment[n] == '=')
+                assign_variable(p, name, assignment + n + 1);
 }
 
 /* They may stand around an assignment, or around its value. */
@@ -363,16 +369,15 @@ static void drop_quotes(char *s) {
         *to = '\0';
 }
 
-/* What EnvironmentFile= names: NAME=VALUE, a line each. */
 static void assign_from_environment_file(Proxy *p, const char *path) {
         _cleanup_free_ char *text = NULL;
-        char *lines = NULL;
 
         if (read_file(path + (*path == '-'), FILE_SIZE_MAX, true, &text, NULL) < 0)
                 return;
-        drop_quotes(text);
-        for (char *line = strtok_r(text, "\n", &lines); line; line = strtok_r(NULL, "\n", &lines))
-                assign(p, line + strspn(line, " \t"));
+
+        for (EnvLine line = {}; env_file_next(text, &line);)
+                if (line.value)
+                        assign_variable(p, line.name, line.value);
 }
 
 /* Reads a unit file or a drop-in. For a loaded unit, systemd has already reported Environment=. */
