@@ -12,6 +12,7 @@
 #include "engine/roster-file.h"
 #include "engine/steps/nodes.h"
 #include "engine/steps/steps.h"
+#include "orders.h"
 #include "tell.h"
 
 #define STEP_CATCH_UP "left-out" /* the step's name in the calls to the host */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
-#include "exchange.h"
+#include "peers.h"
 
 /* All that changes this host outside a job: it ends the job whose lock it holds, and carries out its order if that is
  * due. May be repeated after a crash. Returns -EBUSY while a job that is still at work has locked the host, and while

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* A member's machine may be reverted to an image from before an addition. Its etcd then serves the old data without the
- * added members, which have the later writes. Both sides have the same IDs, and one history continues the other. So the
- * older history is the only lasting evidence of the split, and the reverted member keeps it until a person chooses. */
+#include "reverted.h"
 
 #include "disk/history/compare.h"
-#include "exchange.h"
+#include "member.h"
+#include "orders.h"
 
 static bool files_lack(const Peer *p, const History *own, const History *offer, const EntryHost *added) {
         _cleanup_strv_ char **configured = NULL;

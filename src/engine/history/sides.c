@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Decides which history each host gets. A host gets none if that history would stop a cluster that is in use. */
+#include "sides.h"
 
 #include "disk/history/compare.h"
-#include "exchange.h"
+#include "member.h"
+#include "orders.h"
+#include "reverted.h"
 
 static Kinship kinship_of(const History *a, const History *b) {
         Kinship kinship;

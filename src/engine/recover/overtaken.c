@@ -6,6 +6,7 @@
 
 #include "basic/advice.h"
 #include "engine/history/exchange.h"
+#include "engine/history/sides.h"
 #include "engine/hosts.h"
 #include "engine/notes.h"
 #include "engine/steps/steps.h"
