@@ -10,6 +10,7 @@ guidance_sources = files(
   'next-steps-site.c',
   'next-steps-text.c',
   'next-steps.c',
+  'situation.c',
   'tasks.c',
 )
 guidance_needs = [disk]

@@ -3,7 +3,7 @@
 
 /* The parts of next_steps_find(). Nothing else calls them. */
 
-#include "next-steps.h"
+#include "situation.h"
 
 /* next-steps-services.c */
 void steps_restore_etcd(const EtcdTrouble *etcd, char *const *replaced, Tasks *tasks);
