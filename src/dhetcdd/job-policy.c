@@ -4,12 +4,27 @@
 
 #include "basic/advice.h"
 #include "guidance/job-command.h"
+#include "kinds/kinds.h"
+#include "systemd/polkit.h"
 
 static Error *stuck_text(const Job *j, const Error *why) {
         return error_new("%s", why,
                          advise("The job is retried every 5 minutes by dhetcd-recover.timer. To retry as soon as the "
                                 "cause is fixed, run",
                                 "dhetcd recover %s", j->id));
+}
+
+/* ---- authorization ---- */
+
+/* Even the checks of the installer run programs as the owner of its directory. */
+const char *job_action_to_start(const JobKind *kind, const JobOptions *options) {
+        if (options->installer_dir)
+                return job_kind_from_string("install")->action;
+        return kind->action;
+}
+
+const char *job_action_to_cancel(const Job *j, uid_t uid) {
+        return uid == j->uid ? job_action_to_start(j->kind, &j->options) : POLKIT_ROLLBACK;
 }
 
 /* ---- requests ---- */

@@ -9,6 +9,11 @@
 
 #define JOB_ATTEMPTS_MAX 2U /* units started for one job before it is called stuck */
 
+/* These return the polkit action that a caller needs. The user who requested a job may cancel it with the same action,
+ * and anybody else needs the one for a rollback. */
+const char *job_action_to_start(const JobKind *kind, const JobOptions *options);
+const char *job_action_to_cancel(const Job *j, uid_t uid);
+
 /* Returns -EBUSY if a job runs or waits. */
 int job_check_idle(const JobQueue *q, Error **reterr) _must_check_;
 
