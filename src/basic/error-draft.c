@@ -141,20 +141,6 @@ void draft_add_error(ErrorDraft *d, const Error *from) {
         draft_add_details(d, from);
 }
 
-/* ---- the derived fields ---- */
-
-static void add_command(ErrorDraft *d, const NextCommand *command) {
-        NextCommand *copy = d->next + d->n_next;
-
-        if (d->n_next == NEXT_COMMANDS_MAX || strlen(command->command) > COMMAND_SIZE)
-                return;
-
-        copy->command = copy_line(d, command->command, COMMAND_SIZE);
-        copy->host = copy_line(d, command->host, HOST_MAX);
-        copy->text = copy_line(d, command->text ?: "", PURPOSE_SIZE);
-        d->n_next++;
-}
-
 static char *join_parts(const ErrorDraft *d) {
         MemStream stream;
         FILE *f = memstream_open(&stream);
@@ -184,7 +170,7 @@ static char *put_string(char **end, const char *s) {
 
 /* Lays the error out in one allocation: the struct, its arrays, then all strings. */
 static Error *pack(const ErrorDraft *d) {
-        size_t arrays = d->n_evidence * (sizeof(Quotation) + sizeof(d->lines[0])) + d->n_next * sizeof(NextCommand);
+        size_t arrays = d->n_evidence * (sizeof(Quotation) + sizeof(d->lines[0]));
         char **lines, *end;
         Error *e;
 
@@ -194,8 +180,7 @@ static Error *pack(const ErrorDraft *d) {
         e->reasons = (Reason *) (e + 1);
         e->hints = (Hint *) (e->reasons + d->n_reasons);
         e->evidence = (Quotation *) (e->hints + d->n_hints);
-        e->next.items = (NextCommand *) (e->evidence + d->n_evidence);
-        lines = (char **) (e->next.items + d->n_next);
+        lines = (char **) (e->evidence + d->n_evidence);
         end = (char *) (e + 1) + arrays;
 
         e->text = put_string(&end, d->text);
@@ -226,37 +211,21 @@ static Error *pack(const ErrorDraft *d) {
                         *lines++ = put_string(&end, *line);
                 lines++;
         }
-        for (const NextCommand *next = d->next; next < d->next + d->n_next; next++) {
-                NextCommand *copy = e->next.items + e->next.n_items++;
-
-                copy->command = put_string(&end, next->command);
-                copy->host = put_string(&end, next->host);
-                copy->text = put_string(&end, next->text);
-        }
 
         return e;
 }
 
-static Error *pack_and_release(ErrorDraft *d) {
-        Error *error = pack(d);
+Error *draft_finish_as(ErrorDraft *d, const char *text) {
+        Error *error;
 
+        d->text = keep(d, xstrdup(text));
+        error = pack(d);
         pool_free(TAKE_PTR(d->pool));
         return error;
 }
 
 Error *draft_finish(ErrorDraft *d) {
-        d->text = keep(d, join_parts(d));
-        for (const Hint *hint = d->hints; hint < d->hints + d->n_hints; hint++)
-                if (hint->command)
-                        add_command(d, &(NextCommand){ hint->command, hint->host, hint->comment ?: hint->text });
+        _cleanup_free_ char *text = join_parts(d);
 
-        return pack_and_release(d);
-}
-
-Error *draft_finish_as(ErrorDraft *d, const Error *original) {
-        d->text = keep(d, xstrdup(original->text));
-        for (size_t i = 0; i < original->next.n_items; i++)
-                add_command(d, original->next.items + i);
-
-        return pack_and_release(d);
+        return draft_finish_as(d, text);
 }

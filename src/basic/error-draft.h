@@ -22,8 +22,6 @@ typedef struct ErrorDraft {
         size_t n_hints;
 
         const char *text;
-        NextCommand next[NEXT_COMMANDS_MAX];
-        size_t n_next;
 } ErrorDraft;
 
 /* An empty text adds nothing. */
@@ -37,7 +35,7 @@ void draft_add_error(ErrorDraft *d, const Error *from);
 /* Shortens the causes so that they have at most `max` bytes together. */
 void draft_limit_reasons(ErrorDraft *d, size_t max);
 
-/* These release the draft and return the error. The first derives `text` and `next` from the
- * parts. The second takes them from `original`, so that a stored error reads as it was written. */
+/* These release the draft and return the error. The first derives its text from the parts. The second takes the text
+ * as it is, so that a stored error reads as it was written. */
 Error *draft_finish(ErrorDraft *d);
-Error *draft_finish_as(ErrorDraft *d, const Error *original);
+Error *draft_finish_as(ErrorDraft *d, const char *text);

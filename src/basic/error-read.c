@@ -32,8 +32,8 @@ bool error_is_plain(const Error *error) {
 }
 
 bool error_advises(const Error *error, const char *command) {
-        for (size_t i = 0; error && i < error->next.n_items; i++)
-                if (strncmp(error->next.items[i].command, command, strlen(command)) == 0)
+        for (size_t i = 0; error && i < error->n_hints; i++)
+                if (error->hints[i].command && starts_with(error->hints[i].command, command))
                         return true;
         return false;
 }

@@ -17,7 +17,7 @@ Error *error_copy(const Error *error) {
                 return NULL;
 
         draft_add_error(&draft, error);
-        return draft_finish_as(&draft, error);
+        return draft_finish_as(&draft, error->text);
 }
 
 Error *error_limit(const Error *error, size_t max) {
@@ -33,7 +33,7 @@ Error *error_limit(const Error *error, size_t max) {
 
         draft_add_error(&draft, &shortened);
         draft_limit_reasons(&draft, max);
-        return draft_finish_as(&draft, &shortened);
+        return draft_finish_as(&draft, text);
 }
 
 /* Hints and evidence are made printable when they are added. */
@@ -66,8 +66,6 @@ void error_delete_string(Error *error, const char *string) {
                 delete_string(error->hints[i].text, string);
                 delete_string(error->hints[i].command, string);
         }
-        for (size_t i = 0; i < error->next.n_items; i++)
-                delete_string(error->next.items[i].command, string);
 }
 
 static void replace_error(Error **error, Error *replacement) {
@@ -96,7 +94,7 @@ void error_attach(Error **error, const Quotation *evidence) {
 
         draft_add_error(&draft, *error);
         draft_add_details(&draft, &(Error){ .evidence = (Quotation *) evidence, .n_evidence = 1 });
-        replace_error(error, draft_finish_as(&draft, *error));
+        replace_error(error, draft_finish_as(&draft, (*error)->text));
 }
 
 /* ---- formatting ---- */

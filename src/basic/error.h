@@ -26,24 +26,12 @@
 
 #include "alloc.h"
 
-#define NEXT_COMMANDS_MAX 32U
-#define HINTS_MAX NEXT_COMMANDS_MAX
+#define HINTS_MAX 32U
 #define REASONS_MAX 17U /* further causes are appended to the last one */
 #define PURPOSE_SIZE 512U
 #define QUOTATIONS_MAX 8U
 #define QUOTED_LINES_MAX 8U   /* the last ones are kept */
 #define QUOTED_LINE_SIZE 400U /* a longer line is cut */
-
-typedef struct NextCommand {
-        const char *command;
-        const char *host; /* NULL: the host that gave the answer */
-        const char *text; /* the words that go with the command: its purpose or its condition */
-} NextCommand;
-
-typedef struct NextCommands {
-        NextCommand *items;
-        size_t n_items;
-} NextCommands;
 
 typedef struct Quotation {
         const char *source; /* the program that wrote the lines */
@@ -58,13 +46,20 @@ typedef struct Reason {
         const char *host; /* NULL if the cause is not about one host, or if the host is unknown */
 } Reason;
 
-/* Something that the reader can do. It is printed as "TEXT on HOST: COMMAND # COMMENT". */
-typedef struct Hint {
+/* Something that the reader can do. It is printed as "TEXT on HOST: COMMAND # COMMENT". All advice has this form: the
+ * hints of an error or a finding, the next steps of a job, and what a job leaves behind. */
+typedef struct Hint Hint;
+struct Hint {
         const char *text;
         const char *command; /* may be NULL */
-        const char *host;    /* where the hint applies; NULL for the host that reports the error */
+        const char *host;    /* where the hint applies; NULL for the host that reports it */
         const char *comment; /* a shell comment on the command; may be NULL */
-} Hint;
+
+        /* Only a task, which is an item of a numbered list, has these. */
+        const char *id;    /* see dhetcd-next-steps(7) */
+        const Hint *hints; /* alternatives, which the text repeats */
+        size_t n_hints;
+};
 
 typedef struct Error {
         Reason *reasons; /* empty in a PLAIN() error, whose only cause is `text` */
@@ -75,11 +70,9 @@ typedef struct Error {
         size_t n_hints;
 
         const char *host;   /* where it happened; NULL if that is no single host, or unknown */
-        bool several_hosts; /* not stored: the error combines failures of different hosts */
+        bool several_hosts; /* no field: the error combines failures of different hosts */
 
-        /* These are derived from the parts above, for logs and JSON. */
-        const char *text;  /* all causes and hints in one line */
-        NextCommands next; /* the hints that have a command */
+        const char *text; /* all causes and hints in one line, for logs and JSON */
 } Error;
 
 /* The results of advise() and quote() in advice.h. Each must be passed to exactly one message, which frees it. */

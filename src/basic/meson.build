@@ -3,7 +3,6 @@ basic_sources = files(
   'advice.c',
   'alloc.c',
   'certificates.c',
-  'command-list.c',
   'config-lists.c',
   'config-values.c',
   'config.c',

@@ -7,11 +7,12 @@
 
 #include "record.h"
 
-DECLARE_RECORD_PART(NextCommand, next_command);
-DECLARE_RECORD_PART(NextCommands, next_commands); /* a flat part of other records, with the key "next" */
+#define FULL_LOG_PURPOSE "For the full log, run" /* of the hint for a failure that has no other command */
+
 DECLARE_RECORD_PART(Quotation, quotation);
 DECLARE_RECORD_PART(Reason, reason);
 DECLARE_RECORD_PART(Hint, hint);
+DECLARE_RECORD_PART(Hint, task);
 DECLARE_RECORD_PART(Error, problem);
 
 /* Reads the problem that follows the message in an error of the host interface. The result points into the pool. */
@@ -21,5 +22,9 @@ int problem_of_reply(sd_bus_message *reply, Pool **pool, Error *ret) _must_check
  * the error. */
 const char *error_cause(const Error *error, Pool **pool);
 
-/* Appends the command lines to a list, without repeating any. */
-void next_commands_list(const NextCommands *next, char ***list);
+/* Returns the JSON field "next", which lists the hints that have a command. `problem` may be NULL. */
+json_t *hints_to_next(const Hint *hints, size_t n);
+json_t *problem_to_next(const void *problem);
+
+/* Appends the commands of the hints to a list, without repeating any. */
+void hints_list_commands(const Hint *hints, size_t n, char ***list);

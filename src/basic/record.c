@@ -144,6 +144,8 @@ static int read_field(const Field *f, const json_t *value, Pool **pool, char *re
         void *member = record + f->offset;
 
         switch (f->type) {
+        case FIELD_TYPE_DERIVED:
+                return 0;
         case FIELD_TYPE_BOOL:
                 if (value && !json_is_boolean(value))
                         return wrong_type(f, "a boolean", reterr);
@@ -282,6 +284,8 @@ static json_t *write_list(const RecordType *type, const char *items, size_t n) {
 static json_t *write_value(const Field *f, const char *record) {
         const void *member = record + f->offset;
 
+        if (f->derive)
+                return f->derive(record);
         if (f->empty == EMPTY_NULL && is_empty(f, member))
                 return json_null();
 

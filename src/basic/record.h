@@ -34,6 +34,7 @@ typedef enum FieldType {
         FIELD_TYPE_RECORD,
         FIELD_TYPE_POINTER,
         FIELD_TYPE_LIST,
+        FIELD_TYPE_DERIVED,
 } FieldType;
 
 /* What the writer does with a member that is NULL, or a number or bool that equals Field.absent. */
@@ -50,6 +51,7 @@ typedef struct Field {
         FieldType type;
         size_t offset, count_offset;
         const RecordType *(*record)(void);
+        json_t *(*derive)(const void *record); /* computes the value that is written; may be NULL */
 
         const char *key; /* NULL: the member's name. "a.b" is the key b of the object a */
         FieldEmpty empty;
@@ -138,10 +140,14 @@ int record_save(const RecordType *type, const char *path, const void *record, Er
                 name##_struct *: FIELD_TYPE_POINTER, const name##_struct *: FIELD_TYPE_POINTER), __VA_ARGS__ }
 
 /* An array of records, with its length in the size_t n_MEMBER. It is read as NULL only if it is absent. */
-#define FIELD_LIST(m, name, ...)                                                                                       \
+#define FIELD_LIST(m, name, ...) FIELD_ARRAY(m, n_##m, name, __VA_ARGS__)
+#define FIELD_ARRAY(m, count, name, ...)                                                                               \
         { .member = #m, .offset = offsetof(Self, m), .record = name##_type,                                            \
-          .count_offset = _Generic(((Self *) NULL)->n_##m, size_t: offsetof(Self, n_##m)),                             \
+          .count_offset = _Generic(((Self *) NULL)->count, size_t: offsetof(Self, count)),                             \
           .type = _Generic(*((Self *) NULL)->m, name##_struct: FIELD_TYPE_LIST), __VA_ARGS__ }
+
+/* A value that is computed from the record when that is written, and is ignored when it is read. */
+#define FIELD_DERIVED(name, function) { .member = (name), .type = FIELD_TYPE_DERIVED, .derive = (function) }
 /* clang-format on */
 
 #define FOREACH_ITEM(item, record, m)                                                                                  \

@@ -74,7 +74,7 @@ static char *options_to_string(const json_t *options) {
 static char *cnf_edit_to_string(const JobView *job) {
         const char *dir = job->record.order.options.installer_dir;
 
-        if (!job->cnf_edited || !dir)
+        if (!job->notes.edited_cnf || !dir)
                 return NULL;
         return format("%s/cluster.cnf (%s)", dir,
                       job->cnf_restored ? "restored by the rollback"
@@ -97,7 +97,12 @@ char *job_change(const FileChange *change) {
 
 /* The text of a success or of a refused rollback may end with a hint. */
 static const char *last_command(const JobView *job) {
-        return job->next.n_items > 0 ? job->next.items[job->next.n_items - 1].command : NULL;
+        const Error *problem = job->record.problem;
+        const char *command = NULL;
+
+        for (size_t i = 0; problem && i < problem->n_hints; i++)
+                command = problem->hints[i].command ?: command;
+        return command;
 }
 
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {

@@ -122,8 +122,7 @@ void json_failure_end(int exit_code) {
         if (!problem || problem->n_reasons == 0)
                 (void) fail(&problem, -EINVAL, "%s", text, advice_of(problem));
 
-        json = record_write(probe_failure_type(),
-                            &(ProbeFailure){ text, problem ? problem->next : (NextCommands){}, problem });
+        json = record_write(probe_failure_type(), &(ProbeFailure){ text, problem });
         if (json)
                 (void) print_json(json);
 }

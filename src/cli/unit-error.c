@@ -34,7 +34,7 @@ static void log_unit_error(const char *unit, const Error *error) {
         if (fnmatch("dhetcd-scheduled@*", unit, 0) == 0)
                 add_unit(format("dhetcd-add%s", strchr(unit, '@')));
 
-        next_commands_list(&error->next, &commands);
+        hints_list_commands(error->hints, error->n_hints, &commands);
         log_event(EVENT_UNIT_ERROR, LOG_WARNING,
                   &(EventContext){ .unit = unit, .job_units = units, .commands = commands }, "%s", error->text);
 }

@@ -7,21 +7,21 @@
 #include "guidance/client-servers.h"
 
 static const char *qualify_tolerance(const JobView *view) {
-        if (view->tolerance->not_checked)
+        if (view->notes.tolerance->not_checked)
                 return ", as measured before the installer ran";
-        if (view->tolerance->failures == 0)
+        if (view->notes.tolerance->failures == 0)
                 return "";
-        if (strv_length(view->tolerance->problems) > 0)
+        if (strv_length(view->notes.tolerance->problems) > 0)
                 return ", but a check has failed since the installer ran";
 
-        FOREACH_ITEM (server, view, client_servers)
+        FOREACH_ITEM (server, &view->notes, client_servers)
                 if (strv_length(server->unreachable) + strv_length(server->unlisted) > 0)
                         return ", but not every Deephaven server can use all members";
         return "";
 }
 
 void account_add_tolerance(JobView *view) {
-        const ToleranceNote *t = view->tolerance;
+        const ToleranceNote *t = view->notes.tolerance;
 
         if (!t)
                 return;
@@ -43,15 +43,15 @@ int account_add_client_servers(JobView *view) {
         if (!streq(view->record.state, "succeeded"))
                 return 0;
 
-        r = client_servers_describe_unreachable(view->client_servers, view->n_client_servers, &unreachable);
+        r = client_servers_describe_unreachable(view->notes.client_servers, view->notes.n_client_servers, &unreachable);
         if (r < 0)
                 return r;
 
-        r = client_servers_describe_unlisted(view->client_servers, view->n_client_servers, &unlisted);
+        r = client_servers_describe_unlisted(view->notes.client_servers, view->notes.n_client_servers, &unlisted);
         if (r < 0)
                 return r;
 
-        r = client_servers_describe_unchecked(view->client_servers, view->n_client_servers, &unchecked);
+        r = client_servers_describe_unchecked(view->notes.client_servers, view->notes.n_client_servers, &unchecked);
         if (r < 0)
                 return r;
 

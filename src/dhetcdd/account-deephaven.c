@@ -20,7 +20,7 @@ static const struct {
 #define LEADING (ELEMENTSOF(conditions) - 1)
 
 static ProcessNotes hosts_in_doubt(const JobView *view) {
-        const DeephavenNote *note = view->deephaven;
+        const DeephavenNote *note = view->notes.deephaven;
 
         if (note)
                 return (ProcessNotes){ note->unasked, note->n_unasked };
@@ -28,7 +28,7 @@ static ProcessNotes hosts_in_doubt(const JobView *view) {
 }
 
 static ProcessNotes select_services(const JobView *view, size_t condition, const char *host) {
-        return deephaven_note_select(view->deephaven, conditions[condition].id, host);
+        return deephaven_note_select(view->notes.deephaven, conditions[condition].id, host);
 }
 
 /* Counts processes as the account of a success does. */
@@ -49,7 +49,7 @@ static char *count_services(const ProcessNotes *s, const char *subject, const ch
 }
 
 static bool has_extent(const JobView *view, const char *extent) {
-        return view->deephaven && streq(view->deephaven->extent, extent);
+        return view->notes.deephaven && streq(view->notes.deephaven->extent, extent);
 }
 
 /* `services` are those whose state is unknown. */
@@ -82,14 +82,14 @@ static char *describe_services(const JobView *view) {
                 if (s.n_items > 0)
                         return count_services(&s, subject, conditions[i].predicate);
         }
-        return deephaven_was_already_down(view->deephaven) ? xstrdup("Deephaven may be down") : NULL;
+        return deephaven_was_already_down(view->notes.deephaven) ? xstrdup("Deephaven may be down") : NULL;
 }
 
 static char *describe_outage(const JobView *view) {
         _cleanup_free_ char *services = describe_services(view);
-        const EtcdTrouble *etcd = view->etcd_trouble;
+        const EtcdTrouble *etcd = view->notes.etcd_trouble;
 
-        if (view->installer_overdue)
+        if (view->notes.installer_overdue)
                 return format("%s installer is still running after the window",
                               services ? PURPOSE("%s, and the", services) : "Deephaven's");
         if (!etcd || streq(etcd->state, ETCD_UNKNOWN))
@@ -105,7 +105,7 @@ static char *describe_outage(const JobView *view) {
 char *job_describe_warning(const JobView *view) {
         _cleanup_free_ char *outage = describe_outage(view);
 
-        if (!view->deephaven || view->deephaven->n_needs_restart == 0)
+        if (!view->notes.deephaven || view->notes.deephaven->n_needs_restart == 0)
                 return TAKE_PTR(outage);
         return format("Deephaven needs a restart%s%s", outage ? "; " : "", outage ?: "");
 }
@@ -113,7 +113,7 @@ char *job_describe_warning(const JobView *view) {
 /* ---- what leads the account ---- */
 
 static void add_needed_restarts(JobView *view) {
-        const DeephavenNote *note = view->deephaven ?: &(DeephavenNote){};
+        const DeephavenNote *note = view->notes.deephaven ?: &(DeephavenNote){};
         _cleanup_free_ char *list = process_notes_to_string(note->needs_restart, note->n_needs_restart);
 
         if (!list)
@@ -173,30 +173,30 @@ static void add_doubt(JobView *view) {
 }
 
 void account_add_warnings(JobView *view) {
-        const EtcdTrouble *etcd = view->etcd_trouble ?: &(EtcdTrouble){};
+        const EtcdTrouble *etcd = view->notes.etcd_trouble ?: &(EtcdTrouble){};
 
         add_needed_restarts(view);
         FOREACH_ITEM (member, etcd, members)
                 add_service(view, member->condition ? "Not usable" : conditions[0].label, member);
         for (size_t i = 0; i < LEADING; i++)
                 add_services(view, i);
-        if (view->deephaven && view->deephaven->not_started)
+        if (view->notes.deephaven && view->notes.deephaven->not_started)
                 job_view_add_line(view, /* label= */ NULL, "The job did not start %s, because %s.",
-                                  view->deephaven->n_started > 0 ? "every service" : "them",
-                                  view->deephaven->not_started);
-        if (view->deephaven && view->deephaven->n_started > 0 && view->unfinished_installation &&
+                                  view->notes.deephaven->n_started > 0 ? "every service" : "them",
+                                  view->notes.deephaven->not_started);
+        if (view->notes.deephaven && view->notes.deephaven->n_started > 0 && view->notes.unfinished_installation &&
             streq(view->record.state, "failed"))
                 job_view_add_line(view, "Warning",
                                   "services were started although the installer has not finished, "
                                   "so Deephaven's files may be incomplete");
         add_doubt(view);
-        if (deephaven_was_already_down(view->deephaven))
+        if (deephaven_was_already_down(view->notes.deephaven))
                 job_view_add_line(view, "Deephaven",
                                   "may be down; since before the job, monit reports no configuration_server as OK");
 
         const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
 
-        if (view->installer_overdue)
+        if (view->notes.installer_overdue)
                 job_view_add_command(view, "Installer", cancel,
                                      "the job waits for it, and will report again. If you cancel it, you "
                                      "have to start Deephaven yourself: %s",
@@ -206,7 +206,7 @@ void account_add_warnings(JobView *view) {
 /* ---- the rest ---- */
 
 static void add_running(JobView *view) {
-        const DeephavenNote *note = view->deephaven;
+        const DeephavenNote *note = view->notes.deephaven;
         _cleanup_free_ char *warning = describe_services(view);
         /* Only a job with the installer asks every node of cluster.cnf. */
         const char *scope = view->record.order.options.installer_dir && note->n_unchecked == 0
@@ -242,7 +242,7 @@ const char *account_period(const JobView *view) {
 }
 
 static void add_downtime_until(JobView *view, uint64_t until, const char *restriction) {
-        uint64_t from = view->deephaven->downtime.from_usec;
+        uint64_t from = view->notes.deephaven->downtime.from_usec;
         _cleanup_free_ char *began = time_of_day_to_string(from);
         char span[32];
 
@@ -258,7 +258,7 @@ static void add_downtime_until(JobView *view, uint64_t until, const char *restri
 }
 
 static void add_downtime(JobView *view) {
-        const DeephavenNote *note = view->deephaven;
+        const DeephavenNote *note = view->notes.deephaven;
 
         if (note->downtime.from_usec == 0)
                 return;
@@ -280,7 +280,7 @@ static void add_downtime(JobView *view) {
 }
 
 static void add_upgrade(JobView *view) {
-        const DeephavenNote *note = view->deephaven;
+        const DeephavenNote *note = view->notes.deephaven;
         _cleanup_free_ char *hosts = strv_join(note->upgrade.hosts, ", ");
 
         if (!note->upgrade.to)
@@ -290,7 +290,8 @@ static void add_upgrade(JobView *view) {
 }
 
 static void add_started(JobView *view) {
-        _cleanup_free_ char *list = process_notes_to_string(view->deephaven->started, view->deephaven->n_started);
+        _cleanup_free_ char *list =
+                process_notes_to_string(view->notes.deephaven->started, view->notes.deephaven->n_started);
 
         if (!list)
                 return;
@@ -299,7 +300,7 @@ static void add_started(JobView *view) {
 
 /* Where no host has dh_monit, or an installer has run, the line on Deephaven has said so. */
 static void add_unchecked_hosts(JobView *view) {
-        const DeephavenNote *note = view->deephaven;
+        const DeephavenNote *note = view->notes.deephaven;
 
         if (hosts_in_doubt(view).n_items > 0)
                 return;
@@ -329,14 +330,14 @@ static void add_outage(JobView *view, const InstallerOutage *outage) {
 }
 
 void account_add_installation(JobView *view) {
-        job_view_add_line(view, "Installation", "unfinished: %s", view->unfinished_installation->text);
-        if (view->first_backup)
+        job_view_add_line(view, "Installation", "unfinished: %s", view->notes.unfinished_installation->text);
+        if (view->notes.first_backup)
                 job_view_add_line(view, "Backup", "%s contains the etcd data from before the installer ran",
-                                  view->first_backup);
+                                  view->notes.first_backup);
 }
 
 void account_add_deephaven(JobView *view) {
-        if (view->deephaven) {
+        if (view->notes.deephaven) {
                 add_running(view);
                 add_services(view, LEADING);
                 add_started(view);
@@ -344,6 +345,6 @@ void account_add_deephaven(JobView *view) {
                 add_downtime(view);
                 add_unchecked_hosts(view);
         }
-        FOREACH_ITEM (outage, view, installer_outages)
+        FOREACH_ITEM (outage, &view->notes, installer_outages)
                 add_outage(view, outage);
 }

@@ -36,7 +36,7 @@ static bool is_first_phase(const JobView *view) {
 }
 
 static const char *find_verb(JobState state, const JobView *view) {
-        if (state == JOB_REFUSED && view->preview)
+        if (state == JOB_REFUSED && view->notes.preview)
                 return "was only a preview";
         if (state == JOB_SUCCEEDED && is_first_phase(view))
                 return "has completed the first of two phases";
@@ -48,7 +48,7 @@ char *job_describe_end(const char *id, JobState state, const JobView *view) {
 
         assert(state >= 0 && state < _JOB_STATE_MAX);
 
-        consequence = find_consequence(state, view->etcd_trouble);
+        consequence = find_consequence(state, view->notes.etcd_trouble);
         if (consequence)
                 return format("Job %s %s, and %s", id, find_verb(state, view), consequence);
         return format("Job %s %s", id, find_verb(state, view));
@@ -85,7 +85,7 @@ void account_add_headline(JobView *view) {
 
         if (view->record.order.options.missed)
                 view->headline = pool_format(&view->pool, "Job %s missed its scheduled time (%s)", id, request);
-        else if (view->tolerance && view->tolerance->voters > 1 && view->tolerance->failures == 0)
+        else if (view->notes.tolerance && view->notes.tolerance->voters > 1 && view->notes.tolerance->failures == 0)
                 view->headline =
                         pool_format(&view->pool, "Job %s is done, but etcd tolerates no failure (%s)", id, request);
         else if (state == JOB_ROLLED_BACK && view->canceled && !view->record.revert)
@@ -100,5 +100,5 @@ void account_add_headline(JobView *view) {
         if (view->warning)
                 view->headline = pool_format(&view->pool, "%s. %s", view->warning, view->headline);
 
-        view->consequence = find_consequence(state, view->etcd_trouble);
+        view->consequence = find_consequence(state, view->notes.etcd_trouble);
 }

@@ -37,12 +37,12 @@ static void add_restarts(JobView *view, const EstimateNote *e) {
 }
 
 void account_add_rehearsal(JobView *view) {
-        const EstimateNote *e = streq(view->record.state, "succeeded") ? view->estimate : NULL;
+        const EstimateNote *e = streq(view->record.state, "succeeded") ? view->notes.estimate : NULL;
         char span[32];
 
         if (e)
                 add_tested(view, e);
-        STRV_FOREACH (what, view->untested)
+        STRV_FOREACH (what, view->notes.untested)
                 job_view_add_line(view, "Not tested", "%s", *what);
         if (!e)
                 return;
@@ -59,7 +59,7 @@ static void add_group(JobView *view, const char *label, char *const *lines) {
 }
 
 void account_add_preview(JobView *view) {
-        const PreviewNote *preview = view->preview ?: &(PreviewNote){};
+        const PreviewNote *preview = view->notes.preview ?: &(PreviewNote){};
 
         add_group(view, "Found", preview->found);
         add_group(view, "Plan", preview->actions);

@@ -7,14 +7,14 @@
 #include "kinds/kinds.h"
 
 /* Moves the list into the pool of the view. */
-static int keep_tasks(JobView *view, Tasks *tasks, const LeftTask **ret, size_t *ret_n) {
-        LeftTask *items = pool_calloc(&view->pool, tasks->n, sizeof(LeftTask));
+static int keep_tasks(JobView *view, Tasks *tasks, const Hint **ret, size_t *ret_n) {
+        Hint *items = pool_calloc(&view->pool, tasks->n, sizeof(Hint));
 
         for (size_t i = 0; i < tasks->n; i++) {
-                _cleanup_json_ json_t *json = record_write(left_task_type(), tasks->items + i);
+                _cleanup_json_ json_t *json = record_write(task_type(), tasks->items + i);
 
                 if (!json || !pool_take_json(&view->pool, json_incref(json)) ||
-                    record_read(left_task_type(), json, &view->pool, items + i, NULL) < 0)
+                    record_read(task_type(), json, &view->pool, items + i, NULL) < 0)
                         return -EILSEQ;
         }
 
@@ -33,13 +33,13 @@ int account_add_steps(JobView *view, const Error *problem) {
                 .problem = problem,
                 .canceled = view->canceled,
                 .reverted = view->record.revert,
-                .preview = view->preview,
-                .installer_outdated = view->older_installer,
+                .preview = view->notes.preview,
+                .installer_outdated = view->notes.older_installer,
         };
         bool has_ended =
                 job.state >= 0 && !job_state_is_open(job.state) && job.state != JOB_STUCK && job.state != JOB_RESCUED;
 
-        if (has_ended && view->has_stored_steps)
+        if (has_ended && view->notes.steps)
                 return 0;
 
         /* A job that is being rolled back still has the notes of its first end. */
@@ -53,7 +53,9 @@ int account_add_steps(JobView *view, const Error *problem) {
 
         job_outcome_complete(&job, &view->pool);
 
-        next_steps_find(&(Situation){ &job, /* site= */ NULL, view->etcd_trouble, view->deephaven, &stored }, &steps);
+        next_steps_find(
+                &(Situation){ &job, /* site= */ NULL, view->notes.etcd_trouble, view->notes.deephaven, &stored },
+                &steps);
 
         return keep_tasks(view, &steps.next, &view->next_steps, &view->n_next_steps);
 }

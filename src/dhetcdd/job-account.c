@@ -36,31 +36,28 @@ static void drop_restricted(Error *problem, Pool **pool) {
 
 /* Every failure offers at least one command. The text stays as it was stored. */
 static Error *add_journal_hint(const JobView *view, const Error *problem) {
-        Error *extended = error_new(
-                "%s", problem, advise("For the full log, run", "journalctl DHETCD_JOB=%s", view->record.order.job));
+        Error *extended =
+                error_new("%s", problem, advise(FULL_LOG_PURPOSE, "journalctl DHETCD_JOB=%s", view->record.order.job));
 
         extended->text = problem->text;
-        FOREACH_ITEM (next, &extended->next, items)
-                next->text = "the full log"; /* Programs recognize the fallback by this text. */
         return extended;
 }
 
-static int add_problem(JobView *view, bool with_restricted, bool *ret_has_hints) {
+/* Returns whether the stored problem has hints. */
+static bool add_problem(JobView *view, bool with_restricted) {
         const char *text = job_record_last_words(&view->record);
         Error stored = *(view->record.problem ?: PLAIN(text ?: "")), *problem;
 
         if (!with_restricted)
                 drop_restricted(&stored, &view->pool);
 
-        *ret_has_hints = stored.n_hints > 0;
-        if (stored.next.n_items == 0 && went_wrong(&view->record) && !view->host)
+        if (!error_advises(&stored, /* command= */ "") && went_wrong(&view->record) && !view->host)
                 problem = pool_take(&view->pool, add_journal_hint(view, &stored));
         else
                 problem = pool_take(&view->pool, error_copy(&stored));
 
         view->record.problem = problem;
-        view->next = problem->next;
-        return 0;
+        return stored.n_hints > 0;
 }
 
 /* After a refused rollback the problem is not the job's own. */
@@ -87,7 +84,7 @@ static void add_failed_step(JobView *view) {
         const JobStep *step = went_wrong(&view->record) && !view->record.revert ? find_failed_step(view) : NULL;
         const char *host = view->record.problem->host;
 
-        if (!step || view->preview)
+        if (!step || view->notes.preview)
                 return;
 
         view->failed_step = step->step;
@@ -122,7 +119,7 @@ static void add_cause(JobView *view) {
 
 static void add_pause(JobView *view, const RestartNote *restart) {
         _cleanup_free_ char *from = time_of_day_to_string(restart->from_usec);
-        bool is_down = view->etcd_trouble && streq(view->etcd_trouble->state, ETCD_DOWN);
+        bool is_down = view->notes.etcd_trouble && streq(view->notes.etcd_trouble->state, ETCD_DOWN);
 
         if (restart->until_usec < restart->from_usec) {
                 job_view_add_line(view, "Writes paused", "from %s, in step %s; %s", from, restart->step ?: "?",
@@ -137,12 +134,12 @@ static void add_pause(JobView *view, const RestartNote *restart) {
 }
 
 static void add_pauses(JobView *view) {
-        FOREACH_ITEM (restart, view, restarts)
+        FOREACH_ITEM (restart, &view->notes, restarts)
                 if (restart->outage)
                         add_pause(view, restart);
 }
 
-static void add_task(JobView *view, const char *label, const LeftTask *task) {
+static void add_task(JobView *view, const char *label, const Hint *task) {
         if (task->command) {
                 job_view_add_command(view, label, task->command, "%s: %s", task->text ?: "?", task->command);
                 return;
@@ -154,7 +151,7 @@ static void add_causes(JobView *view) {
         _cleanup_strv_ char **causes = NULL;
 
         view->cause = job_find_cause(&view->record, &view->pool);
-        if (!view->cause || view->preview || view->record.problem->n_reasons == 0)
+        if (!view->cause || view->notes.preview || view->record.problem->n_reasons == 0)
                 return;
 
         FOREACH_ITEM (reason, view->record.problem, reasons) {
@@ -171,27 +168,22 @@ static void add_causes(JobView *view) {
 }
 
 int job_view_add_account(JobView *view, bool with_restricted) {
-        bool has_own_hints;
+        bool has_own_hints = add_problem(view, with_restricted);
         int r;
 
-        r = add_problem(view, with_restricted, &has_own_hints);
-        if (r < 0)
-                return r;
-
         /* A job that is being rolled back has the notes of its earlier end. */
-        view->installer_overdue = view->installer_overdue && has_state(view, JOB_RUNNING);
+        view->notes.installer_overdue = view->notes.installer_overdue && has_state(view, JOB_RUNNING);
         if (has_state(view, JOB_RUNNING)) {
-                view->deephaven = view->installer_overdue ? view->deephaven : NULL;
-                view->etcd_trouble = NULL;
-                view->unfinished_installation = NULL;
+                view->notes.deephaven = view->notes.installer_overdue ? view->notes.deephaven : NULL;
+                view->notes.etcd_trouble = NULL;
+                view->notes.unfinished_installation = NULL;
         }
 
         /* The verification measures the tolerance, but a rollback or the installer may have changed it since. */
-        if (!has_state(view, JOB_SUCCEEDED) || view->etcd_trouble)
-                view->tolerance = NULL;
+        if (!has_state(view, JOB_SUCCEEDED) || view->notes.etcd_trouble)
+                view->notes.tolerance = NULL;
 
         account_add_warnings(view);
-        r = 0;
         add_cause(view);
         account_add_headline(view);
         account_add_rehearsal(view);
@@ -199,12 +191,12 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         account_add_deephaven(view);
         add_pauses(view);
         account_add_tolerance(view);
-        RET_GATHER(r, account_add_client_servers(view));
-        FOREACH_ITEM (task, view, remains)
+        r = account_add_client_servers(view);
+        FOREACH_ITEM (task, &view->notes, remains)
                 add_task(view, "Left behind", task);
         if (went_wrong(&view->record))
                 add_causes(view);
-        if (view->unfinished_installation)
+        if (view->notes.unfinished_installation)
                 account_add_installation(view);
         RET_GATHER(r, account_add_steps(view, has_own_hints ? view->record.problem : NULL));
         return r;

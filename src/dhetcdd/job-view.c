@@ -16,20 +16,20 @@
 
 /* A job that adds nodes has their member IDs in its roster, too. */
 static bool was_member(const JobView *view, const Job *j, const RosterHost *host) {
-        if (strv_contains(view->already_members, host->address))
+        if (strv_contains(view->notes.already_members, host->address))
                 return true;
         return host->member_id != 0 && !(j->kind->adds && strv_contains(j->nodes, host->address));
 }
 
-static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host, char *const *members) {
+static const json_t *is_member_after(const JobView *view, const Job *j, const RosterHost *host) {
         if (j->kind->rehearses || j->state == JOB_REFUSED || j->state == JOB_CANCELED || j->state == JOB_ROLLED_BACK)
                 return json_boolean(was_member(view, j, host));
-        if (j->state == JOB_SUCCEEDED && members)
-                return json_boolean(strv_contains(members, host->address));
+        if (j->state == JOB_SUCCEEDED && view->notes.members)
+                return json_boolean(strv_contains(view->notes.members, host->address));
         return NULL;
 }
 
-static void add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *const *members) {
+static void add_hosts(JobView *view, const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *path = format("%s/%s/plan.json", jobs_dir, j->id);
         json_t *json = NULL;
         RosterRecord roster;
@@ -49,7 +49,7 @@ static void add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *c
                         .hostname = host->hostname,
                         .name = host->name,
                         .before = was_member(view, j, host),
-                        .after = is_member_after(view, j, host, members),
+                        .after = is_member_after(view, j, host),
                 };
         view->hosts = hosts;
         view->cluster_id = roster.cluster_id;
@@ -58,7 +58,6 @@ static void add_hosts(JobView *view, const Job *j, const char *jobs_dir, char *c
 void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         _cleanup_free_ Error *reason = NULL, *error = NULL, *unreadable = NULL;
         _cleanup_(txn_records_freep) TxnRecords *records = NULL;
-        JobNotes notes;
         TxnState state;
         int r;
 
@@ -74,46 +73,21 @@ void job_view_build(const Job *j, const char *jobs_dir, JobView *ret) {
         (void) (job_read_log(j, jobs_dir, &records, NULL) < 0); /* then there are no steps */
         job_view_add_steps(ret, j->kind, records);
 
-        job_read_notes(records, &ret->pool, &notes);
+        job_read_notes(records, &ret->pool, &ret->notes);
 
         ret->partial = job_is_partial(j->kind, records);
-        ret->tolerance = notes.tolerance;
-        ret->client_servers = notes.client_servers;
-        ret->n_client_servers = notes.n_client_servers;
-        ret->preview = notes.preview;
-        ret->estimate = notes.estimate;
-        ret->untested = notes.untested;
         ret->canceled = j->cancel && !txn_records_have_failure(records);
-        ret->backup = notes.backup;
-        ret->first_backup = notes.first_backup;
-        ret->already_members = notes.already_members;
-        ret->deephaven = notes.deephaven;
-        ret->etcd_trouble = notes.etcd_trouble;
-        ret->cnf_edited = notes.edited_cnf;
-        ret->cnf_restored = notes.undone_step;
-        ret->installer_ran = notes.installer_began_usec > 0;
-        ret->older_installer = notes.older_installer;
-        ret->installer_overdue = notes.installer_overdue;
-        ret->installer_outages = notes.installer_outages;
-        ret->n_installer_outages = notes.n_installer_outages;
-        ret->unfinished_installation = notes.unfinished_installation;
-        if (notes.steps) {
-                ret->has_stored_steps = true;
-                ret->next_steps = notes.steps->next;
-                ret->n_next_steps = notes.steps->n_next;
-                ret->give_up_steps = notes.steps->give_up;
-                ret->n_give_up_steps = notes.steps->n_give_up;
+        ret->cnf_restored = ret->notes.undone_step;
+        ret->installer_ran = ret->notes.installer_began_usec > 0;
+        if (ret->notes.steps) {
+                ret->next_steps = ret->notes.steps->next;
+                ret->n_next_steps = ret->notes.steps->n_next;
+                ret->give_up_steps = ret->notes.steps->give_up;
+                ret->n_give_up_steps = ret->notes.steps->n_give_up;
         }
-        ret->remains = notes.remains;
-        ret->n_remains = notes.n_remains;
-        ret->restarts = notes.restarts;
-        ret->n_restarts = notes.n_restarts;
-        ret->voters = notes.voter_history;
-        ret->n_voters = notes.n_voter_history;
 
         old_job_convert(ret, records);
-
-        return add_hosts(ret, j, jobs_dir, notes.members);
+        add_hosts(ret, j, jobs_dir);
 }
 
 /* The log names the hosts that a step changes. An addition also saves every host when it locks them. */

@@ -169,7 +169,6 @@ static int answer_plan(Work *w, const ProbeRequest *request, json_t **ret) {
                 .refused = r < 0,
                 .problem = r < 0 ? CAUSE(why, r) : NULL,
                 .cause = r < 0 ? error_text(why, r) : NULL,
-                .next = r < 0 && why ? why->next : (NextCommands){},
                 .nodes = request->nodes,
                 .hazards = hazards,
                 .hazard_commands = w->reporter.commands,

@@ -85,7 +85,7 @@ static void collect_warning(Reporter *reporter, int priority, const Error *messa
         (void) json_array_append_new(reporter->warnings, json_string(message->text));
         if (priority >= LOG_INFO)
                 (void) json_array_append_new(reporter->remarks, json_string(message->text));
-        next_commands_list(&message->next, &reporter->commands);
+        hints_list_commands(message->hints, message->n_hints, &reporter->commands);
         pthread_mutex_unlock(&lock);
 }
 
@@ -103,7 +103,7 @@ void work_take_event(Work *w, EventKind kind, int priority, const Host *h, Error
                 return;
         }
 
-        next_commands_list(&message->next, &commands);
+        hints_list_commands(message->hints, message->n_hints, &commands);
         context.commands = commands;
         log_event(kind, priority, &context, "%s", message->text);
 }

@@ -106,7 +106,7 @@ static void print_finding_field(const FieldLayout *layout, const FindingRecord *
         _cleanup_strv_ char **commands = NULL;
         FieldLayout with_commands = *layout;
 
-        next_commands_list(&f->next, &commands);
+        hints_list_commands(f->hints, f->n_hints, &commands);
         with_commands.commands = commands;
         field_print(&with_commands, label, text, command);
 }
@@ -123,10 +123,10 @@ void field_print_fix(const FieldLayout *layout, const FindingRecord *f) {
         if (streq(f->id, "version-hazard")) /* Its command fixes nothing, and exists for readers of JSON. */
                 return;
 
-        FOREACH_ITEM (next, &f->next, items) /* the same without its comment */
-                if (strstr(f->command, next->command) == f->command &&
-                    strncmp(f->command + strlen(next->command), " # ", strlen(" # ")) == 0)
-                        command = next->command;
+        FOREACH_ITEM (hint, f, hints) /* the same without its comment */
+                if (hint->command && starts_with(f->command, hint->command) &&
+                    starts_with(f->command + strlen(hint->command), " # "))
+                        command = hint->command;
 
         if (f->where && layout->width > 0) {
                 fprintf(layout->f, "  fix on %s:\n", SHORT(f->where));

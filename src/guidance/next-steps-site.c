@@ -425,7 +425,7 @@ void steps_complete_change(const SiteFacts *site, const JobOutcome *job, Tasks *
 /* ---- decisions ---- */
 
 /* Returns the condition under which the steps after this one may be taken, or NULL if there is none. */
-static const char *find_condition(const LeftTask *task) {
+static const char *find_condition(const Hint *task) {
         if (streq(task->id, "cnf-check"))
                 return "the etcd nodes of cluster.cnf are the members";
         if (streq(task->id, "former-member"))
@@ -440,7 +440,7 @@ void steps_withhold_commands(Tasks *tasks) {
         const char *condition = NULL;
 
         for (size_t i = 0; i < tasks->n; i++) {
-                LeftTask *task = tasks->items + i;
+                Hint *task = tasks->items + i;
                 const char *text;
 
                 condition = condition ?: find_condition(task);
@@ -449,6 +449,6 @@ void steps_withhold_commands(Tasks *tasks) {
 
                 text = pool_format(&tasks->pool, "%s. Only when %s, run \"%s\"%s%s", task->text, condition,
                                    task->command, task->host ? " on " : "", task->host ?: "");
-                *task = (LeftTask){ task->id, text };
+                *task = (Hint){ .id = task->id, .text = text };
         }
 }

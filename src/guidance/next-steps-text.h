@@ -24,7 +24,7 @@ void finding_print_fix(const FieldLayout *layout, const FindingRecord *f);
 bool job_has_next_steps(const JobView *job);
 
 /* Returns a step as one line, with its host and its command. Caller frees. */
-char *task_to_string(const LeftTask *task);
+char *task_to_string(const Hint *task);
 
 /* Returns the steps that come before the last installer run as advice for a refusal, or NULL. Their commands are joined
  * into one hint, because hints are read as alternatives. `lead` precedes the text of the first step. */

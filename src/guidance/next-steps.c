@@ -21,7 +21,7 @@ static void add_all(Tasks *to, const Tasks *from) {
 
 /* A member that has to be stopped may be serving clients from another cluster, so that comes before all else. Processes
  * that cannot use etcd are restarted before the installer, which can wait, and would make a later restart needless. */
-static bool is_urgent(const Situation *s, const LeftTask *task) {
+static bool is_urgent(const Situation *s, const Hint *task) {
         if (streq(task->id, "restart"))
                 return s->site && !s->etcd && s->deephaven && s->deephaven->n_needs_restart > 0 &&
                        !tasks_have_id(s->tasks, "clients");
@@ -39,12 +39,12 @@ static void add_further_tasks(const Situation *s, bool urgent, Tasks *tasks) {
 
 /* ---- the cause ---- */
 
-const char *task_hints_title(const LeftTask *task) {
+const char *task_hints_title(const Hint *task) {
         return streq(task->id, "decide") ? "Decide how to continue" : "Fix the cause";
 }
 
 /* Selects the hints that no later step repeats. A failure without any hint gets the command that shows its log. */
-static void select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, LeftTask *task) {
+static void select_hints(const JobOutcome *job, const Tasks *later, Pool **pool, Hint *task) {
         const Error *problem = job->problem ?: PLAIN("");
         Hint *hints = pool_calloc(pool, problem->n_hints + 1, sizeof(Hint));
 
@@ -57,13 +57,13 @@ static void select_hints(const JobOutcome *job, const Tasks *later, Pool **pool,
                 return;
 
         hints[task->n_hints++] =
-                (Hint){ "For the full log, run", pool_format(pool, "journalctl DHETCD_JOB=%s", job->order->job) };
+                (Hint){ FULL_LOG_PURPOSE, pool_format(pool, "journalctl DHETCD_JOB=%s", job->order->job) };
 }
 
 /* Hints are often alternatives, and some discard data. They stay together with their conditions, and the step has no
  * command of its own that a program could run blindly. */
 static void fix_cause(const JobOutcome *job, const Tasks *later, NextSteps *steps) {
-        LeftTask task = {};
+        Hint task = {};
 
         if (!job || !job_went_wrong(job->state, job->reverted) || job->order->options.missed)
                 return;

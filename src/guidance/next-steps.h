@@ -20,4 +20,4 @@ void next_steps_done(NextSteps *steps);
 void next_steps_find(const Situation *s, NextSteps *ret);
 
 /* Returns the sentence that precedes the hints of a step. */
-const char *task_hints_title(const LeftTask *task);
+const char *task_hints_title(const Hint *task);

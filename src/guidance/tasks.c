@@ -10,8 +10,8 @@ void tasks_done(Tasks *tasks) {
         *tasks = (Tasks){};
 }
 
-static void append(Tasks *tasks, LeftTask task, char *text, char *command) {
-        tasks->items = xreallocarray(tasks->items, tasks->n + 1, sizeof(LeftTask));
+static void append(Tasks *tasks, Hint task, char *text, char *command) {
+        tasks->items = xreallocarray(tasks->items, tasks->n + 1, sizeof(Hint));
         task.host = pool_text(&tasks->pool, task.host);
         task.text = pool_take(&tasks->pool, text);
         task.command = pool_take(&tasks->pool, command);
@@ -20,14 +20,14 @@ static void append(Tasks *tasks, LeftTask task, char *text, char *command) {
 }
 
 void tasks_add_on(Tasks *tasks, const char *host, const char *id, char *text, char *command) {
-        append(tasks, (LeftTask){ .id = id, .host = host }, text, command);
+        append(tasks, (Hint){ .id = id, .host = host }, text, command);
 }
 
 void tasks_add(Tasks *tasks, const char *id, char *text, char *command) {
         tasks_add_on(tasks, /* host= */ NULL, id, text, command);
 }
 
-void tasks_add_copy(Tasks *tasks, const LeftTask *task) {
+void tasks_add_copy(Tasks *tasks, const Hint *task) {
         append(tasks, *task, xstrdup(task->text ?: "?"), copy_or_null(task->command));
 }
 

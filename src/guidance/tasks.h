@@ -9,12 +9,12 @@
 
 typedef struct Tasks {
         Pool *pool;
-        LeftTask *items;
+        Hint *items;
         size_t n;
 } Tasks;
 
 #define FOREACH_TASK(task, tasks)                                                                                      \
-        for (const LeftTask *task = (tasks)->items; task && task < (tasks)->items + (tasks)->n; task++)
+        for (const Hint *task = (tasks)->items; task && task < (tasks)->items + (tasks)->n; task++)
 void tasks_done(Tasks *tasks);
 
 /* These take ownership of both strings. `id` is static, and `command` may be NULL. */
@@ -22,7 +22,7 @@ void tasks_add(Tasks *tasks, const char *id, char *text, char *command);
 void tasks_add_on(Tasks *tasks, const char *host, const char *id, char *text, char *command);
 
 /* Appends a copy of the task. Its ID and its hints are borrowed. */
-void tasks_add_copy(Tasks *tasks, const LeftTask *task);
+void tasks_add_copy(Tasks *tasks, const Hint *task);
 
 bool tasks_have_id(const Tasks *tasks, const char *id);
 bool tasks_have_command(const Tasks *tasks, const char *command);

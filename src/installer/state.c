@@ -23,7 +23,7 @@ DEFINE_RECORD(InstallNotes, install_notes,
         FIELD(start_forbidden, .key = "start-forbidden"),
         FIELD(installs),
         FIELD(lost_roles, .key = "lost-roles"),
-        FIELD_LIST(restart_tasks, left_task, .key = "restart-tasks"),
+        FIELD_LIST(restart_tasks, task, .key = "restart-tasks"),
         FIELD(first_run_left_out, .key = "first-run-left-out"));
 /* clang-format on */
 

@@ -53,8 +53,8 @@ typedef struct InstallNotes {
         size_t n_deephaven_before;
         const HandledService *handled_services;
         size_t n_handled_services;
-        const char *start_forbidden;   /* see services_forbid_start() */
-        const LeftTask *restart_tasks; /* processes/restarts.h */
+        const char *start_forbidden; /* see services_forbid_start() */
+        const Hint *restart_tasks;   /* processes/restarts.h */
         size_t n_restart_tasks;
 } InstallNotes;
 DECLARE_RECORD_PART(InstallNotes, install_notes);

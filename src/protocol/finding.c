@@ -2,6 +2,12 @@
 
 #include "finding.h"
 
+static json_t *finding_to_next(const void *record) {
+        const FindingRecord *f = record;
+
+        return hints_to_next(f->hints, f->n_hints);
+}
+
 /* clang-format off */
 DEFINE_RECORD(FindingFix, finding_fix,
         FIELD(initial_cluster, .key = "initial-cluster"),
@@ -21,8 +27,8 @@ DEFINE_RECORD(FindingRecord, finding_record,
         FIELD(command, .empty = EMPTY_NULL),
         FIELD(where, .empty = EMPTY_NULL),
         FIELD(fixable),
-        FIELD_RECORD(next, next_commands, .flat = true),
-        FIELD_LIST(next_steps, left_task, .empty = EMPTY_OMIT),
-        FIELD_LIST(give_up_steps, left_task, .empty = EMPTY_OMIT),
+        FIELD_LIST(hints, hint, .key = "next", .derive = finding_to_next),
+        FIELD_LIST(next_steps, task, .empty = EMPTY_OMIT),
+        FIELD_LIST(give_up_steps, task, .empty = EMPTY_OMIT),
         FIELD_RECORD(fix, finding_fix, .empty = EMPTY_NULL));
 /* clang-format on */

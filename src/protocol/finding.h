@@ -25,8 +25,9 @@ typedef struct FindingRecord {
         const char *command, *where; /* NULL: there is no command; it is for this host */
         bool fixable;
         const FindingFix *fix;
-        NextCommands next;
-        const LeftTask *next_steps, *give_up_steps; /* of the findings about cluster.cnf and the installation */
+        const Hint *hints; /* all commands, also those in the evidence */
+        size_t n_hints;
+        const Hint *next_steps, *give_up_steps; /* of the findings about cluster.cnf and the installation */
         size_t n_next_steps, n_give_up_steps;
 } FindingRecord;
 DECLARE_RECORD(FindingRecord, finding_record);

@@ -12,16 +12,9 @@ DEFINE_RECORD(BackupNote, backup_note,
         FIELD(sha256),
         FIELD(usec, .empty = EMPTY_OMIT));
 
-DEFINE_RECORD(LeftTask, left_task,
-        FIELD(id),
-        FIELD(text),
-        FIELD(command, .empty = EMPTY_NULL),
-        FIELD(host, .empty = EMPTY_OMIT),
-        FIELD_LIST(hints, hint, .empty = EMPTY_OMIT));
-
 DEFINE_RECORD(StepsNote, steps_note,
-        FIELD_LIST(next, left_task),
-        FIELD_LIST(give_up, left_task));
+        FIELD_LIST(next, task),
+        FIELD_LIST(give_up, task));
 
 DEFINE_RECORD(RestartNote, restart_note,
         FIELD(host),
@@ -136,7 +129,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD(ended_by, .key = "ended-by"),
         FIELD(members),
         FIELD_RECORD(steps, steps_note, .key = "next-steps"),
-        FIELD_LIST(remains, left_task),
+        FIELD_LIST(remains, task),
         FIELD_LIST(restarts, restart_note),
         FIELD_LIST(voter_history, voter_count, .key = "voter-history"),
         FIELD_RECORD(takeover, takeover_note, .key = "taken-over"));

@@ -15,18 +15,9 @@ typedef struct BackupNote {
 } BackupNote;
 DECLARE_RECORD_PART(BackupNote, backup_note);
 
-typedef struct LeftTask {
-        const char *id, *text;
-        const char *command; /* may be NULL */
-        const char *host;    /* where to run the command; NULL if that is the job's host, or only the text says it */
-        const Hint *hints;   /* alternatives, which the text repeats */
-        size_t n_hints;
-} LeftTask;
-DECLARE_RECORD_PART(LeftTask, left_task);
-
 /* The result of next_steps_find(). */
 typedef struct StepsNote {
-        const LeftTask *next, *give_up;
+        const Hint *next, *give_up;
         size_t n_next, n_give_up;
 } StepsNote;
 DECLARE_RECORD_PART(StepsNote, steps_note);
@@ -214,9 +205,9 @@ typedef struct JobNotes {
         const UnfinishedInstallation *unfinished_installation;
         const InstallerOutage *installer_outages;
         size_t n_installer_outages;
-        char *const *members;    /* their addresses after the job */
-        const StepsNote *steps;  /* never set up to release 1.7.0 */
-        const LeftTask *remains; /* what stays behind on the hosts */
+        char *const *members;   /* their addresses after the job */
+        const StepsNote *steps; /* never set up to release 1.7.0 */
+        const Hint *remains;    /* what stays behind on the hosts */
         size_t n_remains;
         const RestartNote *restarts;
         size_t n_restarts;

@@ -47,7 +47,7 @@ typedef struct JobView {
         const char *unit;
         const char *unreadable; /* why one of the job's records cannot be read */
         const char *reason;
-        NextCommands next;
+        JobNotes notes;          /* an answer has only those that job-view.c lists */
         const char *headline;    /* how the job ended, short enough for the subject of a mail */
         const char *warning;     /* the sentence about Deephaven with which the headline begins, or NULL */
         const char *cause;       /* of a job that went wrong: one line without advice; else NULL */
@@ -58,38 +58,16 @@ typedef struct JobView {
         size_t n_account;
         JobStep *steps;
         size_t n_steps;
-        bool partial; /* it is a rehearsal that has skipped steps */
-        const BackupNote *backup;
+        bool partial;                  /* it is a rehearsal that has skipped steps */
         const JobSnapshots *snapshots; /* NULL: this host has none */
-        const char *first_backup;
-        char *const *already_members;
-        const DeephavenNote *deephaven;
-        const EtcdTrouble *etcd_trouble;
-        const ToleranceNote *tolerance;
-        const ClientServer *client_servers;
-        size_t n_client_servers;
-        const PreviewNote *preview;
-        const EstimateNote *estimate;
-        char *const *untested;         /* what a rehearsal could not test */
-        bool cnf_edited, cnf_restored; /* the installer's cluster.cnf: by the job, and by its rollback */
-        bool installer_ran, older_installer;
-        bool installer_overdue;
-        const InstallerOutage *installer_outages;
-        size_t n_installer_outages;
+        bool cnf_restored;             /* a rollback has restored the installer's cluster.cnf */
+        bool installer_ran;
         bool canceled; /* no field: the request to cancel, rather than a failure, has ended a step */
-        const UnfinishedInstallation *unfinished_installation;
         const char *cluster_id;
         const JobHost *hosts;
         size_t n_hosts;
-        bool has_stored_steps; /* no field: the next two lists are complete, as the worker stored them */
-        const LeftTask *next_steps, *give_up_steps;
+        const Hint *next_steps, *give_up_steps;
         size_t n_next_steps, n_give_up_steps;
-        const LeftTask *remains;
-        size_t n_remains;
-        const RestartNote *restarts;
-        size_t n_restarts;
-        const VoterCount *voters;
-        size_t n_voters;
         unsigned position; /* in the queue, from 1; 0: it does not wait */
 
         /* Only a job of 0.1.0 has these. It has a backup for each node that was begun. */

@@ -28,7 +28,6 @@ DECLARE_RECORD(ProbeRequest, probe_request);
 /* A failure takes the place of any of the answers below. */
 typedef struct ProbeFailure {
         const char *error;
-        NextCommands next;
         const Error *problem;
 } ProbeFailure;
 DECLARE_RECORD_PART(ProbeFailure, probe_failure);
@@ -96,9 +95,8 @@ typedef struct PlanAnswer {
         const ClusterStatus *cluster; /* may be NULL */
         const Forecast *forecast;     /* valid unless the job would be refused */
         bool refused;
-        const Error *problem; /* why the job would be refused; the next three fields repeat parts of it */
+        const Error *problem; /* why the job would be refused; `cause` repeats its text */
         const char *cause;
-        NextCommands next;
         char *const *nodes;
         char *const *hazards;
         char *const *hazard_commands; /* the commands that occur in the hazards */

@@ -1979,8 +1979,10 @@ static const char *commands_of(Pool **pool, Error *fix) {
 
         finding_take_command(f, "10.0.0.2", fix);
         record = finding_to_record(f, pool);
-        FOREACH_ITEM (one, &record.next, items)
-                text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command, one->text);
+        FOREACH_ITEM (one, &record, hints)
+                if (one->command)
+                        text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command,
+                                           one->comment ?: one->text);
         return text;
 }
 
@@ -2006,9 +2008,9 @@ static void test_version_command_has_no_comment(void **state) {
         assert_int_equal(record_read(finding_record_type(), json_array_get(findings, 0), &pool, &record, NULL), 0);
 
         assert_string_equal(record.command, "etcd --version # install the same on every member");
-        assert_int_equal(record.next.n_items, 1);
-        assert_string_equal(record.next.items[0].command, "etcd --version");
-        assert_string_equal(record.next.items[0].text, "install the same on every member");
+        assert_int_equal(record.n_hints, 1);
+        assert_string_equal(record.hints[0].command, "etcd --version");
+        assert_string_equal(record.hints[0].text, "install the same on every member");
 }
 
 int main(void) {

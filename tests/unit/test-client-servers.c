@@ -110,8 +110,8 @@ static void test_summary(void **state) {
         };
         _cleanup_(job_view_done) JobView view = {
                 .record.state = "rolled-back",
-                .client_servers = servers,
-                .n_client_servers = ELEMENTSOF(servers),
+                .notes.client_servers = servers,
+                .notes.n_client_servers = ELEMENTSOF(servers),
         };
         _cleanup_free_ char *text = NULL;
 
@@ -194,9 +194,9 @@ static void test_tolerance_is_qualified(void **state) {
         for (size_t i = 0; i < ELEMENTSOF(cases); i++) {
                 _cleanup_(job_view_done) JobView view = {
                         .record.state = "succeeded",
-                        .tolerance = &cases[i].tolerance,
-                        .client_servers = &cases[i].server,
-                        .n_client_servers = 1,
+                        .notes.tolerance = &cases[i].tolerance,
+                        .notes.client_servers = &cases[i].server,
+                        .notes.n_client_servers = 1,
                 };
                 _cleanup_free_ char *text = NULL;
 

@@ -13,8 +13,10 @@ static const char *data_of(Pool **pool, const Error *error) {
         FOREACH_ITEM (q, error, evidence)
                 text = pool_format(pool, "%s<%s|%s|%s>", text, q->host ?: "", q->source,
                                    (char *) pool_take(pool, strv_join(q->lines, ",")));
-        FOREACH_ITEM (one, &error->next, items)
-                text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command, one->text);
+        FOREACH_ITEM (one, error, hints)
+                if (one->command)
+                        text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command,
+                                           one->comment ?: one->text);
         return text;
 }
 
@@ -125,10 +127,10 @@ static void test_host_of_failure_is_not_host_of_command(void **state) {
 static void test_data_is_bounded(void **state) {
         _cleanup_free_ Error *all = NULL, *too_long = error_new("full", advise(NULL, "rm %*s", 5000, "/a"));
 
-        for (unsigned i = 0; i < 2 * NEXT_COMMANDS_MAX; i++)
+        for (unsigned i = 0; i < 2 * HINTS_MAX; i++)
                 (void) fail(&all, -EIO, "%s%s", all, quote(NULL, "etcd", PURPOSE("%u", i)),
                             advise(NULL, "dhetcd cancel %u", i));
-        assert_int_equal(all->next.n_items, NEXT_COMMANDS_MAX);
+        assert_int_equal(all->n_hints, HINTS_MAX);
         assert_int_equal(all->n_evidence, QUOTATIONS_MAX);
         assert_true(error_is_plain(too_long));
 }

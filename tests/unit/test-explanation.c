@@ -55,7 +55,7 @@ static void test_punctuation_does_not_divide_an_error(void **state) {
                 assert_string_equal(error_cause(stored, &pool),
                                     pool_format(&pool, "start: %s is full (and 1 more)", t));
                 assert_string_equal(stored->evidence[0].lines[0], t);
-                assert_int_equal(stored->next.n_items, 1);
+                assert_int_equal(json_array_size(pool_take_json(&pool, problem_to_next(stored))), 1);
         }
 }
 
@@ -106,11 +106,9 @@ static void test_limits_lose_no_cause_and_no_command(void **state) {
 /* Releases up to 1.6.0 stored no causes and hints. */
 static void test_errors_of_earlier_releases(void **state) {
         _cleanup_(pool_freep) Pool *pool = NULL;
-        const Error *read =
-                store_and_read(&pool, &(Error){ .text = "a; see: x -y", .next = { &(NextCommand){ "x -y" }, 1 } });
+        const Error *read = store_and_read(&pool, &(Error){ .text = "a; see: x -y" });
 
         assert_string_equal(parts_of(&pool, read), "[a; see: x -y]");
-        assert_string_equal(read->next.items[0].command, "x -y");
 }
 
 static void test_error_of_another_host(void **state) {

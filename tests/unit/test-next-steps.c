@@ -25,8 +25,8 @@
 #define STOPPED(at, service) { (at), (service), .command = "start " service, .condition = SERVICE_STOPPED }
 #define HINTS(...) (&(Error){ .text = "it failed", .hints = (Hint[]){ __VA_ARGS__ },                                   \
                               .n_hints = sizeof((Hint[]){ __VA_ARGS__ }) / sizeof(Hint) })
-#define TASKS(...) (&(Tasks){ .items = (LeftTask[]){ __VA_ARGS__ },                                                    \
-                              .n = sizeof((LeftTask[]){ __VA_ARGS__ }) / sizeof(LeftTask) })
+#define TASKS(...) (&(Tasks){ .items = (Hint[]){ __VA_ARGS__ },                                                    \
+                              .n = sizeof((Hint[]){ __VA_ARGS__ }) / sizeof(Hint) })
 
 #define AT " --installer-dir='/i'"
 #define INSTALL "installer: dhetcd install" AT "\n"
@@ -45,7 +45,7 @@ static const struct {
           { JOB(ORDER("add", .nodes = LIST("b")), .state = JOB_SUCCEEDED),
             SITE(.members = LIST("a", "b"), .members_changed = true, .outdated = LIST("q"),
                  .edited = CNF(.missing = LIST("b")), .installed = CNF(.missing = LIST("b"))),
-            .tasks = TASKS({ "restart", "Restart" }) },
+            .tasks = TASKS({ .id = "restart", .text = "Restart" }) },
           "cnf-add: dhetcd cnf add" AT " b\n" INSTALL "restart\n" },
 
         { "a typed command was refused", { JOB(GROW(), .state = JOB_REFUSED) }, FIX },
@@ -203,7 +203,7 @@ static const struct {
           { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
             SITE(.members = LIST("a"), GONE("c"), .members_changed = true, .after_job = true,
                  .installed = CNF(.others = LIST("b", "c"), WITH_ROLES("c", "QUERY"))),
-            .tasks = TASKS({ "revoke", "Revoke", "revoke" }, { "stop-member", "Stop", "stop", "b" }) },
+            .tasks = TASKS({ .id = "revoke", .text = "Revoke", "revoke" }, { .id = "stop-member", .text = "Stop", "stop", "b" }) },
           "stop-member@b: stop\ncnf-remove: dhetcd cnf remove --all-roles" AT " c\n"
           "cnf-remove: dhetcd cnf remove" AT " b\n" INSTALL "revoke: revoke\n" },
         { "a rescue during an unfinished installation",
@@ -249,7 +249,7 @@ static const struct {
         { "Deephaven cannot use etcd after a rescue",
           { JOB(ORDER("rescue"), .state = JOB_SUCCEEDED),
             SITE(.members = LIST("a"), .installed = CNF(.others = LIST("b"))),
-            .deephaven = &(DeephavenNote){ .n_needs_restart = 1 }, .tasks = TASKS({ "restart", "Restart", "x", "a" }) },
+            .deephaven = &(DeephavenNote){ .n_needs_restart = 1 }, .tasks = TASKS({ .id = "restart", .text = "Restart", "x", "a" }) },
           "restart@a: x\ncnf-remove: dhetcd cnf remove" AT " b\n" INSTALL },
         { "a lost infrastructure node was removed",
           { JOB(ORDER("remove"), .state = JOB_SUCCEEDED),

@@ -38,7 +38,7 @@ static char *account_of_view(JobView *view, const char *headline) {
         assert_string_equal(warning ?: "", headline);
         account_add_warnings(view);
         account_add_deephaven(view);
-        next_steps_find(&(Situation){ .etcd = view->etcd_trouble, .deephaven = view->deephaven }, &steps);
+        next_steps_find(&(Situation){ .etcd = view->notes.etcd_trouble, .deephaven = view->notes.deephaven }, &steps);
         view->next_steps = steps.next.items;
         view->n_next_steps = steps.next.n;
         return job_view_account_text(view);
@@ -50,7 +50,7 @@ static char *account_of(const Comparison *c, const char *state, const char *head
 
         processes_compare(c, &view.pool, &note);
         assert_string_equal(note.state, state);
-        view.deephaven = &note;
+        view.notes.deephaven = &note;
         return account_of_view(&view, headline);
 }
 
@@ -281,12 +281,12 @@ static void test_stopped_without_baseline(void **state) {
 static void test_note_of_release_1_4(void **state) {
         ProcessNote stopped = { .host = "a", .name = "x" }, unchecked = { .host = "q", .unknown = true };
         _cleanup_(job_view_done) JobView missing = {
-                .deephaven = &(DeephavenNote){ DEEPHAVEN_STOPPED, .missing = &stopped, .n_missing = 1 },
+                .notes.deephaven = &(DeephavenNote){ DEEPHAVEN_STOPPED, .missing = &stopped, .n_missing = 1 },
         };
         _cleanup_(job_view_done) JobView doubt = {
                 .record.state = "rolled-back",
-                .deephaven = &(DeephavenNote){ DEEPHAVEN_AS_BEFORE, .unchecked = &unchecked, .n_unchecked = 1 },
-                .unfinished_installation = &(UnfinishedInstallation){ "it stopped", "finish" },
+                .notes.deephaven = &(DeephavenNote){ DEEPHAVEN_AS_BEFORE, .unchecked = &unchecked, .n_unchecked = 1 },
+                .notes.unfinished_installation = &(UnfinishedInstallation){ "it stopped", "finish" },
         };
 
         old_job_convert(&missing, &(TxnRecords){});
@@ -297,8 +297,9 @@ static void test_note_of_release_1_4(void **state) {
 
 static void test_etcd_leads(void **state) {
         ProcessNote member = { .host = "a", .name = "etcd", .status = "stopped", .command = START_ETCD_COMMAND };
-        _cleanup_(job_view_done) JobView down = { .etcd_trouble = &(EtcdTrouble){ ETCD_DOWN, &member, 1 } };
-        _cleanup_(job_view_done) JobView degraded = { .etcd_trouble = &(EtcdTrouble){ ETCD_DEGRADED, &member, 1 } };
+        _cleanup_(job_view_done) JobView down = { .notes.etcd_trouble = &(EtcdTrouble){ ETCD_DOWN, &member, 1 } };
+        _cleanup_(job_view_done)
+                JobView degraded = { .notes.etcd_trouble = &(EtcdTrouble){ ETCD_DEGRADED, &member, 1 } };
         _cleanup_free_ char *text = account_of_view(&down, "Deephaven's etcd is down");
 
         assert_string_equal(
@@ -638,7 +639,7 @@ static void test_extent_of_an_outage(void **state) {
                 DeephavenNote note;
 
                 processes_compare(&(Comparison){ before, cases[i].now, 3, true }, &view.pool, &note);
-                view.deephaven = &note;
+                view.notes.deephaven = &note;
                 warning = job_describe_warning(&view);
                 assert_string_equal(note.extent ?: "none", cases[i].extent ?: "none");
                 assert_string_equal(warning ?: "none", cases[i].warning ?: "none");
@@ -650,7 +651,7 @@ static void test_downtime_is_over_although_a_host_is_in_question(void **state) {
         ProcessNote lost = { .host = "b", .name = "x", .condition = SERVICE_UNKNOWN, .unknown = true };
         DeephavenNote note = { DEEPHAVEN_UNKNOWN, .down = &lost, .n_down = 1, .extent = EXTENT_PART,
                                .downtime = { .from_usec = USEC_PER_SEC, .resumed_usec = 42 * USEC_PER_SEC } };
-        _cleanup_(job_view_done) JobView view = { .deephaven = &note };
+        _cleanup_(job_view_done) JobView view = { .notes.deephaven = &note };
         _cleanup_free_ char *text = account_of_view(&view, warning);
 
         assert_non_null(strstr(text, "Downtime: Deephaven was down for at most 42s, starting at "));
@@ -662,7 +663,7 @@ static void test_downtime_does_not_grow_when_a_lost_host_returns(void **state) {
                                .downtime = { .from_usec = USEC_PER_SEC,
                                              .until_usec = 3000 * USEC_PER_SEC,
                                              .resumed_usec = 42 * USEC_PER_SEC } };
-        _cleanup_(job_view_done) JobView view = { .deephaven = &note };
+        _cleanup_(job_view_done) JobView view = { .notes.deephaven = &note };
         _cleanup_free_ char *text = account_of_view(&view, "");
 
         assert_non_null(strstr(text, "Downtime: Deephaven was down for at most 42s, starting at "));
@@ -672,7 +673,7 @@ static void test_downtime_does_not_grow_when_a_lost_host_returns(void **state) {
 static void test_outage_of_the_installer(void **state) {
         const InstallerOutage outages[] = { { "install", "ssh failed" },
                                             { "install-again", "etcd was down", "the job was canceled" } };
-        _cleanup_(job_view_done) JobView view = { .installer_outages = outages, .n_installer_outages = 2 };
+        _cleanup_(job_view_done) JobView view = { .notes.installer_outages = outages, .notes.n_installer_outages = 2 };
         _cleanup_free_ char *text = account_of_view(&view, "");
 
         assert_string_equal(text, "Installer: the first run failed during an outage (ssh failed), and was repeated\n"

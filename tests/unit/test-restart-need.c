@@ -256,8 +256,9 @@ static char *describe_report(const View *v, bool changed_members) {
         _cleanup_free_ char *warning = NULL;
 
         assert_int_equal(restart_report_build(v, changed_members, /* gone= */ NULL, &report), 0);
-        warning = job_describe_warning(&(JobView){
-                .deephaven = &(DeephavenNote){ .needs_restart = report.urgent, .n_needs_restart = report.n_urgent } });
+        warning = job_describe_warning(
+                &(JobView){ .notes.deephaven = &(DeephavenNote){ .needs_restart = report.urgent,
+                                                                 .n_needs_restart = report.n_urgent } });
         if (warning)
                 strv_append(&lines, warning);
 

@@ -64,11 +64,12 @@ void report_find_gaps(Report *report) {
         uint64_t end = job->record.ended_usec ?: now_real();
 
         report->n_gaps = 0;
-        report->gaps = pool_calloc(&report->pool, job->restarts ? job->n_restarts : report->n_lines, sizeof(WriteGap));
+        report->gaps = pool_calloc(&report->pool, job->notes.restarts ? job->notes.n_restarts : report->n_lines,
+                                   sizeof(WriteGap));
 
-        if (!job->restarts)
+        if (!job->notes.restarts)
                 gaps_of_lines(report);
-        FOREACH_ITEM (restart, job, restarts)
+        FOREACH_ITEM (restart, &job->notes, restarts)
                 if (restart->outage)
                         report->gaps[report->n_gaps++] = (WriteGap){
                                 .host = restart->host,

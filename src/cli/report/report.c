@@ -62,7 +62,7 @@ static void write_field(void *userdata, const char *name, const char *value, con
         fputs("</tr>\n", f);
 }
 
-static void write_tasks(FILE *f, const char *heading, const LeftTask *tasks, size_t n) {
+static void write_tasks(FILE *f, const char *heading, const Hint *tasks, size_t n) {
         if (n == 0)
                 return;
 
@@ -131,7 +131,7 @@ static void write_step(FILE *f, const JobView *job, const JobStep *step) {
 }
 
 static void write_steps(FILE *f, const JobView *job) {
-        const BackupNote *backup = job->backup;
+        const BackupNote *backup = job->notes.backup;
 
         if (job->n_steps == 0)
                 return;

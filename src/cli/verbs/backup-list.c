@@ -106,8 +106,8 @@ static int add_backups_of_job(sd_bus *bus, const char *id, const Catalog *catalo
         if (catalog->hosts || job.backups)
                 return EXIT_DONE;
 
-        if (job.backup)
-                add_noted_backup(rows, &job.record.order, job.backup);
+        if (job.notes.backup)
+                add_noted_backup(rows, &job.record.order, job.notes.backup);
         else if (job.unreadable)
                 say_missing(pool_format(&rows->pool, "Could not find out whether job %s has a backup", id),
                             job.unreadable);

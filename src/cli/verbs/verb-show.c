@@ -56,7 +56,7 @@ static json_t *step_to_row(const JobView *job, const JobStep *step) {
 
 static void print_job_steps(const JobView *job) {
         _cleanup_json_ json_t *rows = json_array();
-        const BackupNote *backup = job->backup;
+        const BackupNote *backup = job->notes.backup;
 
         if (job->n_steps == 0)
                 return;
@@ -129,10 +129,11 @@ static void print_changes(const JobView *job, const json_t *changes) {
 }
 
 static bool asks_for_commands(const JobView *job) {
-        if (!streq(job->record.state, "succeeded") || job_has_next_steps(job) || job->n_remains > 0 ||
-            job->next.n_items > 0)
+        if (!streq(job->record.state, "succeeded") || job_has_next_steps(job) || job->notes.n_remains > 0 ||
+            error_advises(job->record.problem, /* command= */ ""))
                 return true;
-        return job->etcd_trouble || (job->deephaven && job->deephaven->n_down + job->deephaven->n_unchecked > 0);
+        return job->notes.etcd_trouble ||
+               (job->notes.deephaven && job->notes.deephaven->n_down + job->notes.deephaven->n_unchecked > 0);
 }
 
 static void print_state(const char *id, const JobView *job) {

@@ -43,8 +43,8 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         result->displaced = notes.ended_by;
         result->went_back = txn_went_back(records);
         result->already_members = notes.already_members;
-        scratch->deephaven = notes.deephaven;
-        scratch->etcd_trouble = notes.etcd_trouble;
+        scratch->notes.deephaven = notes.deephaven;
+        scratch->notes.etcd_trouble = notes.etcd_trouble;
 }
 
 static void end_displaced(JobStore *s, const Job *j, TxnState log) {

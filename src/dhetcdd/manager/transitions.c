@@ -25,7 +25,7 @@ static const struct {
 };
 
 static int end_priority(JobState state, const JobView *view) {
-        return state == JOB_REFUSED && view->preview ? LOG_NOTICE : endings[state].priority;
+        return state == JOB_REFUSED && view->notes.preview ? LOG_NOTICE : endings[state].priority;
 }
 
 /* The job does not have its new state yet. */

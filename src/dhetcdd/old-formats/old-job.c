@@ -27,34 +27,34 @@ static void convert_backup_step(JobView *view, const TxnRecords *records) {
 static void convert_deephaven_note(JobView *view) {
         DeephavenNote *note;
 
-        if (!view->deephaven || view->deephaven->down)
+        if (!view->notes.deephaven || view->notes.deephaven->down)
                 return;
 
         note = pool_calloc(&view->pool, 1, sizeof(DeephavenNote));
 
-        *note = *view->deephaven;
+        *note = *view->notes.deephaven;
         note->down = note->missing;
         note->n_down = note->n_missing;
         FOREACH_ITEM (process, note, down)
                 process->condition = process->unknown ? SERVICE_UNKNOWN : SERVICE_STOPPED;
 
-        if (view->unfinished_installation) {
+        if (view->notes.unfinished_installation) {
                 note->unasked = note->unchecked;
                 note->n_unasked = note->n_unchecked;
         }
 
-        view->deephaven = note;
+        view->notes.deephaven = note;
 }
 
 /* ---- up to 1.7.0 ---- */
 
 typedef struct OldNotes {
-        const LeftTask *left;
+        const Hint *left;
         size_t n_left;
 } OldNotes;
 DECLARE_RECORD_PART(OldNotes, old_notes);
 
-DEFINE_RECORD(OldNotes, old_notes, FIELD_LIST(left, left_task));
+DEFINE_RECORD(OldNotes, old_notes, FIELD_LIST(left, task));
 
 static const json_t *find_note(const void *records, const char *key) {
         return txn_noted(records, key);
@@ -69,30 +69,29 @@ static bool has_command(const JobView *view, const char *command) {
 
 /* The next steps were divided between the notes "left" and "unfinished-installation". */
 static void convert_tasks(JobView *view, const TxnRecords *records) {
-        const UnfinishedInstallation *unfinished = view->unfinished_installation;
-        LeftTask *next, *give_up;
+        const UnfinishedInstallation *unfinished = view->notes.unfinished_installation;
+        Hint *next, *give_up;
         OldNotes old = {};
 
-        if (view->has_stored_steps)
+        if (view->notes.steps)
                 return;
 
         record_read_members(old_notes_type(), find_note, records, &view->pool, &old);
 
-        view->next_steps = next = pool_calloc(&view->pool, old.n_left + 1, sizeof(LeftTask));
-        view->give_up_steps = give_up = pool_calloc(&view->pool, 1, sizeof(LeftTask));
+        view->next_steps = next = pool_calloc(&view->pool, old.n_left + 1, sizeof(Hint));
+        view->give_up_steps = give_up = pool_calloc(&view->pool, 1, sizeof(Hint));
 
         /* After the first installer run of a manual addition, the tasks in "left" were more exact. */
         if (streq(view->record.state, "succeeded") && old.n_left > 0)
                 unfinished = NULL;
 
         if (unfinished)
-                next[view->n_next_steps++] = (LeftTask){ "repeat", "Complete the installation. This may stop Deephaven",
-                                                         unfinished->finish, unfinished->host };
+                next[view->n_next_steps++] = (Hint){ "Complete the installation. This may stop Deephaven",
+                                                     unfinished->finish, unfinished->host, .id = "repeat" };
         if (unfinished && unfinished->give_up)
                 give_up[view->n_give_up_steps++] =
-                        (LeftTask){ "installer",
-                                    "Complete the installation without the new nodes. This may stop Deephaven",
-                                    unfinished->give_up, unfinished->host };
+                        (Hint){ "Complete the installation without the new nodes. This may stop Deephaven",
+                                unfinished->give_up, unfinished->host, .id = "installer" };
 
         FOREACH_ITEM (task, &old, left) {
                 bool gives_up = view->n_give_up_steps > 0 && streq(task->id, "cnf-remove");
@@ -107,7 +106,7 @@ void old_job_convert(JobView *view, const TxnRecords *records) {
                 return;
 
         if (txn_noted(records, "cnf-edited")) /* up to 1.6.0 */
-                view->cnf_edited = true;
+                view->notes.edited_cnf = true;
 
         convert_backup_step(view, records);
 

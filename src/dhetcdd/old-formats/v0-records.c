@@ -103,7 +103,7 @@ static void add_backup(JobView *view, const TxnRecords *records, const char *dir
         FOREACH_ITEM (record, records, items)
                 if (streq(record->key, "backup"))
                         backup->usec = (uint64_t) record->time;
-        view->backup = backup;
+        view->notes.backup = backup;
 }
 
 static void add_transaction(JobView *view, const char *jobs_dir, const char *id, unsigned node) {
@@ -182,11 +182,11 @@ int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr)
         r = v0_job_view(jobs_dir, id, &view);
         if (r < 0)
                 return r;
-        if (!view.backup)
+        if (!view.notes.backup)
                 return fail(reterr, -EINVAL, "No backup of job %s is known", id,
                             advise("To list the backups, run", "dhetcd backup --list"));
 
-        return job_options_set(options, "from-snapshot", json_string(view.backup->path));
+        return job_options_set(options, "from-snapshot", json_string(view.notes.backup->path));
 }
 
 /* ---- schedules ---- */

@@ -81,7 +81,7 @@ static int note_installation(Work *w, TxnState state, const UnfinishedInstallati
 }
 
 /* The other steps deal with a failure or an outage, which has events of its own. */
-static bool is_routine_task(const LeftTask *task) {
+static bool is_routine_task(const Hint *task) {
         char *const others[] = { "start-etcd",     "check-etcd", "start-services",
                                  "check-services", "fix-cause",  "decide",
                                  "repeat",         "show",       NULL };
