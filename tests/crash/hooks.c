@@ -7,7 +7,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <jansson.h>
 #include <openssl/evp.h>
 #include <signal.h>
 #include <stdarg.h>
@@ -243,29 +242,8 @@ EVP_MD_CTX *__wrap_EVP_MD_CTX_new(void) {
         return enter(HOOK_ALLOCATIONS, "EVP_MD_CTX_new", 0) ? NULL : __real_EVP_MD_CTX_new();
 }
 
-/* Nor is jansson's parser, which ends the process with an assertion when it is out of memory in the midst of a number:
- * it fails as a whole. */
-json_t *__real_json_loadb(const char *buffer, size_t size, size_t flags, json_error_t *error);
-json_t *__wrap_json_loadb(const char *buffer, size_t size, size_t flags, json_error_t *error);
-json_t *__wrap_json_loadb(const char *buffer, size_t size, size_t flags, json_error_t *error) {
-        json_t *r = NULL;
-
-        if (enter(HOOK_ALLOCATIONS, "json_loadb", 0)) {
-                if (error) {
-                        *error = (json_error_t){ .position = 0 };
-                        error->text[JSON_ERROR_TEXT_LENGTH - 1] = json_error_out_of_memory;
-                }
-                return NULL;
-        }
-        suspended++;
-        r = __real_json_loadb(buffer, size, flags, error);
-        suspended--;
-        return r;
-}
-
 void hooks_setup(void) {
         count = mmap(NULL, sizeof(HookCount), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
         if (count == MAP_FAILED)
                 abort();
-        json_set_alloc_funcs(malloc, free);
 }

@@ -49,5 +49,5 @@ void hooks_suspend(void);
 void hooks_resume(void);
 HookCount *hooks_count(void);
 
-/* To be called once, first: jansson's allocations are led here too. */
+/* Must be called once, before the other functions. */
 void hooks_setup(void);

@@ -9,7 +9,7 @@ foreach name : [
     'symlink', 'symlinkat', 'chmod', 'fchmod', 'fchmodat', 'chown', 'lchown', 'fchown', 'fchownat', 'utimensat', 'futimens',
     'setxattr', 'removexattr', 'sendfile64',
     'malloc', 'calloc', 'realloc', 'reallocarray', 'strdup', 'strndup', 'realpath', 'fopen64', 'opendir', 'fdopendir',
-    'vasprintf', 'EVP_MD_CTX_new', 'json_loadb']
+    'vasprintf', 'EVP_MD_CTX_new']
   crash_args += '-Wl,--wrap=' + name
 endforeach
 

@@ -21,6 +21,12 @@
 /* Where this is built with LeakSanitizer. */
 extern int __lsan_do_recoverable_leak_check(void) __attribute__((weak));
 
+/* By default, AddressSanitizer exits with the same status as a program that has run out of memory. */
+const char *__asan_default_options(void);
+const char *__asan_default_options(void) {
+        return "exitcode=97";
+}
+
 static uint64_t mix(uint64_t x) {
         x ^= x >> 31;
         x *= 0x94d049bb133111ebU;
@@ -198,6 +204,11 @@ static bool fail_run(const Order *o, Tally *t, bool *ret_good) {
         (void) snprintf(name, sizeof(name), "%s, %s %s with %s", scenario_to_string(o->scenario), hooks_count()->name,
                         o->hook.persistent ? "and all later fail" : "fails",
                         strerrorname_np(o->hook.kind == HOOK_ALLOCATIONS ? ENOMEM : o->hook.error));
+        /* A process that runs out of memory exits, and its transaction must be recovered. */
+        if (o->hook.kind == HOOK_ALLOCATIONS && WIFEXITED(status) && WEXITSTATUS(status) == EXIT_FAILURE) {
+                *ret_good = recover_and_count(t, name, o->hook.at);
+                return true;
+        }
         if (!WIFEXITED(status) || WEXITSTATUS(status) < ENDED) {
                 t->points++;
                 t->other++;
@@ -232,7 +243,6 @@ void sweep_failing_calls(Scenario s, const Choice *c, Tally *t) {
 
 void sweep_failing_allocations(Scenario s, const Choice *c, Tally *t) {
         sweep_failing(s, c, HOOK_ALLOCATIONS, 0, false, t);
-        sweep_failing(s, c, HOOK_ALLOCATIONS, 0, true, t);
 }
 
 /* ---- torn ---- */

@@ -34,7 +34,7 @@ bool check_undisturbed(Scenario s);
 
 /* Killed before every call that changes a file, and recovered. `twice`: the recovery is killed everywhere as well. */
 void sweep_kills(Scenario s, const Choice *c, bool twice, Tally *t);
-/* Every call (allocation) fails, once and from then on, and what is left is recovered. */
+/* Each call fails, once or permanently, or each allocation fails once. Then the transaction is recovered. */
 void sweep_failing_calls(Scenario s, const Choice *c, Tally *t);
 void sweep_failing_allocations(Scenario s, const Choice *c, Tally *t);
 /* Every write is torn at every byte, with nothing and with zeroes after it. */
