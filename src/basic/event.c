@@ -36,19 +36,21 @@ typedef struct Fields {
         size_t n;
 } Fields;
 
-static void fields_add(Fields *f, const char *name, const char *format, ...) _printf_(3, 4);
+static void fields_add(Fields *f, const char *name, const char *fmt, ...) _printf_(3, 4);
 
-static void fields_add(Fields *f, const char *name, const char *format, ...) {
+static void fields_add(Fields *f, const char *name, const char *fmt, ...) {
         _cleanup_free_ char *value = NULL;
-        char *field = NULL;
+        char *field;
         va_list ap;
 
-        va_start(ap, format);
-        value = format_args(format, ap);
+        if (f->n >= FIELDS_MAX)
+                return;
+
+        va_start(ap, fmt);
+        value = format_args(fmt, ap);
         va_end(ap);
 
-        if (f->n >= FIELDS_MAX || asprintf(&field, "%s=%s", name, value) < 0)
-                return;
+        field = format("%s=%s", name, value);
         f->iov[f->n++] = (struct iovec){ field, strlen(field) };
 }
 

@@ -27,9 +27,10 @@ static void warn(Work *w, const char *fmt, ...) {
         va_list ap;
 
         va_start(ap, fmt);
-        if (vasprintf(&text, fmt, ap) >= 0)
-                (void) json_array_append_new(w->reporter.warnings, json_string(text));
+        text = format_args(fmt, ap);
         va_end(ap);
+
+        (void) json_array_append_new(w->reporter.warnings, json_string(text));
 }
 
 /* A lock is waited for, so it refuses nothing. */

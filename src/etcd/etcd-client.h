@@ -109,7 +109,7 @@ typedef struct EtcdHash {
 
 /* The endpoint of a member: all that it advertises, and its client port at its peer address. *ret NULL: it has never
  * started. */
-void etcd_member_endpoint(const EtcdMember *m, char **ret);
+char *etcd_member_endpoint(const EtcdMember *m);
 
 /* `endpoint` is "https://HOST:PORT", or several of these, joined by commas, and with "#ID" the member that must answer
  * there: a member may advertise URLs that others cannot reach, or where another member answers (localhost, a load

@@ -43,22 +43,19 @@ static void append_peer_host(char ***urls, const EtcdMember *m) {
         strv_append_once(urls, url);
 }
 
-void etcd_member_endpoint(const EtcdMember *m, char **ret) {
+char *etcd_member_endpoint(const EtcdMember *m) {
         _cleanup_strv_ char **urls = NULL;
         _cleanup_free_ char *joined = NULL;
 
-        *ret = NULL;
         if (!m->client_urls)
-                return;
+                return NULL;
         append_advertised(&urls, m, /* addresses= */ true);
         append_advertised(&urls, m, /* addresses= */ false);
         append_peer_host(&urls, m);
-        if (strv_length(urls) <= 1) {
-                *ret = xstrdup(urls ? urls[0] : m->client_urls[0]);
-                return;
-        }
+        if (strv_length(urls) <= 1)
+                return xstrdup(urls ? urls[0] : m->client_urls[0]);
         joined = strv_join(urls, ",");
-        *ret = format("%s#%" PRIx64, joined, m->id);
+        return format("%s#%" PRIx64, joined, m->id);
 }
 
 /* ---- which of them answers ---- */

@@ -52,7 +52,7 @@ static void add_listed_members(ViewCluster *c) {
                 if (!find_address(entry->peer_urls, m->address))
                         (void) find_address(entry->client_urls, m->address);
 
-                etcd_member_endpoint(entry, &m->endpoint);
+                m->endpoint = etcd_member_endpoint(entry);
                 m->health = m->endpoint ? MEMBER_NO_ANSWER : MEMBER_NOT_STARTED;
         }
 }

@@ -16,19 +16,20 @@ typedef struct Query {
         int result;
 } Query;
 
-static void add_view_host(View *v, const char *address, ViewHost **ret) {
-        v->hosts = xreallocarray(v->hosts, v->n_hosts + 1, sizeof(ViewHost));
+static ViewHost *add_view_host(View *v, const char *address) {
+        ViewHost *h;
 
-        *ret = v->hosts + v->n_hosts++;
-        **ret = (ViewHost){};
-        (void) snprintf((*ret)->address, sizeof((*ret)->address), "%s", address);
+        v->hosts = xreallocarray(v->hosts, v->n_hosts + 1, sizeof(ViewHost));
+        h = v->hosts + v->n_hosts++;
+        *h = (ViewHost){};
+        (void) snprintf(h->address, sizeof(h->address), "%s", address);
+        return h;
 }
 
 int view_add_own_facts(View *v, const HostFacts *own) {
         ViewHost *h;
 
-        add_view_host(v, "this host", &h);
-
+        h = add_view_host(v, "this host");
         h->this_host = true;
         return host_facts_copy(own, &h->facts);
 }
@@ -124,7 +125,7 @@ int inspect_hosts(const InspectedHosts *hosts, HostDetail detail, View *v) {
                 if (view_host(v, h->address))
                         continue;
 
-                add_view_host(v, h->address, &host);
+                host = add_view_host(v, h->address);
                 host->this_host = h->this_host;
                 host->role = h->role;
         }

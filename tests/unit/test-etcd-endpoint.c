@@ -32,7 +32,7 @@ static void test_member(void **state) {
                                  .client_urls = table[i].client_urls[0] ? (char **) table[i].client_urls : NULL };
                 _cleanup_free_ char *endpoint = NULL;
 
-                etcd_member_endpoint(&m, &endpoint);
+                endpoint = etcd_member_endpoint(&m);
                 if (!streq(endpoint, table[i].endpoint))
                         fail_msg("row %zu: %s", i, endpoint ?: "none");
         }

@@ -119,7 +119,7 @@ static const char *find_origin(const PackageHost *host, const char *package) {
         return is_in_epel(host, package) ? "in EPEL" : "in BaseOS or AppStream";
 }
 
-void package_name_lacking(const PackageHost *host, char *const *needs, Error **ret) {
+Error *package_name_lacking(const PackageHost *host, char *const *needs) {
         _cleanup_strv_ char **lacking = NULL;
         _cleanup_free_ char *list = NULL;
         bool epel = false;
@@ -136,14 +136,13 @@ void package_name_lacking(const PackageHost *host, char *const *needs, Error **r
                 strv_append_once(&lacking, entry);
         }
         if (!lacking)
-                return;
+                return NULL;
 
         list = strv_join(lacking, ", ");
 
         if (epel)
-                *ret = error_new(
+                return error_new(
                         "The host lacks %s", list,
                         advise_on(host->address, "If EPEL is not enabled, run", "dnf install -y " EPEL_8_RELEASE));
-        else
-                *ret = error_new("The host lacks %s.", list);
+        return error_new("The host lacks %s.", list);
 }

@@ -25,5 +25,5 @@ typedef struct PackageHost {
 } PackageHost;
 
 /* Names the packages that a host lacks, with their repositories. Each of `needs` begins with a requirement in the words
- * of apt or rpm. *ret stays NULL if there is none. */
-void package_name_lacking(const PackageHost *host, char *const *needs, Error **ret);
+ * of apt or rpm. Returns NULL if there is none. */
+Error *package_name_lacking(const PackageHost *host, char *const *needs);

@@ -403,7 +403,7 @@ static int explain_installation(const SiteHost *h, int status, char *output, cha
 
         find_cause(output, ret_cause, &needs);
 
-        package_name_lacking(&(PackageHost){ h->address, h->is_debian, h->is_rhel_8 }, needs, &lacking);
+        lacking = package_name_lacking(&(PackageHost){ h->address, h->is_debian, h->is_rhel_8 }, needs);
         if (lacking)
                 return fail(reterr, -ENOPKG, "the installation of the package failed with status %d. %s", status,
                             lacking);

@@ -134,18 +134,22 @@ static int end_edit(const ClusterCnf *c, char **ret, Error **reterr) {
 
 /* ---- which node a host is ---- */
 
-/* Sets *ret to the node that has this name or address, or an address of this name; or to NULL. */
-static void find_node(const CnfNodes *nodes, const CnfResolver *resolver, const char *host, const CnfNode **ret) {
+/* Returns the node that has this name or address, or an address of this name; or NULL. */
+static const CnfNode *find_node(const CnfNodes *nodes, const CnfResolver *resolver, const char *host) {
+        const CnfNode *node = cnf_nodes_find(nodes, host);
         _cleanup_strv_ char **addresses = NULL;
         char buffer[ADDRESS_MAX];
 
-        *ret = cnf_nodes_find(nodes, host);
-        if (*ret || !resolver || cnf_address(host, buffer) || !cnf_host_is_valid(host))
-                return;
+        if (node || !resolver || cnf_address(host, buffer) || !cnf_host_is_valid(host))
+                return node;
+
         (void) resolver->addresses_of(host, &addresses);
-        STRV_FOREACH (address, addresses)
-                if (!*ret)
-                        *ret = cnf_nodes_find(nodes, *address);
+        STRV_FOREACH (address, addresses) {
+                node = cnf_nodes_find(nodes, *address);
+                if (node)
+                        return node;
+        }
+        return NULL;
 }
 
 static const CnfNode *first_unresolved(const CnfNodes *nodes) {
@@ -363,7 +367,7 @@ static int add_host(ClusterCnf **c, const char *text, const CnfAddition *a, Erro
                         return r;
         }
         if (!node && h.name)
-                find_node(nodes, a->resolver, h.name, &node);
+                node = find_node(nodes, a->resolver, h.name);
         if (node)
                 return extend_node(c, node, &h, a->roles, reterr);
 
@@ -408,7 +412,7 @@ static int remove_host(ClusterCnf **c, const char *host, const CnfRemoval *remov
         r = cluster_cnf_nodes(*c, removal->resolver, &nodes);
         if (r < 0)
                 return r;
-        find_node(nodes, removal->resolver, host, &node);
+        node = find_node(nodes, removal->resolver, host);
 
         unknown = first_unresolved(nodes);
         if (!node && unknown)

@@ -102,7 +102,7 @@ int choose_member(Work *w, const EtcdMember *m, Error **reterr) {
         if (r < 0)
                 return r;
 
-        etcd_member_endpoint(m, &endpoint);
+        endpoint = etcd_member_endpoint(m);
 
         return work_add_host(w, address, m->name, node_number_of(m->name), m->peer_urls[0], endpoint, m->id, &h);
 }
@@ -122,7 +122,7 @@ int choose_old_member(Work *w, const EtcdMember *m) {
         Host *h;
         int r;
 
-        etcd_member_endpoint(m, &endpoint);
+        endpoint = etcd_member_endpoint(m);
 
         r = work_add_host(w, w->request->old, m->name, 0, m->peer_urls[0], endpoint, m->id, &h);
         if (r < 0)

@@ -161,7 +161,7 @@ static int refuse_member(const Work *w, const Trial *kind, const Host *h, const 
 /* ---- its clients and peers ---- */
 
 /* The verification's own checks judge the survey, against the same baseline. */
-static void find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey, Error **ret) {
+static Error *find_broken_client(const Work *w, const Host *h, const SurveyAnswer *survey) {
         ViewHost host = { .this_host = h->this_host, .role = h->role, .facts = h->facts, .survey = *survey };
         _cleanup_(findings_done) Findings findings = {};
         Moment moment = w->plan->verification->moment;
@@ -169,10 +169,11 @@ static void find_broken_client(const Work *w, const Host *h, const SurveyAnswer 
         (void) snprintf(host.address, sizeof(host.address), "%s", h->address);
         checks_run(&(View){ .hosts = &host, .n_hosts = 1 }, moment, w->roster.baseline, &findings);
 
-        for (Finding *f = findings.first; f && !*ret; f = f->next)
+        for (Finding *f = findings.first; f; f = f->next)
                 if ((streq(f->check->id, "client-broken") || f->check->host == check_logins_unknown) &&
                     finding_refuses(f, moment))
-                        *ret = TAKE_PTR(f->evidence);
+                        return TAKE_PTR(f->evidence);
+        return NULL;
 }
 
 static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer, Error **reterr) {
@@ -190,7 +191,7 @@ static int judge_survey(const Work *w, const Host *h, const TrialAnswer *answer,
         else if (strv_length(survey.failures) > 0)
                 fault = error_new("not everything could be checked: %s", survey.failures[0]);
         else {
-                find_broken_client(w, h, &survey, &fault);
+                fault = find_broken_client(w, h, &survey);
                 if (!fault)
                         return 0;
         }

@@ -44,7 +44,7 @@ static int choose_voters(Work *w, Examined *x, Error **reterr) {
 }
 
 /* A voter that does not answer becomes a lost host, and so is waited for only once. */
-static void leave_out_silent(Work *w, Examined *x, Error **reterr) {
+static void leave_out_silent(Work *w, Examined *x) {
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 const ViewMember *m = view_member_by_id(&x->view, h->member_id);
 
@@ -74,7 +74,7 @@ static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
                            "This host is no longer a member, so the configuration in its backups may be outdated",
                            advise("On a member, run", "systemctl enable --now dhetcd-backup.timer"));
 
-        leave_out_silent(w, x, reterr);
+        leave_out_silent(w, x);
 
         if (!streq(w->request->options.reason, BACKUP_NIGHTLY))
                 return 0;

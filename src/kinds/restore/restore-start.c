@@ -213,7 +213,7 @@ static int learn_members(Work *w, void *userdata, Error **reterr) {
                 if (!m)
                         continue;
                 h->member_id = m->id;
-                etcd_member_endpoint(m, &endpoint);
+                endpoint = etcd_member_endpoint(m);
                 if (endpoint) {
                         free(h->client_url);
                         h->client_url = endpoint;
