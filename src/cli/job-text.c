@@ -87,6 +87,10 @@ static char *installer_run_to_string(const JobView *job) {
         return xstrdup("its changes are not listed here, and cannot be rolled back");
 }
 
+const char *job_changes_remark(const JobView *job) {
+        return job->record.revert ? ", as changed by the job before its rollback" : "";
+}
+
 char *job_change(const FileChange *change) {
         const char *what = change->what ?: "?";
 

@@ -13,6 +13,9 @@
 typedef void (*JobField)(void *userdata, const char *name, const char *value, const char *command);
 void job_fields(const JobView *job, JobField on_field, void *userdata);
 
+/* Returns the end of the heading for a host's changed files, which is empty unless they were rolled back. */
+const char *job_changes_remark(const JobView *job);
+
 /* What became of the files that an entry of GetChanges names: "new", "changed (content)". Caller frees. */
 char *job_change(const FileChange *change);
 

@@ -208,8 +208,9 @@ void account_add_warnings(JobView *view) {
 static void add_running(JobView *view) {
         const DeephavenNote *note = view->notes.deephaven;
         _cleanup_free_ char *warning = describe_services(view);
-        /* Only a job with the installer asks every node of cluster.cnf. */
-        const char *scope = view->record.order.options.installer_dir && note->n_unchecked == 0
+        const char *work = view->record.revert ? "rollback" : "job";
+        /* Only a job with the installer asks every node of cluster.cnf. A later rollback asks only the job's hosts. */
+        const char *scope = view->record.order.options.installer_dir && !view->record.revert && note->n_unchecked == 0
                                     ? ""
                                     : ", on the hosts that were checked";
 
@@ -225,16 +226,17 @@ static void add_running(JobView *view) {
                 return;
         }
         if (note->running == 0) {
-                job_view_add_line(view, "Deephaven", "monit listed none of its processes as running before the job");
+                job_view_add_line(view, "Deephaven", "monit listed none of its processes as running before the %s",
+                                  work);
                 return;
         }
         if (note->running == 1) {
-                job_view_add_line(view, "Deephaven", "the 1 process that ran before the job is running");
+                job_view_add_line(view, "Deephaven", "the 1 process that ran before the %s is running", work);
                 return;
         }
 
-        job_view_add_line(view, "Deephaven", "all %u processes that ran before the job are running%s", note->running,
-                          scope);
+        job_view_add_line(view, "Deephaven", "all %u processes that ran before the %s are running%s", note->running,
+                          work, scope);
 }
 
 const char *account_period(const JobView *view) {

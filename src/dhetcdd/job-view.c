@@ -153,7 +153,7 @@ char *job_changes(const Job *j, const char *jobs_dir) {
         _cleanup_free_ char *path = format("%s/%s/" DHETCD_CHANGES_FILE, jobs_dir, j->id);
         _cleanup_json_ json_t *changes = NULL;
 
-        if (j->state != JOB_SUCCEEDED || json_file_read(path, &changes, NULL) < 0)
+        if (json_file_read(path, &changes, NULL) < 0)
                 return xstrdup("{}");
         return json_dumps(changes, JSON_COMPACT);
 }

@@ -187,7 +187,7 @@ static void write_changes_section(FILE *f, const JobView *job, const json_t *cha
 
                 fputs("<h2>Files on ", f);
                 write_host(f, job, address);
-                fputs("</h2>\n", f);
+                fprintf(f, "%s</h2>\n", job_changes_remark(job));
                 if (record_read_array(file_changes_type(), list, &files, NULL) < 0)
                         continue;
                 FOREACH_ITEM (change, &files, items)

@@ -120,7 +120,7 @@ static void print_changes(const JobView *job, const json_t *changes) {
                 _cleanup_(file_changes_done) FileChanges files = {};
                 _cleanup_free_ char *host = job_host(job, address);
 
-                printf("\nFiles on %s\n", host);
+                printf("\nFiles on %s%s\n", host, job_changes_remark(job));
                 if (record_read_array(file_changes_type(), list, &files, NULL) < 0)
                         continue;
                 FOREACH_ITEM (change, &files, items)
