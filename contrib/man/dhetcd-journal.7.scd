@@ -9,13 +9,14 @@ dhetcd-journal - journal fields and events logged by dhetcd
 dhetcd logs each job to the systemd journal as a series of structured events. To read them, you must be root
 or in the group *systemd-journal*. Membership in the group *dhetcd* is not enough.
 
-The complete log of a job is on the host where it was requested. The journal of each other host shows what the
-job did there. You can select a job by its ID, with *DHETCD_JOB=*, or select all jobs that add a node,
-with *-u dhetcd-add@*_ADDRESS_.
+On every host of a job, the journal shows who requested the job and why, and each configuration file that the job
+changed or restored there. The host where the job was requested also has its steps, its summary and the diffs
+that *dhetcd show* prints. On any host, you can select a job by its ID, with *DHETCD_JOB=*, or select all jobs
+that add a node, with *-u dhetcd-add@*_ADDRESS_. Files that the Deephaven installer changes are not listed.
 
 For a successful job, *journalctl -p notice* shows only who requested it, the nodes that joined, any downtime,
 the result and the resulting fault tolerance. Any warnings and remaining tasks appear there too. The steps,
-the snapshots and the edit of _cluster.cnf_ are logged at priority _info_. The start of each step appears only
+the snapshots and the changed files are logged at priority _info_. The start of each step appears only
 in the journal of the worker unit, _dhetcd-job-JOB.service_.
 
 A recurring failure or wait is logged once a minute. If the retry of a stuck job fails in the same way again,
@@ -69,11 +70,21 @@ An entry has only the fields that apply to it.
 *DHETCD_MEMBER_ID*
 	The etcd member ID, in hexadecimal.
 
+*DHETCD_REQUESTER*
+	The person who requested the job, the rollback or the schedule.
+
+*DHETCD_REASON*
+	The text of *--reason=*.
+
+*DHETCD_FILE*
+	The path of a changed file. In a *FILE_DIFF* event, it is repeated for each file with that diff.
+
 *DHETCD_HASH_BEFORE*
-	The SHA-256 hash of the affected files before a change.
+	The SHA-256 hash of the affected files before a change. For a single file, it is the output of
+	*sha256sum*, and is absent if the file did not exist or contains a password.
 
 *DHETCD_HASH_AFTER*
-	The SHA-256 hash of the affected files after a change.
+	The same after the change.
 
 *DHETCD_WHAT*
 	The unit in which progress is measured: "bytes" for a backup, or "entries" for the raft log.
@@ -130,6 +141,13 @@ Show the warnings and errors from all attempts to add a node, with explanations:
 
 ```
 journalctl -x -p warning -u dhetcd-add@10.128.1.150
+```
+
+Find the jobs of a change ticket, and list the files that one of them changed on this host:
+
+```
+journalctl DHETCD_REASON=CHG-1042
+journalctl DHETCD_JOB=60a00d4f MESSAGE_ID=b1c40ed2fd7a4b0d9a2c6dbb3f3f0b01
 ```
 
 List all jobs that were rolled back:

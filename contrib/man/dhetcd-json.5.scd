@@ -704,6 +704,9 @@ a job, the record identifies the first, and the journal lists all of them.
 *unit* (string or null)
 	The systemd unit that made the request.
 
+*reason* (string)
+	The text of *--reason=*, if it was given.
+
 *user* (string or null)
 	The person behind the request. $SUDO_USER is never used, because it can be forged.
 

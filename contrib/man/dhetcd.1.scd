@@ -465,6 +465,11 @@ For details of these options, see *dhetcd-install*(1).
 	With *trust*, accept whichever keys the host offers. Do this only if nobody can intercept the
 	connection.
 
+*--reason=*_TEXT_
+	With any verb that requests a job, record why, such as the number of a change ticket. _TEXT_ is one
+	line of at most 200 bytes. It appears in the journal, in *show*, *report* and *history*, and in the
+	notification.
+
 *--no-block*
 	With *add*, *rehearse*, *remove*, *backup*, *replace*, *rescue*, *restore*, *prune-data*, *abandon*,
 	*doctor --fix*, *defrag*, *renew*, *install* and *grow*, print the job ID and exit without waiting for

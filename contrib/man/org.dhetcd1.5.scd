@@ -52,6 +52,9 @@ These methods return immediately, without waiting for the job.
 	Rolls back a completed addition, like *dhetcd rollback*. The job runs again until it is "rolled-back"
 	or "stuck". If the rollback is refused, the job returns to its previous state.
 
+*RollbackJobWithReason*(_s_ job, _b_ force, _s_ reason)
+	The same, with the text of *--reason=*.
+
 *RecoverJob*(_s_ job, _s_ without)
 	Retries a stuck job. If _without_ is not empty, the job continues without the host at that address.
 
@@ -193,6 +196,9 @@ Unless noted otherwise, these options apply to "install", "grow", "replace-insta
 
 *job* (s)
 	For "restore" and "rescue". The ID of the stuck job to supersede.
+
+*request-reason* (s)
+	For every job type. The text of *--reason=*.
 
 *reason* (s)
 	For "backup". Either "nightly" or "export".

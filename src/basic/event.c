@@ -3,13 +3,12 @@
 #include "event.h"
 
 #include <inttypes.h>
+#include <limits.h>
 #include <stdarg.h>
 #include <string.h>
 #include <systemd/sd-journal.h>
 
 #include "string-util.h"
-
-#define FIELDS_MAX 72U /* a job has up to three units for each of 16 nodes */
 
 bool event_is_warning(EventKind kind) {
         static const bool warnings[_EVENT_KIND_MAX] = {
@@ -32,7 +31,7 @@ const char *event_message_id(EventKind kind) {
 }
 
 typedef struct Fields {
-        struct iovec iov[FIELDS_MAX];
+        struct iovec *iov;
         size_t n;
 } Fields;
 
@@ -43,14 +42,12 @@ static void fields_add(Fields *f, const char *name, const char *fmt, ...) {
         char *field;
         va_list ap;
 
-        if (f->n >= FIELDS_MAX)
-                return;
-
         va_start(ap, fmt);
         value = format_args(fmt, ap);
         va_end(ap);
 
         field = format("%s=%s", name, value);
+        f->iov = xreallocarray(f->iov, f->n + 1, sizeof(struct iovec));
         f->iov[f->n++] = (struct iovec){ field, strlen(field) };
 }
 
@@ -85,10 +82,14 @@ static void fields_add_context(Fields *f, const EventContext *c) {
         fields_add_string(f, "DHETCD_CALLER_UID", c->caller_uid);
         fields_add_string(f, "DHETCD_CALLER_COMM", c->caller_comm);
         fields_add_string(f, "DHETCD_CALLER_UNIT", c->caller_unit);
+        fields_add_string(f, "DHETCD_REQUESTER", c->requester);
+        fields_add_string(f, "DHETCD_REASON", c->reason);
         if (c->error != 0)
                 fields_add(f, "ERRNO", "%d", c->error < 0 ? -c->error : c->error);
         STRV_FOREACH (unit, c->job_units)
                 fields_add_string(f, "OBJECT_SYSTEMD_UNIT", *unit);
+        STRV_FOREACH (file, c->files)
+                fields_add_string(f, "DHETCD_FILE", *file);
         STRV_FOREACH (command, c->commands)
                 fields_add_string(f, "DHETCD_COMMAND", *command);
 }
@@ -112,6 +113,7 @@ void log_event_args(EventKind kind, int priority, const EventContext *context, c
 
         for (size_t i = 0; i < f.n; i++)
                 free(f.iov[i].iov_base);
+        free(f.iov);
 }
 
 void log_event(EventKind kind, int priority, const EventContext *context, const char *format, ...) {
@@ -120,4 +122,28 @@ void log_event(EventKind kind, int priority, const EventContext *context, const 
         va_start(ap, format);
         log_event_args(kind, priority, context, format, ap);
         va_end(ap);
+}
+
+static const char *describe_file_change(bool existed, bool exists, bool undo) {
+        if (!exists)
+                return "Removed";
+        if (undo)
+                return "Restored";
+        return existed ? "Changed" : "Created";
+}
+
+void log_file_change(EventContext context, const char *path, const char *before, const char *after, bool undo) {
+        _cleanup_free_ char *name = text_limit(path, PATH_MAX, /* printable= */ true);
+        char *const files[] = { name, NULL };
+
+        context.files = files;
+        context.phase = undo ? "undone" : "done";
+
+        /* A hash would let any reader of the journal test guesses of a password. */
+        if (!strcasestr(basename(path), "passw")) {
+                context.before = before;
+                context.after = after;
+        }
+
+        log_event(EVENT_FILE_CHANGED, LOG_INFO, &context, "%s %s", describe_file_change(before, after, undo), name);
 }

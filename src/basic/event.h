@@ -52,6 +52,8 @@
         X(SNAPSHOT_TAKEN, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a17")                                                          \
         X(HOST_RESTORED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a18")                                                           \
         X(SCRIPT_OUTPUT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a19")                                                           \
+        X(FILE_CHANGED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b01")                                                            \
+        X(FILE_DIFF, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b02")                                                               \
         X(UNIT_CHANGED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1b")                                                            \
         X(HOST_CHANGED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a1c")                                                            \
         X(TXN_REVERT_REFUSED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a41")                                                      \
@@ -114,9 +116,11 @@ typedef struct EventContext {
         const char *what;                                   /* DHETCD_WHAT: what these count, "bytes" or "entries" */
         const char *action;                                 /* DHETCD_ACTION: polkit's */
         const char *caller_uid, *caller_comm, *caller_unit; /* DHETCD_CALLER_UID, …_COMM, …_UNIT: who was denied it */
+        const char *requester, *reason;                     /* DHETCD_REQUESTER, DHETCD_REASON */
         int error;                                          /* ERRNO, positive or negative */
 
         char *const *job_units; /* OBJECT_SYSTEMD_UNIT, once for each: "journalctl -u" shows the event under them */
+        char *const *files;     /* DHETCD_FILE, once for each */
         char *const *commands;  /* DHETCD_COMMAND, once for each command that the message advises */
 } EventContext;
 
@@ -125,6 +129,10 @@ typedef struct EventContext {
 void log_event(EventKind kind, int priority, const EventContext *context, const char *format, ...) _printf_(4, 5);
 void log_event_args(EventKind kind, int priority, const EventContext *context, const char *format, va_list ap)
         _printf_(4, 0);
+
+/* Logs that a job has changed a file or, with `undo`, restored it. `before` and `after` are the SHA-256 hashes of its
+ * content, or NULL if the file did not exist at that time. */
+void log_file_change(EventContext context, const char *path, const char *before, const char *after, bool undo);
 
 bool event_is_warning(EventKind kind);
 

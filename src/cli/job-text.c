@@ -64,7 +64,7 @@ static char *options_to_string(const json_t *options) {
         json_object_foreach ((json_t *) options, name, value) {
                 _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text);
 
-                if (json_is_false(value) || streq(text, ""))
+                if (json_is_false(value) || streq(text, "") || streq(name, OPTION_REQUEST_REASON))
                         continue;
                 strv_append(&all, one);
         }
@@ -111,10 +111,10 @@ static const char *last_command(const JobView *job) {
 
 void job_rollbacks(const JobView *job, JobField on_field, void *userdata) {
         FOREACH_ITEM (rollback, &job->record, rollbacks) {
-                _cleanup_free_ char *who = requester_to_string(&rollback->requested_by);
+                _cleanup_free_ char *who = requester_with_reason(&rollback->requested_by);
                 _cleanup_free_ char *when = time_to_string(rollback->queued_usec, TIME_ZONE);
                 _cleanup_free_ char *line =
-                        format("%s, by %s%s: %s", when, who ?: "?", rollback->force ? ", with --force" : "",
+                        format("%s, by %s%s: %s", when, who, rollback->force ? ", with --force" : "",
                                rollback->end.text ?: job->record.text);
 
                 on_field(userdata, "Rollback", line, last_command(job));
@@ -171,6 +171,7 @@ static void print_fields(const JobView *job, bool brief, JobField on_field, void
                 { "Unreadable", streq(job->record.state, "unreadable") ? NULL : copy_or_null(job->unreadable) },
                 { "Nodes", strv_join(job->record.order.nodes, " "), .detail = true },
                 { "Requested by", requester_to_string(&requester) },
+                { "Reason", copy_or_null(requester.reason) },
                 { "Taken over by", requester_to_string(job->record.taken_over_by ?: &(Requester){}) },
                 { "Done by dhetcd", copy_or_null(job->release) },
                 { "Queued", time_to_string(job->record.order.queued_usec, TIME_ZONE), .detail = true },

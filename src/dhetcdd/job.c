@@ -108,7 +108,8 @@ void job_list_units(const JobKind *kind, char *const *nodes, const Requester *by
 int job_set_requester(Job *j, const Requester *by) {
         job_list_units(j->kind, j->nodes, by, &j->units);
 
-        return set_audit(j, &(JobAudit){ .requested_by = by });
+        return set_audit(j,
+                         &(JobAudit){ .requested_by = &(Requester){ by->user, by->unit, j->options.request_reason } });
 }
 
 /* Keeps the first `n` rollbacks, as far as there is room, and appends one. */

@@ -57,12 +57,12 @@ int work_save_plan(Work *w, Error **reterr) {
 int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
         _cleanup_free_ char *path = format("%s/job.json", w->dir), *trust = work_trust_path(w), *authorities = NULL;
         _cleanup_(roster_record_done) RosterRecord record = {};
-        _cleanup_(job_order_done) JobOrder order = {};
+        _cleanup_(job_record_done) JobRecord job = {};
         int r;
 
         make_record(w, &record);
 
-        r = job_order_load(path, &order, reterr);
+        r = job_record_load(path, &job, reterr);
         if (r == -ENOENT)
                 return fail(reterr, r, "%s does not exist", path);
         if (r < 0)
@@ -72,12 +72,15 @@ int work_portable_plan(Work *w, json_t **ret, Error **reterr) {
         if (r < 0)
                 return fail_to_read(reterr, r, trust, PEM_SIZE_MAX);
 
+        const Requester requester = job_record_requester(&job);
+
         *ret = portable_plan_write(&(PortablePlan){
                 .coordinator = work_this_host(w)->address,
-                .job = order,
+                .job = job.order,
                 .plan = record,
                 .authorities = authorities,
                 .revert = w->revert == REVERT_GOES,
+                .reverted_by = job.revert ? &requester : NULL,
         });
         return *ret ? 0 : -EILSEQ;
 }

@@ -64,6 +64,7 @@ static void write_options(FILE *f, const JobCommand *c) {
                 { "partial", other, o->partial },
                 { "of-job", other, .value = o->of_job },
                 { "force", replaces || other, o->force },
+                { "reason", true, .value = o->request_reason },
         };
 
         if (o->installer_dir && !only_etcd)

@@ -10,6 +10,7 @@
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "defrag-copy.h"
+#include "disk/lock-file.h"
 #include "disk/own-address.h"
 #include "host/connections/accept-probe.h"
 #include "host/connections/closer.h"
@@ -18,6 +19,7 @@
 #include "protocol/method-files.h"
 #include "put-back.h"
 #include "systemd/unit-run.h"
+#include "txn/snapshot.h"
 
 typedef struct Method {
         const char *name;
@@ -38,9 +40,18 @@ static const Method *find_process_method(const char *name) {
 static void call_done(Call *c) {
         bus_close_with_event(c->bus);
         host_request_done(&c->request);
+        portable_plan_done(&c->plan);
         json_decref(c->json);
         admin_user_done(&c->admin);
         free(c->dir);
+}
+
+static void on_file_change(const char *path, const char *before, const char *after, bool undo, void *userdata) {
+        const Call *c = userdata;
+        EventContext context = call_context(c);
+
+        context.job_units = c->plan.job.units;
+        log_file_change(context, path, before, after, undo);
 }
 
 static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
@@ -61,6 +72,10 @@ static int run_method(Call *c, bool is_unit, json_t **ret, Error **reterr) {
         /* A unit cannot ask for addresses. */
         (void) snprintf(c->address, sizeof(c->address), "%s",
                         c->request.call.host ?: host_own_address((char[256]){ "" }));
+        if (c->job)
+                (void) host_plan_find(c->job, &c->plan);
+        snapshot_set_observer(on_file_change, c);
+
         r = bus_open_with_event(&c->bus, reterr);
         if (r < 0)
                 return r;

@@ -121,8 +121,18 @@ int call_forget_notes(const Call *c, Error **reterr) {
         return r < 0 ? fail(reterr, r, "%s cannot be removed: %s", dir, strerror(-r)) : 0;
 }
 
+/* On the job's own host, the worker already reports under the job's units. */
+EventContext call_context(const Call *c) {
+        return (EventContext){
+                .job = c->job,
+                .step = c->step,
+                .host = c->address,
+                .job_units = streq(c->plan.coordinator, c->address) ? NULL : c->plan.job.units,
+        };
+}
+
 void call_event(const Call *c, EventKind kind, int priority, const char *fmt, ...) {
-        EventContext context = { .job = c->job, .step = c->step, .host = c->address };
+        EventContext context = call_context(c);
         va_list ap;
 
         va_start(ap, fmt);

@@ -16,6 +16,7 @@
 #include "host/methods/admin-user.h"
 #include "protocol/host-methods.h"
 #include "protocol/host-requests.h"
+#include "protocol/roster.h"
 
 #define METHOD_UNIT "dhetcd-host-%s-%s-%s.service" /* job, step, method */
 
@@ -26,6 +27,7 @@ typedef struct Call {
         char *dir;              /* host/JOB */
         json_t *json;           /* the request as it came */
         HostRequest request;    /* borrows from `json` */
+        PortablePlan plan;      /* of the job, if it has locked this host; else empty */
         const void *userdata;   /* of a method, for its StageWork */
         char address[256];      /* of this host */
         AdminUser admin;        /* METHOD_ADMIN */
@@ -60,6 +62,8 @@ int call_note(const Call *c, const NoteKind *kind, const void *note, Error **ret
 int call_each_note(const Call *c, const NoteKind *kind, NoteWork work, Error **reterr) _must_check_;
 int call_forget_note(const Call *c, const char *step, const NoteKind *kind, Error **reterr) _must_check_;
 int call_forget_notes(const Call *c, Error **reterr) _must_check_;
+
+EventContext call_context(const Call *c);
 
 /* Writes an event with the call's fields. */
 void call_event(const Call *c, EventKind kind, int priority, const char *format, ...) _printf_(4, 5);

@@ -30,7 +30,10 @@
 static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr) {
         _cleanup_(program_end_done) ProgramEnd end = {};
         _cleanup_free_ Error *why = NULL;
+        char before[DIGEST_HEX_SIZE];
         int r;
+
+        digest_bytes(i->cnf->text, strlen(i->cnf->text), before);
 
         r = program_run(w, p, &end, &why);
         if (r < 0) {
@@ -41,7 +44,12 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
         }
 
         installer_done(i);
-        return folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
+        r = folder_inspect(installer_dir(w), /* need_jar= */ false, i, reterr);
+        if (r < 0)
+                return r;
+
+        install_log_cnf_change(w, i, before, /* undo= */ false);
+        return 0;
 }
 
 /* Adds the missing nodes, and drops the generated part. "dhetcd cnf add" runs as the folder's owner, so that whoever

@@ -3,6 +3,7 @@
 
 /* The vendor's installer, also for a kind that runs it before and after other steps. */
 
+#include "deephaven/installer.h"
 #include "engine/work.h"
 
 /* Of the first two, one is skipped: the installer is only prepared if every new node is ready. */
@@ -37,4 +38,7 @@ int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) _m
 
 /* For Plan.after_rollback and Plan.missing_after_takeover. */
 void install_undo_cnf(Work *w);
+
+/* Logs the change of cluster.cnf if its content in `i` no longer has the digest `before`. */
+void install_log_cnf_change(const Work *w, const Installer *i, const char *before, bool undo);
 Error *install_again_missing(Work *w);

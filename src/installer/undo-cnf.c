@@ -21,6 +21,15 @@ static int run_as_owner(Work *w, const char *name, const Installer *i, const cha
         return program_run(w, &(Program){ name, i, argv, deadline, .is_query = true }, &end, reterr);
 }
 
+void install_log_cnf_change(const Work *w, const Installer *i, const char *before, bool undo) {
+        _cleanup_free_ char *path = format("%s/" CNF_FILE, i->dir);
+        char after[DIGEST_HEX_SIZE];
+
+        digest_bytes(i->cnf->text, strlen(i->cnf->text), after);
+        if (!streq(before, after))
+                log_file_change(work_context(w, /* h= */ NULL), path, before, after, undo);
+}
+
 static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         static const char worker[] = DHETCD_LIBEXEC_DIR "/dhetcd-worker";
         const char *const undo[] = {
@@ -52,6 +61,8 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         r = folder_inspect(installer_dir(w), /* need_jar= */ false, &i, reterr);
         if (r < 0)
                 return r;
+
+        install_log_cnf_change(w, &i, digest, /* undo= */ true);
         if (i.jar)
                 return fail(reterr, -EUCLEAN, "the jar did not regenerate the scripts");
         return 0;

@@ -48,18 +48,32 @@ static bool omits_a_node(const char *text, const JobOrder *order) {
         return false;
 }
 
+/* Chat services read "<" as the start of a link or a mention, and show the entity as a plain character. */
+static void write_reason(FILE *f, const char *reason) {
+        fputs("\nReason: ", f);
+        for (const char *c = reason; *c; c++)
+                if (*c == '<')
+                        fputs("&lt;", f);
+                else
+                        fputc(*c, f);
+}
+
 char *job_notification(const char *host, const JobView *job) {
         const char *result = job_view_skip_warning(job, job->record.text ?: "");
-        _cleanup_free_ char *text = NULL, *nodes = NULL;
+        const char *reason = job_record_requester(&job->record).reason;
+        _cleanup_free_ char *nodes = strv_join(job->record.order.nodes, ", ");
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
 
         if (job->headline)
-                text = format("%s: %s%s%s", host, job->headline, *result ? ": " : "", result);
+                fprintf(f, "%s: %s%s%s", host, job->headline, *result ? ": " : "", result);
         else
-                text = format("%s: Job %s: %s", host, job->record.order.job ?: "?", result);
-        if (!omits_a_node(text, &job->record.order))
-                return TAKE_PTR(text);
+                fprintf(f, "%s: Job %s: %s", host, job->record.order.job ?: "?", result);
 
-        nodes = strv_join(job->record.order.nodes, ", ");
-
-        return format("%s\nNodes: %s", text, nodes);
+        fflush(f);
+        if (omits_a_node(stream.text, &job->record.order))
+                fprintf(f, "\nNodes: %s", nodes);
+        if (reason)
+                write_reason(f, reason);
+        return memstream_finish(&stream);
 }

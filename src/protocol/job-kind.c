@@ -7,8 +7,14 @@
 
 #include "basic/digest.h"
 #include "basic/string-util.h"
+#include "job-options.h"
 
 const JobOption *job_find_option(const JobKind *kind, const char *name) {
+        static const JobOption reason = { OPTION_REQUEST_REASON, 's' };
+
+        if (streq(name, reason.name))
+                return &reason;
+
         for (const JobOption *o = kind->options; o && o->name; o++)
                 if (streq(o->name, name))
                         return o;

@@ -18,6 +18,7 @@ DEFINE_UPGRADED_RECORD(JobOptions, job_options, parse_after_reading,
         FIELD(json, .flat = true));
 
 DEFINE_RECORD(JobOptions, known_options,
+        FIELD(request_reason, .key = OPTION_REQUEST_REASON),
         FIELD(wait_timeout, .key = "wait-timeout", .absent = -1),
         FIELD(until),
         FIELD(window),

@@ -10,6 +10,8 @@
 typedef struct JobOptions {
         const json_t *json; /* no field: all options, including those of other releases; only this is written */
 
+        const char *request_reason; /* the text of --reason=, which every job type accepts */
+
         /* Waiting, and the maintenance window. Durations are in microseconds. */
         bool no_wait;         /* no field: "wait" is false */
         int64_t wait_timeout; /* -1 if it is absent; 0 means no limit */
@@ -56,6 +58,8 @@ typedef struct JobOptions {
         const char *of_job; /* whose data "prune-data" deletes */
 } JobOptions;
 DECLARE_RECORD_PART(JobOptions, job_options);
+
+#define OPTION_REQUEST_REASON "request-reason"
 
 /* The result borrows `json`, which may be NULL. */
 JobOptions job_options_parse(const json_t *json);

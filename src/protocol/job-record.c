@@ -22,7 +22,8 @@ JobState job_state_from_string(const char *s) {
 /* clang-format off */
 DEFINE_RECORD(Requester, requester,
         FIELD(user, .empty = EMPTY_NULL),
-        FIELD(unit, .empty = EMPTY_NULL));
+        FIELD(unit, .empty = EMPTY_NULL),
+        FIELD(reason, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(RecordedEnd, recorded_end,
         FIELD(state, .empty = EMPTY_NULL),
@@ -72,6 +73,26 @@ char *requester_to_string(const Requester *requester) {
         if (requester->unit)
                 return format("%s (user unknown)", requester->unit);
         return copy_or_null(requester->user);
+}
+
+char *requester_with_reason(const Requester *requester) {
+        _cleanup_free_ char *who = requester_to_string(requester);
+
+        if (!requester->reason)
+                return xstrdup(who ?: "?");
+        return format("%s (reason: %s)", who ?: "?", requester->reason);
+}
+
+int job_reason_check(const char *reason, Error **reterr) {
+        _cleanup_free_ char *printable = text_limit(reason, JOB_REASON_MAX, /* printable= */ true);
+
+        if (!reason[strspn(reason, " ")])
+                return fail(reterr, -EINVAL, "The reason is empty");
+        if (strlen(reason) > JOB_REASON_MAX)
+                return fail(reterr, -EINVAL, "The reason is longer than %u bytes", JOB_REASON_MAX);
+        if (!streq(printable, reason))
+                return fail(reterr, -EINVAL, "The reason must be one line of UTF-8 text, without control characters");
+        return 0;
 }
 
 static const JobRollback *last_rollback(const JobRecord *record) {

@@ -35,14 +35,23 @@ static inline bool job_went_wrong(JobState s, bool reverted) {
 
 /* Who asked for something. */
 typedef struct Requester {
-        const char *user; /* NULL: no person is known */
-        const char *unit; /* the service that made the call, or NULL */
+        const char *user;   /* NULL: no person is known */
+        const char *unit;   /* the service that made the call, or NULL */
+        const char *reason; /* the text of --reason=, or NULL */
 } Requester;
 DECLARE_RECORD_PART(Requester, requester);
 
 /* Returns "alice", "alice through dhetcd-add@dh2.service" or "dhetcd-backup.service (no person is known)"; NULL if
  * neither is known. The caller frees it. */
 char *requester_to_string(const Requester *requester);
+
+/* Like requester_to_string(), but followed by " (reason: TEXT)" if there is a reason. Never returns NULL. */
+char *requester_with_reason(const Requester *requester);
+
+#define JOB_REASON_MAX 200U /* bytes */
+
+/* Accepts one line of printable UTF-8 text. */
+int job_reason_check(const char *reason, Error **reterr) _must_check_;
 
 typedef struct RecordedEnd {
         const char *state, *text; /* NULL until the end */

@@ -30,5 +30,6 @@ DEFINE_RECORD(PortablePlan, portable_plan,
         FIELD_RECORD(job, job_order),
         FIELD_RECORD(plan, roster_record),
         FIELD(authorities),
-        FIELD(revert));
+        FIELD(revert),
+        FIELD_RECORD(reverted_by, requester));
 /* clang-format on */

@@ -37,7 +37,13 @@ typedef struct PortablePlan {
         const char *coordinator;
         JobOrder job;
         RosterRecord plan;
-        const char *authorities; /* PEM: what the job's etcd client trusts */
-        bool revert;             /* the job had succeeded, and is being rolled back */
+        const char *authorities;      /* PEM: what the job's etcd client trusts */
+        bool revert;                  /* the job had succeeded, and is being rolled back */
+        const Requester *reverted_by; /* who has requested that rollback, even while it is only being checked */
 } PortablePlan;
 DECLARE_RECORD(PortablePlan, portable_plan);
+
+/* Returns who has requested the job's rollback if there is one, and otherwise the job. */
+static inline Requester portable_plan_requester(const PortablePlan *plan) {
+        return plan->reverted_by ? *plan->reverted_by : job_order_requester(&plan->job);
+}

@@ -283,6 +283,7 @@ static int change_path(Change *c, const Difference *d, Error **reterr) {
                 return fail(reterr, r, "%s: its saved content is damaged; restore it from a backup of this host", path);
         if (r < 0)
                 return fail(reterr, r, "%s cannot be changed: %s", path, strerror(-r));
+        snapshot_report_change(path, &now, d->to, c->undo);
         c->dirty = true;
         c->changed++;
         return 0;

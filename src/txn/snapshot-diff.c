@@ -142,6 +142,44 @@ int snapshot_diff(const char *before, const char *after, const char *const *show
         return 0;
 }
 
+/* ---- the observer ---- */
+
+static SnapshotObserver observer;
+static void *observer_data;
+
+void snapshot_set_observer(SnapshotObserver function, void *userdata) {
+        observer = function;
+        observer_data = userdata;
+}
+
+void snapshot_report_change(const char *path, const TreeEntry *from, const TreeEntry *to, bool undo) {
+        if (!observer || !what_differs(from, to))
+                return;
+
+        observer(path, is_there(from) ? from->content : NULL, is_there(to) ? to->content : NULL, undo, observer_data);
+}
+
+int snapshot_report_made(const char *path, Error **reterr) {
+        _cleanup_free_ char *made = format("%s" SNAPSHOT_MADE, path);
+        _cleanup_(tree_freep) Tree *before = NULL, *after = NULL;
+        _cleanup_strv_ char **roots = NULL;
+        size_t at[2] = { 0, 0 };
+        const TreeEntry *a, *b;
+        int r;
+
+        r = snapshot_load(path, &before, NULL, reterr);
+        if (r < 0)
+                return r;
+        r = snapshot_load(made, &after, &roots, reterr);
+        if (r < 0)
+                return r;
+
+        while (tree_next(before, after, at, &a, &b))
+                if (strv_covers(roots, (a ?: b)->path))
+                        snapshot_report_change((a ?: b)->path, a, b, /* undo= */ false);
+        return 0;
+}
+
 /* ---- now ---- */
 
 int snapshot_compare(const char *path, char ***ret_differences, Error **reterr) {

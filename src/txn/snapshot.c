@@ -262,7 +262,13 @@ static int store_made(const char *path, const char *at, char *const *roots, cons
         if (r < 0)
                 return r;
 
-        return store_snapshot(made, at, roots ?: info.roots, note, digest, reterr);
+        r = store_snapshot(made, at, roots ?: info.roots, note, digest, reterr);
+        if (r <= 0 || *at)
+                return r;
+
+        /* The roots were changed in place, so snapshot_change() will not report these files. */
+        r = snapshot_report_made(path, reterr);
+        return r < 0 ? r : 1;
 }
 
 int snapshot_take_copy(const char *path, const char *at, char *const *roots, Error **reterr) {

@@ -45,6 +45,11 @@ char *snapshot_omissions(const char *path);
  * others are in. Caller frees. -ENOENT where there is no such snapshot. */
 int snapshot_directories(const char *path, char ***ret, Error **reterr) _must_check_;
 
+/* Is told of each file or link that this process changes, restores (`undo`), or finds changed in place. `before` and
+ * `after` are digests of the content, or NULL where there was or is no such file. */
+typedef void (*SnapshotObserver)(const char *path, const char *before, const char *after, bool undo, void *userdata);
+void snapshot_set_observer(SnapshotObserver observer, void *userdata);
+
 #define SNAPSHOT_MADE ".made"
 
 /* Copies every root of a snapshot to TO + its path. Nothing may be there but folders on the way. */

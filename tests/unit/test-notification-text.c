@@ -62,8 +62,19 @@ static void test_job(void **state) {
         }
 }
 
+static void test_reason_mentions_nobody(void **state) {
+        const JobView job = {
+                .record = { .order.requested_by = &(Requester){ .reason = "CHG-1 <!channel>" }, .text = "saved" },
+                .headline = "Job is done",
+        };
+        _cleanup_free_ char *text = job_notification("dh1", &job);
+
+        assert_string_equal(text, "dh1: Job is done: saved\nReason: CHG-1 &lt;!channel>");
+}
+
 int main(void) {
-        const struct CMUnitTest tests[] = { cmocka_unit_test(test_unit_failure), cmocka_unit_test(test_job) };
+        const struct CMUnitTest tests[] = { cmocka_unit_test(test_unit_failure), cmocka_unit_test(test_job),
+                                            cmocka_unit_test(test_reason_mentions_nobody) };
 
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

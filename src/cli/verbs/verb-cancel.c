@@ -127,6 +127,14 @@ static int print_requested(const char *job) {
         return args.json != JSON_OFF ? print_json_string("job", job) : EXIT_DONE;
 }
 
+static int request_rollback(const char *job) {
+        const char *reason = args.options.request_reason;
+
+        if (reason)
+                return call_with_job("RollbackJobWithReason", job, "bs", (int) args.options.force, reason);
+        return call_with_job("RollbackJob", job, "b", (int) args.options.force);
+}
+
 /* Here a job that was rolled back is what was requested. */
 int verb_rollback(int argc, char **argv) {
         _cleanup_free_ char *nodes = NULL, *what = NULL;
@@ -148,7 +156,7 @@ int verb_rollback(int argc, char **argv) {
                 k = confirm(what);
         }
         if (k == EXIT_DONE)
-                k = call_with_job("RollbackJob", argv[1], "b", (int) args.options.force);
+                k = request_rollback(argv[1]);
         if (k != EXIT_DONE)
                 return k;
         if (!args.block)

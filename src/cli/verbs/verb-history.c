@@ -42,8 +42,10 @@ static char *describe_change(const HistoryChange *c) {
 }
 
 static char *describe_requesters(const HistoryChange *c) {
-        _cleanup_free_ char *first = requester_to_string(&c->requested_by), *second = NULL;
+        _cleanup_free_ char *first = NULL, *second = NULL;
 
+        first = c->requested_by.reason ? requester_with_reason(&c->requested_by)
+                                       : requester_to_string(&c->requested_by);
         if (c->taken_over_by)
                 second = requester_to_string(c->taken_over_by);
         if (!second)

@@ -180,6 +180,22 @@ static bool is_plan_of(const json_t *json, const char *job) {
         return portable_plan_read(json, &plan, NULL) >= 0 && streq(plan.job.job, job);
 }
 
+static void log_lock(HostOperation *op, const char *coordinator) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
+        _cleanup_free_ char *who = NULL;
+
+        if (!host_plan_find(op->job, &plan))
+                return host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s", op->job,
+                                            coordinator);
+
+        const Requester requester = portable_plan_requester(&plan);
+
+        who = requester_with_reason(&requester);
+        text_make_printable(who);
+        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s: %s, requested by %s",
+                             op->job, coordinator, plan.reverted_by ? "rollback" : SHORT(plan.job.kind), who);
+}
+
 int host_do_lock(HostOperation *op) {
         const char *coordinator = op->request.lock.coordinator, *instead_of = op->request.lock.instead_of;
         const json_t *plan = op->request.lock.plan;
@@ -211,8 +227,7 @@ int host_do_lock(HostOperation *op) {
         if (r >= 0)
                 r = write_lock(op, coordinator);
         if (r >= 0 && !locked)
-                host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Locked by job %s of %s", op->job,
-                                     coordinator);
+                log_lock(op, coordinator);
         return r;
 }
 
@@ -352,11 +367,13 @@ static int release_member(HostOperation *op, bool succeeded) {
 }
 
 static int remove_lock(HostOperation *op) {
+        const char *outcome = op->request.unlock.outcome;
         int r = unlink_durable(HOST_LOCK_PATH);
 
         if (r < 0)
                 return fail(&op->why, r, "%s cannot be removed: %s", HOST_LOCK_PATH, strerror(-r));
-        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Lock released");
+        host_operation_event(op, EVENT_HOST_CHANGED, LOG_INFO, NULL, "Lock released%s%s", outcome ? ": " : "",
+                             outcome ?: "");
         return 0;
 }
 

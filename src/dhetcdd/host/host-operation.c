@@ -247,9 +247,16 @@ int host_operation_refuse(HostOperation *op, const char *fmt, ...) {
 /* ---- logging ---- */
 
 void host_operation_event(HostOperation *op, EventKind kind, int priority, const char *after, const char *fmt, ...) {
+        _cleanup_(portable_plan_done) PortablePlan plan = {};
         char address[256];
         EventContext context = { .job = op->job, .step = op->step, .host = host_own_address(address), .after = after };
         va_list ap;
+
+        /* On the job's own host, the worker already reports under the job's units. */
+        if (op->job && host_plan_find(op->job, &plan) && address_is_local(plan.coordinator) <= 0)
+                context.job_units = plan.job.units;
+        context.requester = portable_plan_requester(&plan).user;
+        context.reason = portable_plan_requester(&plan).reason;
 
         va_start(ap, fmt);
         log_event_args(kind, priority, &context, fmt, ap);

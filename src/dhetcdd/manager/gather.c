@@ -263,7 +263,6 @@ static Job *find_job_to_join(const Gather *g, const JobRequest *q, const Caller 
 
 int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret, Error **reterr) {
         _cleanup_strv_ char **nodes = NULL, **units = NULL;
-        _cleanup_free_ char *text = NULL, *who = requester_to_string(&caller->requester);
         Job *j = find_job_to_join(g, q, caller);
         int r;
 
@@ -271,7 +270,6 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
                 return 0;
 
         nodes = strv_copy(j->nodes);
-        text = strv_join(q->nodes, ", ");
         STRV_FOREACH (node, q->nodes)
                 strv_append_once(&nodes, *node);
         if (strv_length(nodes) > JOB_NODES_MAX)
@@ -285,8 +283,7 @@ int gather_join(Gather *g, const JobRequest *q, const Caller *caller, Job **ret,
         if (r < 0)
                 return r;
 
-        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, &(EventContext){ .job = j->id, .job_units = units },
-                  "Job %s: %s %s, requested by %s", j->id, j->kind->doing, text, who ?: "?");
+        job_log_request(j, q->nodes, units, caller->requester);
         remember_unit(g, caller->requester.unit, j, q->nodes[0]);
         *ret = j;
         return 1;

@@ -146,6 +146,7 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
         if (r < 0)
                 return r;
 
+        caller.requester.reason = q.options.request_reason;
         schedule.uid = caller.uid;
         schedule.requested_by = &caller.requester;
         schedule.made_usec = now_real();

@@ -93,9 +93,17 @@ void job_end_refused_rollback(JobStore *s, Job *j, JobState state, const Error *
         store_wake(s);
 }
 
+void job_log_request(const Job *j, char *const *nodes, char *const *units, Requester by) {
+        _cleanup_free_ char *what = job_phrase(j->kind->doing, nodes), *who = NULL;
+
+        by.reason = j->options.request_reason;
+        who = requester_with_reason(&by);
+        log_event(EVENT_JOB_QUEUED, LOG_NOTICE,
+                  &(EventContext){ .job = j->id, .job_units = units, .requester = by.user, .reason = by.reason },
+                  "Job %s: %s, requested by %s", j->id, what, who);
+}
+
 static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *text, Error **reterr) {
-        _cleanup_free_ char *who = requester_to_string(by);
-        _cleanup_free_ char *what = job_phrase(j->kind->doing, j->nodes);
         int r, k;
 
         r = job_set_requester(j, by);
@@ -116,7 +124,7 @@ static int add_new_job(JobStore *s, Job *j, const Requester *by, const char *tex
         if (r < 0)
                 return r;
 
-        log_event(EVENT_JOB_QUEUED, LOG_NOTICE, JOB_CONTEXT(j), "Job %s: %s, requested by %s", j->id, what, who ?: "?");
+        job_log_request(j, j->nodes, j->units, *by);
         store_report_job(s, j);
         store_wake(s);
         return 0;
@@ -158,7 +166,7 @@ void job_request_recovery(JobStore *s, Job *j, bool retry, const char *without) 
 
 int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         _cleanup_free_ char *who = requester_to_string(by);
-        _cleanup_free_ char *why = format("requested by %s", who ?: "?");
+        _cleanup_free_ char *why = format("requested by %s", who ?: "?"), *explained = requester_with_reason(by);
         _cleanup_free_ char *text = xstrdup("rolling back");
         int r;
 
@@ -173,8 +181,9 @@ int job_request_rollback(JobStore *s, Job *j, const Requester *by, bool force) {
         j->revert = true;
         j->attempts = 0;
         j->ended_usec = 0;
-        log_event(EVENT_JOB_REVERTING, LOG_WARNING, JOB_CONTEXT(j), "Job %s is being rolled back: %s", j->id,
-                  j->why_revert);
+        log_event(EVENT_JOB_REVERTING, LOG_WARNING,
+                  &(EventContext){ .job = j->id, .job_units = j->units, .requester = by->user, .reason = by->reason },
+                  "Job %s is being rolled back: requested by %s", j->id, explained);
         store_set_job(s, j, JOB_RUNNING, text);
         store_wake(s);
         return 0;

@@ -6,6 +6,9 @@
 
 #include "store.h"
 
+/* Logs who has requested the job for these nodes, under these units. */
+void job_log_request(const Job *j, char *const *nodes, char *const *units, Requester by);
+
 /* Takes the job over on success. */
 int job_enqueue(JobStore *s, Job *j, const Requester *by, Error **reterr) _must_check_;
 

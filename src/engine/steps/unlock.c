@@ -6,6 +6,7 @@
 #include "basic/error.h"
 #include "basic/fs.h"
 #include "basic/json-file.h"
+#include "basic/record-array.h"
 #include "engine/cluster/cluster.h"
 #include "engine/history/job-entry.h"
 #include "engine/hosts.h"
@@ -13,6 +14,7 @@
 #include "engine/recover/lost-host.h"
 #include "engine/recover/undo-job.h"
 #include "steps.h"
+#include "txn/file-change.h"
 
 /* ---- for the report ---- */
 
@@ -44,13 +46,34 @@ static int ask_changes(Work *w, Host *h, Error **reterr) {
         return host_changes(h->client, w->job, step_unlock.name, CALL_TIMEOUT, &h->changes, reterr);
 }
 
+/* The journal keeps the diffs after the job's record has expired. The host has already masked any secrets. */
+static void log_diffs(const Work *w, const Host *h) {
+        _cleanup_(file_changes_done) FileChanges changes = {};
+        EventContext context = work_context(w, h);
+
+        if (record_read_array(file_changes_type(), h->changes, &changes, NULL) < 0)
+                return;
+
+        FOREACH_ITEM (change, &changes, items) {
+                _cleanup_free_ char *paths = strv_join(change->paths, ", ");
+
+                context.files = change->paths;
+                if (change->diff)
+                        log_event(EVENT_FILE_DIFF, LOG_INFO, &context, "Diff of %s on %s:\n%s", paths, h->address,
+                                  change->diff);
+        }
+}
+
 /* { ADDRESS: as host_changes() has it } */
 static int write_changes_file(Work *w, const char *path, Error **reterr) {
         _cleanup_json_ json_t *changes = json_object();
 
-        FOREACH_HOST (h, w, HOSTS_PRESENT)
-                if (h->changes)
-                        json_object_set(changes, h->address, h->changes);
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                if (!h->changes)
+                        continue;
+                json_object_set(changes, h->address, h->changes);
+                log_diffs(w, h);
+        }
         return json_file_write(path, changes, reterr);
 }
 

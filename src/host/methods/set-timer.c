@@ -228,15 +228,15 @@ static void log_removal(const char *node, const char *timer, const Requester *by
 }
 
 static void log_schedule(const char *node, const char *timer, const Schedule *schedule) {
-        _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", "),
-                            *who = schedule->requested_by ? requester_to_string(schedule->requested_by)
-                                                          : user_name(schedule->uid);
+        const Requester *by = schedule->requested_by ?: &(Requester){};
+        _cleanup_free_ char *nodes = strv_join(schedule->nodes, ", "), *who = requester_with_reason(by);
         const char *dir = schedule->options.installer_dir;
 
-        log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE, &(EventContext){ .node = node, .unit = timer },
+        log_event(EVENT_JOB_SCHEDULED, LOG_NOTICE,
+                  &(EventContext){ .node = node, .unit = timer, .requester = by->user, .reason = by->reason },
                   "The addition of etcd node%s %s is scheduled for '%s'%s%s%s%s, requested by %s",
                   strv_length(schedule->nodes) > 1 ? "s" : "", nodes, schedule->on, *schedule->until ? " until " : "",
-                  schedule->until, dir ? ", with the installer in " : "", dir ?: "", who ?: "?");
+                  schedule->until, dir ? ", with the installer in " : "", dir ?: "", who);
 }
 
 /* The instance of an administrator's timer may be a typo, and that timer must still be removable. */

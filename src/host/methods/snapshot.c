@@ -77,6 +77,7 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_(unit_state_done) UnitState unit = {};
         _cleanup_strv_ char **roots = NULL;
         char digest[DIGEST_HEX_SIZE];
+        EventContext context = call_context(c);
         int r = read_stable_unit(c, &unit, reterr);
 
         if (r < 0)
@@ -89,10 +90,10 @@ int snapshot_run(const Call *c, json_t **ret, Error **reterr) {
                 r = snapshot_take(path, roots, note, digest, reterr);
         if (r < 0)
                 return r;
+        context.before = digest;
         if (r > 0)
-                log_event(EVENT_SNAPSHOT_TAKEN, LOG_INFO,
-                          &(EventContext){ .job = c->job, .step = c->step, .host = c->address, .before = digest },
-                          "Snapshot taken before \"%s\": %.16s…", c->step, digest);
+                log_event(EVENT_SNAPSHOT_TAKEN, LOG_INFO, &context, "Snapshot taken before \"%s\": %.16s…", c->step,
+                          digest);
 
         omitted = snapshot_omissions(path);
         *ret = snapshot_answer_write(&(SnapshotAnswer){ .digest = digest, .omitted = omitted });

@@ -207,9 +207,8 @@ int elsewhere_begin(const Call *c, char *const *paths, bool units, Error **reter
 
         _cleanup_free_ char *omitted = snapshot_omissions(path);
         if (omitted)
-                log_event(EVENT_SNAPSHOT_INCOMPLETE, LOG_WARNING,
-                          &(EventContext){ .job = c->job, .step = c->step, .host = c->address },
-                          "The snapshot of WritePaths= before \"%s\" omits %s", c->step, omitted);
+                call_event(c, EVENT_SNAPSHOT_INCOMPLETE, LOG_WARNING,
+                           "The snapshot of WritePaths= before \"%s\" omits %s", c->step, omitted);
 
         return call_note(c, &note_kind, &note, reterr);
 }

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """What a job's record tells an auditor, and what a failure tells a program."""
 
+import hashlib
 import json
 import time
 import unittest
@@ -9,6 +10,7 @@ from support import REFUSED, SUCCEEDED, LabCase, address
 from dhlab.operator import Operator
 
 UNIT = f"dhetcd-add@{address(2)}.service"
+FILE_CHANGED = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b01"
 
 
 class Audit(LabCase):
@@ -57,6 +59,67 @@ class Audit(LabCase):
                          [("alice", False, "refused"), ("root", False, "refused"), ("root", True, "rolled-back")])
         self.assertEqual((record["own_end"], record["options"]), (own_end, {**self.added["options"], "force": True}))
         self.assertIn(f"Before that: {own_end['text']}\n", self.dhetcd("show", job).stdout)
+
+
+class Journal(LabCase):
+    """The auditor has nothing but the journals."""
+    lab_options = {"hosts": 2, "members": 1, "keys": 30}
+    seconds = 25
+    REASON = "CHG-1042: it's <b>100%s</b> $(reboot) für €"
+
+    def entries(self, host, *matches):
+        lines = self.lab.journal(host, "--all", "-o", "json", "-u", UNIT, *matches).splitlines()
+        return [json.loads(line) for line in lines]
+
+    def config(self, host):
+        path = self.lab.exec(host, ["realpath", "/etc/etcd/dh/latest/config.yaml"]).stdout.strip()
+        return path, self.lab.exec(host, ["sha256sum", path]).stdout.split()[0]
+
+    def changes(self, host, path):
+        return [(e.get("DHETCD_HASH_BEFORE"), e.get("DHETCD_HASH_AFTER"), e["DHETCD_PHASE"])
+                for e in self.entries(host, f"DHETCD_FILE={path}", f"MESSAGE_ID={FILE_CHANGED}")]
+
+    def test_1_bad_reasons(self):
+        cases = (("", "empty"), ("x" * 201, "longer than 200"), ("a\nb", "one line"), ("\x1b[2J", "control"))
+        for reason, cause in cases:
+            done = self.dhetcd("add", f"--reason={reason}", address(2))
+            self.assertNotEqual(done.returncode, 0)
+            self.assertIn(cause, done.stderr)
+            call = ["busctl", "call", "org.dhetcd1", "/org/dhetcd1", "org.dhetcd1.Manager", "StartJob", "sasa{sv}t"]
+            done = self.lab.exec("dh1", [*call, "backup", "0", "1", "request-reason", "s", reason, "0"], check=False)
+            self.assertIn(cause, done.stderr)
+        self.assertEqual(json.loads(self.dhetcd("list", "--json=short").stdout), [])
+
+    def test_2_addition_and_rollback(self):
+        self.lab.exec("dh1", ["useradd", "--groups", "dhetcd", "alice"])
+        path, original = self.config("dh1")
+        self.assertEqual(self.as_user("alice", "dhetcd", "add", f"--reason={self.REASON}", address(2)).returncode, 0)
+        job, (new_path, created), added = self.newest_job()["job"], self.config("dh2"), self.config("dh1")[1]
+
+        for host in "dh1", "dh2":
+            self.assertIn(f"requested by alice (reason: {self.REASON})",
+                          self.entries(host, "DHETCD_REQUESTER=alice", f"DHETCD_REASON={self.REASON}")[0]["MESSAGE"])
+            password = self.lab.exec(host, ["cat", "/etc/sysconfig/deephaven/etcd/client/root/password"]).stdout
+            journal = self.lab.journal(host, "--all", "-o", "export")
+            self.assertNotIn(password.strip(), journal)
+            self.assertNotIn(hashlib.sha256(password.encode()).hexdigest(), journal)
+        self.assertEqual((self.changes("dh1", path)[0][0], self.changes("dh1", path)[-1][1]), (original, added))
+        self.assertEqual((self.changes("dh2", new_path)[0][0], self.changes("dh2", new_path)[-1][1]), (None, created))
+        self.assertRegex(self.lab.journal("dh1", "-o", "cat", "-u", UNIT), rf"\n\+initial-cluster.*{address(2)}")
+        self.assertFalse(self.entries("dh1", "-p", "notice", f"DHETCD_FILE={path}"))
+        self.assertIn(f"Reason: {self.REASON}\n", self.dhetcd("show", "--brief", job).stdout)
+        self.assertIn(self.REASON, self.dhetcd("history").stdout)
+        self.assertIn("&lt;b&gt;100%s", self.dhetcd("report", job).stdout)
+
+        self.assertEqual(self.dhetcd("rollback", "--yes", "--reason=CHG-1043", job).returncode, 0)
+        self.assertEqual(self.changes("dh1", path)[-1][1:], (original, "undone"))
+        self.assertEqual(self.changes("dh2", new_path)[-1][1:], (None, "undone"))
+        for host in "dh1", "dh2":
+            self.assertTrue(self.entries(host, "DHETCD_REQUESTER=root", "DHETCD_REASON=CHG-1043"))
+        shown = self.dhetcd("show", job).stdout
+        for text in self.REASON, "CHG-1043", "\n+initial-cluster", "before its rollback":
+            self.assertIn(text, shown)
+        self.assertIn("initial-cluster", self.dhetcd("report", job).stdout)
 
 
 class People(LabCase):
