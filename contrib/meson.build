@@ -58,7 +58,6 @@ man_pages = {
   'dhetcd-json.5' : 'dhetcd-json.5.scd',
   'dhetcdd.8' : 'dhetcdd.8.scd',
   'dhetcd-add@.service.8' : 'dhetcd-add.service.8.scd',
-  'dhetcd-worker.8' : 'dhetcd-worker.8.scd',
   'dhetcd.conf.5' : 'dhetcd.conf.5.scd',
   'dhetcd-history.7' : 'dhetcd-history.7.scd',
   'dhetcd-journal.7' : 'dhetcd-journal.7.scd',
@@ -67,13 +66,19 @@ man_pages = {
   'dhetcd-steps.7' : 'dhetcd-steps.7.scd',
   'org.dhetcd1.5' : 'org.dhetcd1.5.scd',
 }
+# Page: the awk script that inserts a table from another file, and that file.
+man_tables = {
+  'dhetcd-journal.7' : ['man/insert-events.awk', 'catalog/dhetcd.catalog'],
+  'dhetcd-doctor.1' : ['man/insert-findings.awk', '../src/inspect/checks/table.c'],
+}
 # Names that units point to, too.
 man_links = {
   'dhetcdd.service.8' : 'dhetcdd.8',
   'dhetcd-host.8' : 'dhetcdd.8',
   'dhetcd-recover.service.8' : 'dhetcdd.8',
   'dhetcd-recover.timer.8' : 'dhetcdd.8',
-  'dhetcd.slice.8' : 'dhetcd-worker.8',
+  'dhetcd-worker.8' : 'dhetcdd.8',
+  'dhetcd.slice.8' : 'dhetcdd.8',
   'dhetcd-add@.timer.8' : 'dhetcd-add@.service.8',
   'dhetcd-scheduled@.service.8' : 'dhetcd-add@.service.8',
 }
@@ -89,9 +94,9 @@ if get_option('man')
   foreach page, source : man_pages
     section = page.substring(-1)
     input = 'man' / source
-    if page == 'dhetcd-journal.7'
+    if page in man_tables
       input = custom_target(source,
-        input : ['man/insert-events.awk', 'catalog/dhetcd.catalog', input],
+        input : man_tables[page] + [input],
         output : source,
         command : [find_program('awk'), '-f', '@INPUT0@', '@INPUT1@', '@INPUT2@'],
         capture : true)

@@ -10,143 +10,46 @@ dhetcd-restore - restore the whole etcd cluster from a backup
 
 # DESCRIPTION
 
-*dhetcd restore* replaces the data of every member with the contents of a backup. Run it on a member. It works
-with or without a quorum. The command first shows a plan that compares the keys in the backup with the current
-ones, and asks for confirmation.
+*dhetcd restore* replaces the data of every member with a backup, with or without a quorum. Writes made after the
+backup are no longer served. *Restart all Deephaven processes afterwards.*
 
-etcd is unavailable while the data is swapped, and writes made after the backup are no longer
-served. *Restart all Deephaven processes afterwards.*
+_BACKUP_ is an ID from *dhetcd backup --list*. Root can also give a file, which may be compressed, or "-": an
+export, the output of *etcdctl snapshot save*, or a member's _snap/db_. The last has no checksum, and may be missing
+the latest writes. _JOB_ is a stuck job that the restore supersedes.
 
-The restored cluster has the same members and a new cluster ID. Its revision is higher than any that a client
-has seen, and all earlier revisions are marked as compacted. Existing watches therefore fail instead of
-silently missing changes. The plan warns you if *etcdutl* is too old to do this.
+Every member needs *etcdutl* or *etcdctl* of etcd's minor version in _/usr/bin_ or _/usr/local/bin_, room for the
+backup plus 192 MiB in _/var/lib/dhetcd_, and room for the restored data next to the current data.
 
-Every member needs:
+The restored cluster has a new cluster ID and a higher revision than any client has seen, so existing watches fail
+instead of missing changes. The client directories get the passwords of the backup. The job clears alarms, enables
+authentication, and discards old revisions if the database exceeds 95% of the quota. A reinstalled host with the
+address of a member gets its configuration from the backup.
 
-- *etcdutl* or *etcdctl* in _/usr/bin_ or _/usr/local/bin_, with the same minor version as etcd
-- free space in _/var/lib/dhetcd_ for the backup plus 192 MiB
-- free space for the restored data next to the current data
+The job prepares and tests the data on every member while the cluster keeps running, and backs up the current data
+if there is a quorum. etcd is unavailable only from *restore-swap* to *restore-start*. Until *restore-decide*, which
+lies between them, a failure, a crash or a cancellation returns every member to its old data. After that, the job
+is always completed. The old data is moved aside.
 
-# ARGUMENTS
-
-_BACKUP_
-	A backup ID from *dhetcd backup --list*. If this host does not have the backup, or its copy of a
-	nightly backup is damaged, a copy is fetched from another host.
-
-	Root can also give a file name, or "-" for standard input. The file can be an exported backup, the
-	output of *etcdctl snapshot save*, or the _snap/db_ file of a member, and it may be compressed. A
-	_snap/db_ file has no checksum, and may be missing the latest writes.
-
-_JOB_
-	The ID of a stuck job that has locked the hosts. The restore supersedes that job.
+Unreachable members are left out of the restored cluster and the client endpoints. For what happens when they
+return, see *dhetcd-history*(7).
 
 # OPTIONS
 
-*--leave-out=*_ADDRESSES_
-	Exclude the members in this comma-separated list from the restored cluster. etcd must not be running
-	on them.
+*--leave-out=*_ADDRESS_[,...]
+	Also leave out these members. etcd must not be running on them.
 
 *--others-are-off*
-	Proceed even though a majority of the members is unreachable. Make sure that those hosts are really
-	powered off, because they could otherwise still be serving clients.
+	Proceed although a majority is unreachable. Make sure that those hosts are powered off, because they could
+	otherwise still be serving clients.
 
 *--without-authentication*
 	If authentication is disabled in the backup, leave it disabled.
 
 *--force*
-	Proceed even if a client directory or a peer fails in the trial start of etcd.
+	Proceed although a client directory or a peer fails in the trial start of etcd.
 
 *--yes*
-	Skip the plan and the confirmation. The job still runs the same checks. You need this option if the
-	backup is so large that planning takes more than 150 seconds.
-
-For the general options and the exit status, see *dhetcd*(1).
-
-# STEPS
-
-*restore-probe*
-	Restores the backup into a temporary etcd, and logs in with the passwords from the client directories.
-	If the backup has different passwords, the client directories will be updated to match. The job is
-	refused if the etcd user root would be unable to log in.
-
-	This step also repairs the data. It clears alarms, and discards old revisions if the database exceeds
-	95% of a member's quota. It enables authentication, unless you pass *--without-authentication* or
-	authentication is known to be disabled in the current cluster too.
-
-	For a verified backup on this host, only the checksum is tested, unless a repair is needed or a
-	password has changed.
-
-*restore-lock*
-	Locks every host.
-
-*restore-unpack*
-	Installs the configuration from the backup on hosts that have Deephaven but no etcd configuration.
-	Such a host must have the address of one of the members in the backup.
-
-*restore-stage*
-	Restores the backup next to the data of each member, while the cluster keeps running. A member that
-	already has a copy of the backup checks its SHA-256, and uses that copy. The backup is sent to members
-	whose copy is missing or damaged.
-
-*restore-try*
-	Starts each member's etcd in isolation, on a copy of the restored data. If that fails, the job is
-	refused. A plan does not run this test. See TRIALS in *dhetcd-site*(7).
-
-*restore-save*
-	If the cluster has a quorum, saves the current data as the backup of this job. Any later writes exist
-	only in the old data directories.
-
-*restore-block*
-	Prevents *dh-etcd* from being started, even after a reboot.
-
-*restore-config*
-	Updates the passwords and member lists in the configuration files.
-
-*restore-swap*
-	Stops every member and swaps in the restored data. The outage starts here. The old data is moved to
-	_DIRECTORY.dhetcd-JOB.restore-stage_, or to a subdirectory if the data directory is a mount point.
-
-*restore-decide*
-	Records on every host that the restored data is final. This is the point of no return. Before it, a
-	failure, a crash or *dhetcd cancel* returns every member to its old data. After it, the job is always
-	completed, even if another host takes it over. If a minority of the members becomes unreachable, they
-	are started when they come back.
-
-*restore-start*
-	Starts the members, which ends the outage.
-
-*restore-verify*
-	Checks the data, the members and the clients.
-
-*unlock*
-	Unlocks every host.
-
-# UNREACHABLE MEMBERS
-
-Members that are unreachable when the job starts, and those listed in *--leave-out=*, are excluded from the
-restored cluster and from all client endpoints. If a majority is unreachable, the restore is refused unless
-you pass *--others-are-off*. For what happens when an excluded member comes back, see *dhetcd-history*(7).
-
-# EXAMPLES
-
-List the backups, and see what restoring one would change:
-
-```
-dhetcd backup --list
-dhetcd plan restore 60a00d4f
-```
-
-Restore that backup:
-
-```
-dhetcd restore 60a00d4f
-```
-
-As root, restore an exported backup:
-
-```
-dhetcd restore /srv/etcd.tar
-```
+	Skip the plan and the confirmation. You need this if planning takes more than 150 seconds.
 
 # SEE ALSO
 

@@ -12,290 +12,175 @@ _/etc/dhetcd/dhetcd.conf.d/\*.conf_
 
 # DESCRIPTION
 
-These files configure dhetcd on one host. All settings are optional. The main file is read first, followed by
-up to 256 drop-in files in order of their names. If a setting appears more than once, the last value is used.
-Note that *dhetcd-setup*(1) writes drop-ins, which override the main file.
+All settings are optional. The main file is read first, and then up to 256 drop-ins in order of their names, including those
+of *dhetcd-setup*(1). The last value wins. *dhetcd config* shows the result, and reports lines that have no effect.
 
-A job uses the settings that were in effect on the job's host when it was requested. The exceptions
-are *DataDirectory=* and the [scripts] section, which each host reads from its own files. A job is refused if
-a value is invalid.
-
-Run *dhetcd config* to see the effective values. It also reports unknown settings, and values that are lost
-because a line is repeated. Notifications are configured in a separate file; see *dhetcd-monitor*(8).
+A job uses the settings that its own host had when it was requested. Only *DataDirectory=* and the [scripts] section are read
+on each host. An invalid value refuses the job.
 
 # SYNTAX
 
-- A file consists of section headers in square brackets and lines of the form _Name_=_value_. Section and
-  setting names are not case-sensitive.
+- Section and setting names are not case-sensitive.
 - A comment starts with "#" or ";", at the start of a line or after a space or tab.
 - A file can have up to 64 KiB, and a line up to 198 characters. A trailing backslash continues a line.
-- Booleans and time spans are written as for systemd, for example _yes_, _90_ or _5min_. Unless stated
-  otherwise, a time span must be between 1 and 31622400 seconds.
-- An empty value resets a name or a path to its default.
-- *HostName=*, *HostPort=*, *Environment=* and *Answer=* are lists. Each line adds to the list, and an empty
-  value clears it.
+- Booleans and time spans are written as for systemd. A time span is between 1 second and 366 days.
+- An empty value resets a name, a path or a list.
+- *HostName=*, *HostPort=*, *Environment=* and *Answer=* are lists, to which each line adds.
 
 # [SSH]
 
-This section controls how jobs log in to other hosts. ssh never prompts, and rejects unknown host keys.
-Anything that the remote login shell prints before the connection is established is ignored.
-
-Jobs read root's ssh configuration instead of your own, and ignore its user and port. If you need _ProxyJump_,
-_HostName_ or other keys, configure them for root on each host.
+Jobs never prompt, and reject unknown host keys. They read root's ssh configuration, except for its user and port, so put
+_ProxyJump_ there.
 
 *User=*
-	The user to log in as. It must be root, or be in the group *dhetcd-ssh* on the remote host, like the
-	user *dhetcd-ssh* that the package creates. Default: root.
+	The user to log in as: root, or a member of the group *dhetcd-ssh* on the remote host. Default: root.
 
 *IdentityFile=*
-	The private key to log in with. Do not use an Ed25519 key if any host is in FIPS mode.
-	Default: _/etc/dhetcd/ssh/id_ed25519_ if it exists, then _id_ecdsa_ or _id_rsa_ in the same directory,
-	and otherwise the default keys of ssh.
+	The private key. Do not use Ed25519 if a host is in FIPS mode. Default: _/etc/dhetcd/ssh/id_ed25519_ or else
+	_id_ecdsa_ or _id_rsa_ there, and otherwise the default keys of ssh.
 
 *KnownHostsFile=*
-	The file of trusted host keys. It is used in addition to _/etc/ssh/ssh_known_hosts_.
-	Default: _/etc/dhetcd/known_hosts_.
+	Trusted host keys, besides _/etc/ssh/ssh_known_hosts_. Default: _/etc/dhetcd/known_hosts_.
 
 *HostName=*
-	Use a different name or address for ssh than for etcd. The value is the etcd address of a node, a
-	space, and the ssh name or address. Use one line per host. All hosts can share the same lines.
-	Default: none.
-
-	The host key is looked up under the ssh name, and *dhetcd trust* stores it under that name. On the
-	command line, a name for the ssh address can be used in place of the etcd address.
+	The etcd address of a node, a space, and another name or address to use for ssh. Default: none.
 
 *Port=*
-	The sshd port on the other hosts. Default: 22.
+	The sshd port of the other hosts. Default: 22.
 
 *HostPort=*
-	The sshd port of one host, which overrides *Port=*. The value is the etcd address, a space, and the
-	port. *dhetcd setup* writes this setting. Default: none.
+	The etcd address of a node, a space, and its sshd port. Default: none.
 
 *ConnectTimeoutSec=*
-	How long to wait for an ssh connection, from 1 to 3600 seconds. Default: 10.
+	How long to wait for a connection, up to 3600 seconds. Default: 10.
 
 # [ETCD]
 
 *CAFile=*
-	The CA certificates used to verify the client port of the members. By default, dhetcd fetches the
-	certificates from each member's own files. Set this if those hosts cannot be reached over ssh, or if
-	the clients on new nodes need a CA that is not in any member's files. See TRUST in *dhetcd-site*(7).
+	The CAs that verify the members' client port. Set this if the members' hosts cannot be reached over ssh, or if
+	clients need a CA that is in no member's files. See TRUST in *dhetcd-site*(7).
 
-*CertFile=*
-	The client certificate that dhetcd presents to etcd. By default, dhetcd looks for a file that contains
-	one in the root client directory.
-
-*KeyFile=*
-	The private key for the client certificate. By default, dhetcd looks for a file that contains one in
-	the root client directory.
+*CertFile=*, *KeyFile=*
+	The client certificate and key that dhetcd presents. By default, it looks in the root client directory.
 
 *DataDirectory=*
-	An additional directory that may contain etcd data. Because the etcd user can edit _config.yaml_,
-	dhetcd moves a _data-dir_ or changes its owner only if it is under _/var/lib/etcd_ or under this
-	directory. Default: none.
-
-	You must also add the directory to *ReadWritePaths=* in a drop-in for _dhetcdd.service_. A symbolic
-	link under _/var/lib/etcd_ that is owned by root can be used instead of this setting.
+	A directory besides _/var/lib/etcd_ in which dhetcd may move etcd data and change its owner. Add it to
+	*ReadWritePaths=* of _dhetcdd.service_ too. A link of root under _/var/lib/etcd_ needs neither. Default: none.
 
 # [JOB]
 
 *Restart=*
-	Whether an addition restarts the members only when necessary (_needed_) or in every case (_always_).
-	The option *--restart=* overrides this. Default: needed.
+	The default of *--restart=*. Default: needed.
+
+*MoveDataAside=*, *RequireOdd=*
+	Always act as with *--move-data-aside* or *--require-odd*. Default: no.
 
 *SyncMargin=*
-	How many log entries a learner may be behind the leader and still be promoted, from 0 to 1000000000.
-	Default: 1000.
+	How many log entries a learner may be behind at its promotion. Default: 1000.
 
 *SyncTimeoutSec=*
-	How long a new node may take to receive its data and catch up. This also limits the duration of a
-	backup. Set it on the job's host, not on the new node. Default: 1800.
+	How long a new node may take to receive its data, and a backup to be saved. Default: 1800.
 
 *StepTimeoutSec=*
-	How long any other step may take on one host. This also limits how long a starting node may go without
-	receiving data. Set it on the job's host, not on the node that is slow. Default: 120.
+	How long any other step may take on one host, and a starting node may receive no data. Default: 120.
 
 *WaitTimeoutSec=*
 	How long a job may wait in the queue. Default: 86400.
 
-*MoveDataAside=*
-	If enabled, existing etcd data on a new node is moved aside instead of causing a refusal, as with
-	*--move-data-aside*. Default: no.
-
-*RequireOdd=*
-	If enabled, an addition that would leave an even number of members is refused, as with
-	*--require-odd*. Default: no.
-
 *EarlyElection=*
-	If enabled, the only member of a cluster is told to elect itself as soon as it has restarted. This
-	shortens the write pause by 1 to 2 seconds, but relies on an internal etcd protocol. See
-	*trust-new-ca* in *dhetcd-steps*(7). Default: no.
+	Tell the only member of a cluster to elect itself after a restart. With etcd 3.5 or later, this shortens the write
+	pause by 1 to 2 seconds, but uses etcd's internal peer protocol. Default: no.
 
 *KeepJobs=*
-	How many finished jobs to keep in each state, from 1 to 10000. Because states are counted separately,
-	refused or canceled jobs never displace a successful job that you might still want to roll back. Stuck
-	jobs are always kept. Default: 20.
-
-	A notification needs the job record. With a value of 1, the first of two refusals in quick succession
-	may therefore go unreported.
+	How many finished jobs to keep in each state, from 1 to 10000. Stuck jobs are always kept. With 1, a job may expire
+	before its notification is sent. Default: 20.
 
 *KeepDays=*
-	A job record is also deleted if the job finished more than this many days before the two newest jobs.
-	The range is 1 to 36500. Default: 90.
-
-	Each host applies its own *KeepJobs=* and *KeepDays=* to the records and snapshots that it holds for
-	jobs of other hosts.
+	Also delete a job that finished this many days before the two newest ones, from 1 to 36500. Default: 90.
 
 *KeepBackups=*
-	How many manual backups and exports to keep, and for how many days to keep nightly backups. The range
-	is 1 to 10000. See REASONS AND RETENTION in *dhetcd-backup*(1). Default: 7.
+	From 1 to 10000; see REASONS AND RETENTION in *dhetcd-backup*(1). Default: 7.
 
 # [BACKUP]
 
 *Directory=*
-	Where to store backups, instead of _/var/lib/dhetcd_. The directory must exist, and must be writable
-	only by root. Backups of expired jobs are deleted from it during the next backup. Backups of other
-	installations are left alone. Default: none.
+	Where to store backups instead of _/var/lib/dhetcd_. It must exist, and be writable only by root. Default: none.
 
 *Copies=*
-	The maximum number of other members that receive a copy of each nightly backup, from 0 to 16.
-	Default: 2.
+	How many other members get a copy of each nightly backup, from 0 to 16. Default: 2.
 
 *KeepWeeks=*
-	For how many weeks this host keeps the last nightly backup of each week, from 0 to 1000. Default: 4.
+	For how many weeks to keep one nightly backup per week, from 0 to 1000. Default: 4.
 
 # [RECOVER]
 
 *BudgetSec=*
-	How long to retry a rollback, or a step after the point of no return, before the job becomes stuck.
-	This also limits how long a learner may be unresponsive before its job is rolled back. The range is 1
-	to 86400 seconds. Default: 300.
+	How long to retry a rollback, or a step after the point of no return, before the job becomes stuck. It also limits
+	how long a learner may be unresponsive. At most one day. Default: 300.
 
 *RetryBudgetSec=*
-	How long to retry a stuck job each time *dhetcd-recover.timer* fires, from 1 to 86400 seconds. At
-	least one attempt is always made. Default: 30.
+	How long to retry a stuck job each time the timer fires. At most one day. Default: 30.
 
 # [SCRIPTS]
 
-The Deephaven scripts run in a sandbox, as described in *dhetcd-site*(7). Use this section if the scripts at
-your site need more than the sandbox provides.
+These settings widen the sandbox that *dhetcd-site*(7) describes.
 
 *WritePaths=*
-	A space-separated list of additional files and directories that the scripts may change. A rollback
-	restores them. For a file, or a path that does not exist yet, the whole parent directory becomes
-	writable, but only the listed path is restored. Default: none.
+	Further files and directories that the scripts may change, separated by spaces. A rollback restores them. For a
+	file or a missing path, the parent directory becomes writable, but only the listed path is restored. Default: none.
 
-	The generator and the packager write to copies of the listed directories, and the copies are discarded
-	if the script fails. Single files and new directories are written in place, and so is everything that
-	_enable_dh_etcd_systemd.sh_ writes.
-
-	Paths written in place are compared just before and just after the script runs. A rollback undoes
-	every difference, even one caused by another program, but not changes made later. The files that it
-	removes or replaces are saved in _/var/lib/dhetcd/displaced/JOB_. If the script was interrupted, the
-	second comparison happens during the retry or rollback, and files written after the next boot are
-	kept.
-
-	You do not need to list the *sudo*(8) logs. They are always writable, and are never rolled back. This
-	covers _/var/log/sudo-io_, and any _logfile_ or _iolog_dir_ set in _/etc/sudoers_ or the files that it
-	includes.
+	Do not list files that other programs write. A rollback may undo every change made there while the script ran. It
+	saves what it replaces in _/var/lib/dhetcd/displaced/JOB_.
 
 *CopyPaths=*
-	A space-separated list of additional directories of which the scripts get writable copies. Each
-	directory must exist. Anything written to the copies is discarded. Default: none.
+	Existing directories of which the scripts get writable copies, which are discarded. Default: none.
 
 *WritableByOthers=*
-	Whether to accept scripts that are owned or writable by a user other than root. Such a host is
-	normally refused, because anyone who can write to _install_, _bin_ or _lib_ under
-	_/usr/illumon/latest_ could become root. Enable this if, for example, DH_ADMIN_USER owns the scripts
-	and can already run them with sudo. Default: no.
+	Accept scripts that a user other than root can modify. That user could become root, so enable this only if, for
+	example, DH_ADMIN_USER owns the scripts and can already run them with sudo. Default: no.
 
 *LoginEnvironment=*
-	Whether the scripts get root's login environment on their host. It consists of _/etc/environment_ and
-	the variables that root's login shell exports. The installer gets the login environment of its own
-	user. Default: yes.
-
-	To collect the variables, dhetcd runs the shell interactively inside the sandbox. If that fails or
-	takes 5 seconds, it tries again non-interactively. _pam_env.conf_ is not read, *TMPDIR* is not passed
-	on, and variables are never logged.
-
-	Unless *WritableByOthers=* is enabled, the login is skipped if another user can modify
-	_/etc/environment_, _/etc/profile.d_ or the shell's startup files. Files that these read in turn are
-	not checked. A directory that the login adds to *PATH* is dropped if another user can write to it.
-	Both cases are noted in the script output.
+	Give the scripts root's login environment, except for *TMPDIR*. Unless *WritableByOthers=* is set, startup files and
+	*PATH* directories that another user can modify are left out. The installer gets that of its own user. Default: yes.
 
 *Environment=*
-	Additional variables for the scripts and the installer, as a space-separated list of _NAME_=_VALUE_.
-	Quote values that contain spaces. $_NAME_ and ${_NAME_} expand to the current value of a variable, and
-	$$ is a literal dollar sign. Do not put secrets here, because every user can read this file.
-	Default: none.
+	Further variables for the scripts and the installer, as _NAME_=_VALUE_ separated by spaces. Values may be quoted.
+	$_NAME_ and ${_NAME_} are expanded, and $$ is a dollar sign. Every user can read this file. Default: none.
 
 *Answer=*
-	An answer to a prompt from a script or the installer, in the form "_PROMPT_ => _ANSWER_". _PROMPT_ is
-	any part of the prompt text. An empty _ANSWER_ just presses Enter. Answers are not logged.
-	Default: none.
-
-	For a secret, use "file:_PATH_" as the answer, which sends the first line of that file. Only root may
-	be able to modify the file, and it should have mode 0600. The installer can use such an answer only if
-	the owner of the installer directory can read the file.
-
-	A prompt that has no answer receives end-of-file, and is shown in the script output. A script that
-	keeps prompting is terminated.
+	"_PROMPT_ => _ANSWER_" answers a prompt that contains _PROMPT_. Any other prompt receives end-of-file. For a secret,
+	use "file:_PATH_", which sends the first line of a file that only root can modify. For the installer, the owner of
+	its directory must be able to read that file. Default: none.
 
 # [INSTALL]
 
 *Directory=*
-	The directory of the Deephaven installer on this host. Default: none.
-
-	If this is set, *dhetcd-add@.service*(8) and a _dhetcd-add@.timer_ that you configure yourself run the
-	installer, which may stop Deephaven. For the effect on each command, see "Which commands run the
-	installer" in _adding-nodes.md_.
-
-	The doctor checks the directory. Setup and job summaries also use it to work out which commands to
-	suggest.
+	The directory of the Deephaven installer on this host. *dhetcd-add@.service*(8) and its timer then run the installer,
+	which may stop Deephaven. Default: none.
 
 *TimeoutSec=*
 	How long one installer run may take before it is terminated. Default: 10800.
 
 *RepeatAfterOutage=*
-	Whether a job that adds or replaces nodes repeats an installer run that an outage has ended.
-	_guarantees.md_ lists the conditions. Default: yes.
+	Repeat an installer run that an outage has ended; see _guarantees.md_. Default: yes.
 
 # [METRICS]
 
 *TextfileDirectory=*
-	The directory of the *node_exporter* textfile collector. If it exists, dhetcd writes the metrics
-	described in *dhetcd-monitor*(8) there. It must not be under _/home_ or _/tmp_. An empty value
-	disables the metrics. Default: _/var/lib/prometheus/node-exporter_.
+	Where to write the metrics of *dhetcd-monitor*(8), if the directory exists. It must not be under _/home_ or _/tmp_.
+	An empty value disables them. Default: _/var/lib/prometheus/node-exporter_.
 
 # EXAMPLES
 
-Put your settings in a drop-in such as _/etc/dhetcd/dhetcd.conf.d/95-local.conf_, and check them
-with *dhetcd config*.
-
-Reach one node through a management network, on a different port:
+In _/etc/dhetcd/dhetcd.conf.d/95-local.conf_:
 
 ```
 [ssh]
 HostName=10.128.1.150 dh2-mgmt
 HostPort=10.128.1.150 2222
-```
 
-Allow more time for a large database, and store backups on another disk:
-
-```
 [job]
 SyncTimeoutSec=2h
-
-[backup]
-Directory=/srv/dhetcd-backups
-```
-
-Add Java to the search path of the scripts, and answer a prompt:
-
-```
-[scripts]
-Environment=PATH=/opt/jdk/bin:$PATH
-Answer=Overwrite the package? => y
 ```
 
 # SEE ALSO
