@@ -147,11 +147,6 @@ int job_close_rollback(Job *j, JobState state, const char *text) {
         limited = text_limit(text, JOB_TEXT_MAX, /* printable= */ true);
 
         last = j->audit.rollbacks[n - 1];
-
-        /* Since 1.0.0, programs find this among the options of a job that was rolled back. */
-        if (state == JOB_ROLLED_BACK && job_options_set(&j->options, "force", json_boolean(last.force)) < 0)
-                return -EILSEQ;
-
         last.end = (RecordedEnd){ .state = job_state_to_string(state), .text = limited, .ended_usec = now_real() };
         return set_last_rollback(j, j->audit, n - 1, &last);
 }

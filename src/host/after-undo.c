@@ -45,7 +45,6 @@ int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) {
         TlsFacts *tls;
         int r;
 
-        facts->after_undo = true;
         r = open_preview(c, &preview, reterr);
         if (r < 0 || !facts->tls)
                 return r;

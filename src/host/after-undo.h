@@ -6,7 +6,7 @@
 #include "method.h"
 #include "protocol/host-facts.h"
 
-/* Gives the fact `tls` the later content of the trusted-ca-files, and sets `after_undo`. */
+/* Gives the fact `tls` the later content of the trusted-ca-files. */
 int after_undo_facts(const Call *c, HostFacts *facts, Error **reterr) _must_check_;
 
 /* Returns SurveyFolders.future. Caller frees. */

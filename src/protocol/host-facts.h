@@ -99,7 +99,7 @@ typedef struct HostFacts {
         char *const *listeners;  /* every TCP listener, as "https://ADDRESS:PORT"; none from dhetcd 1.6 */
         char *const *obstacles;  /* why a job could not change this host's files */
         int64_t state_free_bytes;
-        int64_t run_free_bytes; /* of /run/systemd; -1 if the host has release 1.10.0 or earlier */
+        int64_t run_free_bytes; /* of /run/systemd; -1 if it is unknown */
         struct {                /* where [backup] Directory= is set; else NULL */
                 const char *path;
                 int64_t free_bytes;
@@ -150,7 +150,6 @@ typedef struct HostFacts {
 
         const char *authorities; /* PEM of all CA certificates that it trusts, peer's and client's */
         const TlsFacts *tls;     /* NULL without config.yaml, and from dhetcd 1.0 */
-        bool after_undo;         /* the request's argument of that name was heeded, which dhetcd 1.1 does not */
         const CertificateFacts *certificates;
         size_t n_certificates;
         CertificateFacts *client_certificates; /* of Examine alone: those that the client folders depend on */

@@ -176,7 +176,6 @@ DEFINE_RECORD(RestoreRequest, restore_request,
         FIELD(copy),
         FIELD(bump),
         FIELD(keep_used, .empty = EMPTY_OMIT),
-        FIELD(kind),
         FIELD(left_out));
 
 DEFINE_RECORD(TryMemberRequest, try_member_request,

@@ -266,7 +266,6 @@ typedef struct RestoreRequest {
         int64_t bump;                         /* by how much the revision is raised */
         bool keep_used;                       /* an undo keeps restored data on which etcd has run */
 
-        const char *kind;      /* for "finish" and "start" on a host of 1.1.0: of the job */
         char *const *left_out; /* the addresses of the members that take no part */
 } RestoreRequest;
 

@@ -65,7 +65,6 @@ DEFINE_RECORD(SetupAnswer, setup_answer,
         FIELD(from),
         FIELD(host_keys),
         FIELD(has_deephaven),
-        FIELD(checked),
         FIELD_LIST(refusals, setup_refusal),
         FIELD_RECORD(survey, setup_survey));
 /* clang-format on */

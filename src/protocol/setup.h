@@ -98,7 +98,6 @@ typedef struct SetupAnswer {
         const char *key, *from;
         char *const *host_keys;
         bool has_deephaven;
-        bool checked;           /* a revocation was checked, which 1.3.0 did not do */
         SetupRefusal *refusals; /* the peers that could not be logged in to */
         size_t n_refusals;
         SetupSurvey *survey;

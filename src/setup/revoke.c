@@ -162,7 +162,6 @@ static int revoke_hosts(Action *a, char *const *addresses, Error **reterr) {
                         }
                 }
 
-        a->answer.checked = first == 0;
         return first;
 }
 

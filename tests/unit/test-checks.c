@@ -148,13 +148,6 @@ static const struct {
           "mv " HISTORY_PATH " ",
           false,
           { { F "history", "{'damage':'mentions " HISTORY_STATE_PATH "','damaged_file':'" HISTORY_PATH "'}" } } },
-        /* A host with release 1.7.0 sends only the message. */
-        { "history-damaged",
-          "10.0.0.2",
-          "is not JSON",
-          "mv " HISTORY_STATE_PATH " ",
-          false,
-          { { F "history", "{'damage':'" HISTORY_STATE_PATH " is not JSON'}" } } },
         { "cluster-split",
           "10.0.0.2",
           "without a quorum; revision: 7; keys: unknown",
@@ -1778,9 +1771,8 @@ static const struct {
         { NULL, RIGHT_CA, { { S "clients.0.error", "'x'" } }, { { S "clients.0.error", "'x'" }, REFUSED(0) } },
         { "cannot be used", RIGHT_CA, {}, { { S "clients.0.endpoints.0.error", "'TLS'" } } },
         { NULL, RIGHT_CA, {}, { { "after_undo", "true" } } },
-        { "an earlier version", RIGHT_CA, {}, { CHANGED } },
-        { NULL, RIGHT_CA, {}, { CHANGED, { F "after_undo", "true" } } },
-        { "checked: late", RIGHT_CA, {}, { CHANGED, { F "after_undo", "true" }, { S "failures", "['late']" } } },
+        { NULL, RIGHT_CA, {}, { CHANGED } },
+        { "checked: late", RIGHT_CA, {}, { CHANGED, { S "failures", "['late']" } } },
 };
 
 static void test_trust(void **state) {

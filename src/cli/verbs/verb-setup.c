@@ -526,8 +526,6 @@ static int revoke_on_host(Site *site, SiteHost *h) {
         r = site_ask(site, h, revoking_action(), /* dry_run= */ false, &answer, &why);
         if (r < 0)
                 return site_report(h, why, r);
-        if (!answer.checked)
-                return site_report(h, PLAIN("its dhetcd is too old to check that the access is gone; upgrade it"), 0);
         return EXIT_DONE;
 }
 

@@ -57,7 +57,7 @@ class Audit(LabCase):
         record = self.job(job)
         self.assertEqual([(r["requested_by"]["user"], r["force"], r["state"]) for r in record["rollbacks"]],
                          [("alice", False, "refused"), ("root", False, "refused"), ("root", True, "rolled-back")])
-        self.assertEqual((record["own_end"], record["options"]), (own_end, {**self.added["options"], "force": True}))
+        self.assertEqual((record["own_end"], record["options"]), (own_end, self.added["options"]))
         self.assertIn(f"Before that: {own_end['text']}\n", self.dhetcd("show", job).stdout)
 
 

@@ -234,9 +234,6 @@ class See(LabCase):
                     self.assertNotIn("None", [text.split()[1] for _, text in arguments], member.attrib)
                 if interface.get("name") != "org.dhetcd1.Manager":
                     continue
-                if member.find("annotation[@name='org.freedesktop.DBus.Deprecated']") is not None:
-                    self.assertIn(f"`{member.get('name')}`", (LAB.parents[1] / "contrib/docs/upgrading.md").read_text())
-                    continue
                 ins, outs = (", ".join(t for d, t in arguments if d == way) for way in ("in", "out"))
                 line = f"*{member.get('name')}*({ins})" + (f" → ({outs})" if outs else "")
                 if member.tag == "property":

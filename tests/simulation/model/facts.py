@@ -63,7 +63,7 @@ def describe(host: Host, request: Json) -> Json:
     files = files_for(host, request)
     return {
         "version": DHETCD_VERSION, "hostname": f"dh{host.number}", "boot_id": f"{host.number:032x}",
-        "addresses": [address_of(host.number)], "time_usec": host.etcd.now, "after_undo": "after_undo" in request,
+        "addresses": [address_of(host.number)], "time_usec": host.etcd.now,
         "listening": [2379, 2380] if host.number in host.etcd.processes else [], "unit": describe_unit(host),
         "lock": host.lock_holder(), "history": {"last": host.last_entry()},
         "deephaven_version": host.server.version or None,
