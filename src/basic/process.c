@@ -43,7 +43,9 @@ int process_spawn(char *const *command, int in, int out, int err, pid_t *ret) {
 
         posix_spawnattr_destroy(&attributes);
         posix_spawn_file_actions_destroy(&actions);
-        return -r;
+
+        /* With sudo's "noexec", a preloaded library returns -1 in place of an errno. */
+        return r < 0 ? -EACCES : -r;
 }
 
 /* Environment and deadline are those of env(1) and timeout(1), whose exit statuses say what they could not do. */

@@ -62,7 +62,7 @@ static int spawn_pager(char *const *command, int input) {
         posix_spawn_file_actions_destroy(&actions);
         if (r != 0)
                 pager = 0;
-        return -r;
+        return r == 0 ? 0 : -ENOEXEC; /* The result is -1 instead of an errno with sudo's "noexec". */
 }
 
 static void set_variables(bool secure) {
