@@ -8,6 +8,8 @@
 #include "string-util.h"
 
 #define SHOWN_LINES 3U
+#define APOSTROPHE "'\\''" /* between single quotes */
+#define PLAIN_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/:-=,+@[]"
 
 /* An Advice is an Error without a cause. */
 
@@ -29,12 +31,78 @@ Advice *advise_text(const char *fmt, ...) {
         return advise_hint(&(Hint){ .text = text });
 }
 
+/* Returns whether the word is a result of shell_quote(). */
+static bool is_quoted(const char *word) {
+        if (*word++ != '\'')
+                return false;
+        while ((word = strchr(word, '\'')) && starts_with(word, APOSTROPHE))
+                word += strlen(APOSTROPHE);
+        return streq(word, "'");
+}
+
+static void put_word(FILE *f, const char *word, bool in_quotes) {
+        bool needs_quotes = !in_quotes && word[strspn(word, PLAIN_CHARACTERS)] != '\0';
+
+        if (!in_quotes && is_quoted(word)) {
+                fputs(word, f);
+                return;
+        }
+
+        fputs(needs_quotes ? "'" : "", f);
+        for (; *word; word++)
+                if (*word == '\'')
+                        fputs(APOSTROPHE, f);
+                else
+                        fputc(*word, f);
+        fputs(needs_quotes ? "'" : "", f);
+}
+
+/* Prints the next argument as printf() does. */
+_printf_(2, 0) static void put_other(FILE *f, const char *conversion, va_list *ap) {
+        va_list copy;
+
+        va_copy(copy, *ap);
+        (void) vfprintf(f, conversion, copy);
+        va_end(copy);
+
+        if (strchr(conversion, '*'))
+                (void) va_arg(*ap, int);
+        if (strchr(conversion, 's'))
+                (void) va_arg(*ap, const char *);
+        else if (strpbrk(conversion, "lz"))
+                (void) va_arg(*ap, uint64_t);
+        else
+                (void) va_arg(*ap, int);
+}
+
+_printf_(1, 0) static char *format_command(const char *fmt, va_list *ap) {
+        bool in_quotes = false;
+        MemStream stream;
+        FILE *f = memstream_open(&stream);
+
+        for (size_t n; *fmt; fmt += n) {
+                _cleanup_free_ char *part = NULL;
+
+                n = *fmt == '%' ? strcspn(fmt + 1, "%scdioux") + 2 : 1;
+                part = xstrndup(fmt, n);
+                in_quotes ^= *part == '\'';
+
+                if (n == 1 || streq(part, "%%"))
+                        fputc(*part, f);
+                else if (streq(part, "%s"))
+                        put_word(f, va_arg(*ap, const char *) ?: "", in_quotes);
+                else
+                        put_other(f, part, ap);
+        }
+        return memstream_finish(&stream);
+}
+
 Advice *advise_on(const char *host, const char *purpose, const char *command, ...) {
         _cleanup_free_ char *line = NULL;
         va_list ap;
 
         va_start(ap, command);
-        line = format_args(command, ap);
+        line = format_command(streq(command, "%s") ? SHELL_TEXT : command, &ap);
         va_end(ap);
 
         return advise_hint(&(Hint){ .text = purpose, .command = line, .host = host });
@@ -112,22 +180,19 @@ const char *purpose_format(char ret[static PURPOSE_SIZE], const char *fmt, ...) 
 }
 
 const char *shell_word(const char *s, const char *otherwise) {
-        static const char plain[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._/:-=,+@[]";
-
-        return s && *s && *s != '-' && s[strspn(s, plain)] == '\0' ? s : otherwise;
+        return s && *s && *s != '-' && s[strspn(s, PLAIN_CHARACTERS)] == '\0' ? s : otherwise;
 }
 
 const char *shell_quote(char ret[static SHELL_QUOTED_SIZE], const char *path) {
-        static const char apostrophe[] = "'\\''";
         char *end = stpcpy(ret, "'");
 
         assert(path);
 
         for (const char *c = path; *c; c++) {
-                if ((size_t) (end - ret) + sizeof(apostrophe) >= SHELL_QUOTED_SIZE)
+                if ((size_t) (end - ret) + sizeof(APOSTROPHE) >= SHELL_QUOTED_SIZE)
                         return "PATH";
                 if (*c == '\'')
-                        end = stpcpy(end, apostrophe);
+                        end = stpcpy(end, APOSTROPHE);
                 else
                         *end++ = *c;
         }

@@ -9,7 +9,12 @@
  *
  *      advise_text("Free %u MiB", 80)                     Free 80 MiB
  *      advise("To list the jobs, run", "dhetcd list")     To list the jobs, run: dhetcd list
- *      advise_on("10.0.0.2", "Run", "dhetcd rescue")      Run on 10.0.0.2: dhetcd rescue */
+ *      advise_on("10.0.0.2", "Run", "dhetcd rescue")      Run on 10.0.0.2: dhetcd rescue
+ *      advise("Run", "ls %s", "/opt/my files")            Run: ls '/opt/my files'
+ *
+ * In a command, each "%s" is one word, and is quoted for the shell where necessary, also between single quotes. Use
+ * SHELL_TEXT for a part that consists of several words. The format "%s" alone takes a complete command. */
+#define SHELL_TEXT "%-s"
 Advice *advise_text(const char *format, ...) _printf_(1, 2) _must_check_;
 #define advise(purpose, ...) advise_on(/* host= */ NULL, purpose, __VA_ARGS__)
 Advice *advise_on(const char *host, const char *purpose, const char *command, ...) _printf_(3, 4) _must_check_;

@@ -92,7 +92,7 @@ static int refuse_taken_over(const Job *j, Error **reterr) {
         _cleanup_free_ char *nodes = strv_join(j->nodes, " && dhetcd remove ");
 
         return fail(reterr, -EINVAL, "Job %s was ended by a takeover, and cannot be rolled back", j->id,
-                    advise("To take its nodes out of the cluster", "dhetcd remove %s", nodes));
+                    advise("To take its nodes out of the cluster", "dhetcd remove " SHELL_TEXT, nodes));
 }
 
 int job_check_rollback(const Job *j, Error **reterr) {

@@ -35,7 +35,7 @@ static Error *explain_alarm(const EtcdAlarm *alarm, const char *on, int64_t revi
                                  advise("Remove that member, clear the alarm, and add it again with empty data",
                                         "dhetcd remove %s && " DH_ETCDCTL
                                         " alarm disarm && dhetcd add --move-data-aside %s",
-                                        on, on),
+                                        shell_word(on, "ADDRESS"), shell_word(on, "ADDRESS")),
                                  advise("If it is the only member, or is gone, run", "dhetcd doctor"));
         return error_new("alarm %d on %s", (int) alarm->type, on,
                          advise("See etcd's documentation, then clear it", DH_ETCDCTL " alarm disarm"));

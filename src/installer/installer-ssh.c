@@ -103,8 +103,8 @@ static bool ssh_says(const ProgramEnd *end, const char *words) {
 }
 
 static Advice *advise_trying(const Login *l, const char *command) {
-        return advise("To test the login, run", "sudo -u %s ssh -t %s@%s %s", shell_word(l->installer->user, "USER"),
-                      l->user, l->host, command);
+        return advise("To test the login, run", "sudo -u %s ssh -t %s@%s " SHELL_TEXT,
+                      shell_word(l->installer->user, "USER"), l->user, l->host, command);
 }
 
 /* Returns whether the node is in cluster.cnf only in the version that this job would write. */

@@ -3,6 +3,7 @@
 #include "test-util.h"
 
 #include "basic/advice.h"
+#include "basic/process.h"
 #include "basic/record.h"
 #include "basic/string-util.h"
 
@@ -18,6 +19,21 @@ static const char *data_of(Pool **pool, const Error *error) {
                         text = pool_format(pool, "%s[%s|%s|%s]", text, one->host ?: "", one->command,
                                            one->comment ?: one->text);
         return text;
+}
+
+static void test_arguments_of_a_command_are_quoted(void **state) {
+        static const char *const words[] = { "/opt/a", "/opt/Bob's installer", "a;b", "$(id)", "'a' 'b'", "'", "*" };
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++) {
+                const char *w = words[i];
+                _cleanup_free_ Error *error = error_new("", advise("Run", SHELL_TEXT " '<%%s>' %s 'x%s' %zu %s",
+                                                                   "exec printf", w, w, (size_t) 7, SHELL_QUOTED(w)));
+                _cleanup_free_ char *expected = format("<%s><x%s><7><%s>", w, w, w), *output = NULL;
+
+                assert_int_equal(program_read((const char *[]){ "sh", "-c", error->hints->command, NULL }, 60, &output),
+                                 0);
+                assert_string_equal(output, expected);
+        }
 }
 
 static void test_path_is_one_word(void **state) {
@@ -137,6 +153,7 @@ static void test_data_is_bounded(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_arguments_of_a_command_are_quoted),
                 cmocka_unit_test(test_path_is_one_word),
                 cmocka_unit_test(test_commands_survive_prefixes),
                 cmocka_unit_test(test_other_arguments_are_as_for_printf),

@@ -149,7 +149,7 @@ static int print_dates(char **nodes, const uint64_t *dates, size_t n, uint64_t w
                                    "the window"
                                  : "If this host is down at that time, the job does not run, and is reported as missed",
                          advise(nodes[1] ? "To remove the whole schedule" : "To remove the schedule",
-                                "%sdhetcd unschedule %s", getenv("SUDO_UID") ? "sudo " : "", nodes[0]));
+                                SHELL_TEXT "dhetcd unschedule %s", getenv("SUDO_UID") ? "sudo " : "", nodes[0]));
         return EXIT_DONE;
 }
 
@@ -268,7 +268,7 @@ static void print_fault(const ScheduleEntry *entry, const TimerFault *fault) {
         text = timer_fault_text(fault, timer, entry->waits_for);
         fflush(stdout);
         say_note("dhetcd: warning: %s", text,
-                 advise("Run", "systemctl %s %s", fault->verb,
+                 advise("Run", "systemctl " SHELL_TEXT " %s", fault->verb,
                         SHELL_QUOTED(SHORT(timer_fault_unit(fault, timer, entry->waits_for)))));
 }
 

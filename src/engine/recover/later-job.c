@@ -96,7 +96,8 @@ static int advise_removal(const Work *w, const Error *why, const HistoryEntry *l
 
         commands = strv_join(nodes, " && dhetcd remove ");
         return fail(reterr, -EUCLEAN, "%s", why,
-                    advise("To take the job's nodes out of the cluster as it is now", "dhetcd remove %s", commands));
+                    advise("To take the job's nodes out of the cluster as it is now", "dhetcd remove " SHELL_TEXT,
+                           commands));
 }
 
 static bool has_same_members(const HistoryEntry *a, const HistoryEntry *b) {

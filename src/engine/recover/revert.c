@@ -83,9 +83,10 @@ static int refuse_harm(const Work *w, const Findings *findings, Error **reterr) 
 
         removals = strv_join(w->request->nodes, " && dhetcd remove ");
 
-        return fail(reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
-                    later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
-                    advise("To shrink the cluster and keep the current files, run", "dhetcd remove %s", removals));
+        return fail(
+                reterr, -EUCLEAN, "the checks would fail with the files that the rollback restores: %s%s", effects,
+                later_job_remark(w, (char[LATER_JOB_SIZE]){ 0 }),
+                advise("To shrink the cluster and keep the current files, run", "dhetcd remove " SHELL_TEXT, removals));
 }
 
 /* A fault that exists now, or existed before the addition, is not the rollback's. Both go into the new baseline. */

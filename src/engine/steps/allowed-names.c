@@ -85,7 +85,7 @@ static int check_allowed_names(const Work *w, const Host *h, char *const *names,
                                         ? "; the cluster has no quorum while that member restarts"
                                         : ""),
                     advise_on(h->address, "If it is written in brackets, run",
-                              "sed -i '/^ *allowed-cn:/s/]/, %s]/' %s%s", list, DH_ETCD_CONFIG,
+                              "sed -i '/^ *allowed-cn:/s/]/, %s]/' %s" SHELL_TEXT, list, DH_ETCD_CONFIG,
                               restarts ? " && systemctl restart dh-etcd" : ""));
 }
 

@@ -84,8 +84,9 @@ static Error *advise_on_home(const Config *config, const char *line, const char 
         return error_new("It could not write %s, because scripts see a read-only file system", path,
                          advise_text("With CopyPaths= it writes to a copy"),
                          advise(ON_EVERY_NODE,
-                                "%s %s && mkdir -p " DROP_IN_FOLDER
-                                " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER "/copy-paths.conf",
+                                SHELL_TEXT " %s && mkdir -p " DROP_IN_FOLDER
+                                           " && printf '[scripts]\\nCopyPaths=%s%s%s\\n' >" DROP_IN_FOLDER
+                                           "/copy-paths.conf",
                                 is_folder ? "mkdir -p" : "touch", allowed, present, *present ? " " : "", allowed));
 }
 

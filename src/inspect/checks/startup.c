@@ -190,7 +190,7 @@ void check_unit_masked(Examiner *e, const ViewHost *h) {
 
         if (is_node(h) && (strncmp(file, "masked", strlen("masked")) == 0 || streq(h->facts.unit.load_state, "masked")))
                 finding_add(e, h->address, NULL, "%s is masked and cannot be started", DH_ETCD_UNIT,
-                            advise_on(h->address, "Run", "systemctl unmask%s %s",
+                            advise_on(h->address, "Run", "systemctl unmask" SHELL_TEXT " %s",
                                       streq(file, "masked-runtime") ? " --runtime" : "", DH_ETCD_UNIT));
 }
 

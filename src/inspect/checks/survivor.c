@@ -79,8 +79,8 @@ static void refuse_wal_dir(Examiner *e, const ViewHost *h) {
         refuse(finding_add(e, h->address, NULL, "%s has wal-dir: %s, which a rollback could not restore",
                            DH_ETCD_CONFIG, facts->config.wal_dir,
                            advise_on(h->this_host ? NULL : h->address, "To keep the WAL in the data directory, run",
-                                     "systemctl stop dh-etcd%s && sed -i '/^wal-dir:/d' %s%s", copy ?: "",
-                                     DH_ETCD_CONFIG, copy ? " && systemctl start --no-block dh-etcd" : "")),
+                                     "systemctl stop dh-etcd" SHELL_TEXT " && sed -i '/^wal-dir:/d' %s" SHELL_TEXT,
+                                     copy ?: "", DH_ETCD_CONFIG, copy ? " && systemctl start --no-block dh-etcd" : "")),
                h, -EUCLEAN);
 }
 
