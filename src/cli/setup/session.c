@@ -19,6 +19,7 @@
 #define DONE "@dhetcd-done "
 #define LOGIN "@dhetcd-login "
 #define ELSEWHERE "@dhetcd-elsewhere "
+#define NOEXEC "@dhetcd-noexec"
 #define SUDO_PROMPT "Password:"
 #define PAM_PROMPT "Password: "
 #define HELPER DHETCD_LIBEXEC_DIR "/dhetcd-setup"
@@ -48,6 +49,7 @@
         ROOT_SCRIPT_START "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; "                             \
         "export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1; "                                                \
         "umask 022; cd /; [ -t 0 ] && stty raw -echo; d=; "                                                            \
+        "env true || { echo " NOEXEC "; exit 1; }; "                                                                   \
         "clean() { [ -z \"$d\" ] || rm -rf \"$d\"; d=; }; trap clean EXIT; trap \"exit 1\" HUP INT TERM PIPE; "        \
         "apart() { setsid -w \"$@\" </dev/null >\"$d/log\" 2>&1; }; "                                                  \
         "by_apt() { apart apt-get install -qy --reinstall --no-remove -o DPkg::Lock::Timeout=300 "                     \
@@ -588,6 +590,10 @@ static int explain_sudo(const Session *s, int error, Error **reterr) {
         if (strstr(s->output, "is not allowed to execute") || strstr(s->output, ROOT_SCRIPT_START))
                 return fail(reterr, error, "sudo does not allow the login user to run a shell, which setup needs",
                             advise_text(HINT_MANUAL_SETUP));
+
+        if (strstr(s->output, NOEXEC))
+                return fail(reterr, error, "the shell that sudo has started cannot start programs",
+                            advise_text("Check the sudo rules for \"noexec\""), advise_text(HINT_MANUAL_SETUP));
 
         return fail(reterr, error, "the login user cannot become root with sudo: %s", quote_output("sudo", s->output),
                     advise_text("Setup needs a login that may run a shell with sudo"), advise_text(HINT_MANUAL_SETUP));

@@ -19,6 +19,14 @@ class SetupGuards(SetupCase):
         self.assertIn("whose sudo rules allow /bin/sh", done.stderr)
         self.assertEqual(self.files(), before)
 
+    def test_1_sudo_has_noexec(self):
+        self.sh("dh1", "useradd carol; echo 'carol ALL=NOPASSWD:NOEXEC: ALL' >/etc/sudoers.d/carol")
+        before = self.files()
+        done = self.sh("dh1", "runuser -u carol -- dhetcd setup --yes", check=False)
+        self.assertIn('"noexec"', done.stderr)
+        self.assertEqual(self.files(), before)
+        self.assertIn("0 jobs", self.sh("dh1", "script -qc 'runuser -u carol -- sudo dhetcd list' /dev/null").stdout)
+
     def test_2_another_account_is_refused(self):
         self.prepare()
         self.type("dhetcd setup --yes dh2")
