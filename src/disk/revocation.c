@@ -16,9 +16,8 @@
 
 /* ---- copies of the key ---- */
 
-static int add_matching(const char *pattern, char ***list) {
+static void add_matching(const char *pattern, char ***list) {
         glob_t found = {};
-        int r = 0;
 
         if (glob(pattern, 0, NULL, &found) == GLOB_NOSPACE)
                 out_of_memory();
@@ -26,24 +25,19 @@ static int add_matching(const char *pattern, char ***list) {
         STRV_FOREACH (path, found.gl_pathv)
                 strv_append(list, *path);
         globfree(&found);
-        return r;
 }
 
 int revocation_list_files(const Sshd *sshd, const char *account, char ***ret) {
         const struct passwd *user = getpwnam(account);
         _cleanup_strv_ char **patterns = NULL;
-        int r;
 
         if (!user)
                 return -ESRCH;
 
         sshd_key_files(sshd, user, &patterns);
 
-        STRV_FOREACH (pattern, patterns) {
-                r = add_matching(*pattern, ret);
-                if (r < 0)
-                        return r;
-        }
+        STRV_FOREACH (pattern, patterns)
+                add_matching(*pattern, ret);
         return 0;
 }
 

@@ -124,7 +124,7 @@ static char *describe_run(const InstallerRun *run) {
         return format("the " CNF_FILE " in %s was generated, but has not been installed", SHORT(run->dir));
 }
 
-static int add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
+static void add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         if (!site->dir)
                 site->dir = pool_take(pool, installer_dir_unless_older(xstrdup(run->dir)));
 
@@ -132,7 +132,6 @@ static int add_run(SiteFacts *site, const InstallerRun *run, Pool **pool) {
         site->options = run->options;
         site->awaits_nodes = run->awaits_nodes;
         site->unfinished = pool_take(pool, describe_run(run));
-        return 0;
 }
 
 static bool schedule_adds_new_node(const Schedule *schedule, const SiteFacts *site) {

@@ -50,7 +50,7 @@ static const char *present_state(const char *state) {
 }
 
 /* A job that 0.1.0 left open cannot be continued from its log. */
-static int explain_open_job(JobView *view, const char *jobs_dir) {
+static void explain_open_job(JobView *view, const char *jobs_dir) {
         JobRecord *job = &view->record;
         JobState state = job_state_from_string(job->state);
 
@@ -59,18 +59,14 @@ static int explain_open_job(JobView *view, const char *jobs_dir) {
                 job_view_take_problem(view, error_new("dhetcd 0.1.0 queued it, and it never started",
                                                       advise("Request it again, and remove its record", "rm -r %s/%s",
                                                              jobs_dir, job->order.job)));
-                return 0;
-        }
-        if (state == JOB_RUNNING || state == JOB_STUCK) {
+        } else if (state == JOB_RUNNING || state == JOB_STUCK) {
                 job->state = job_state_to_string(JOB_STUCK);
                 job_view_take_problem(
                         view,
                         error_new("dhetcd 0.1.0 left it unfinished (%s), and only that release can end it", job->text,
                                   advise("Install 0.1.0 on all its hosts, and run", "dhetcd settle %s", job->order.job),
                                   advise_text("Then upgrade again")));
-                return 0;
         }
-        return 0;
 }
 
 /* 0.1.0 logged the undo of each step. The steps of the second node are named STEP-2, as today. */
@@ -168,7 +164,8 @@ int v0_job_view(const char *jobs_dir, const char *id, JobView *ret) {
 
         for (unsigned node = 1; node <= strv_length(ret->record.order.nodes); node++)
                 add_transaction(ret, jobs_dir, id, node);
-        return explain_open_job(ret, jobs_dir);
+        explain_open_job(ret, jobs_dir);
+        return 0;
 }
 
 int v0_resolve_backup(const char *jobs_dir, JobOptions *options, Error **reterr) {
