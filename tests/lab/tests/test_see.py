@@ -54,7 +54,6 @@ class Terminal:
     def close(self):
         self.tmux("kill-server")
 
-
     def type(self, text):
         self.tmux("send-keys", "-l", text)
         self.tmux("send-keys", "Enter")
