@@ -17,6 +17,11 @@
 #include "engine/recover/lost-host.h"
 #include "guidance/job-command.h"
 
+/* The check of the maintenance window asks for a forecast before the preflight has found the old member. */
+static bool old_member_is_dead(const Work *w) {
+        return work_old_member(w) && !host_is_member(work_old_member(w));
+}
+
 /* It may only have been off for a while: up to here nothing has left the cluster. */
 static int remove_dead_check(void *world, Error **reterr) {
         _cleanup_(etcd_status_done) EtcdStatus s = {};
@@ -50,7 +55,7 @@ static int remove_dead_check(void *world, Error **reterr) {
 }
 
 static void remove_dead_foresee(void *world, StepForecast *f) {
-        f->skipped = host_is_member(work_old_member(world));
+        f->skipped = !old_member_is_dead(world);
         f->why = f->skipped ? "the old member is alive, and is removed once the new node votes" : NULL;
 }
 
@@ -98,7 +103,7 @@ const Step step_remove_dead = {
 static bool saves_quorum(const Work *w) {
         size_t alive = work_members(w);
 
-        if (host_is_member(work_old_member(w)))
+        if (!old_member_is_dead(w))
                 return false;
         return restart_stops_writes(alive + 1, alive) && !restart_stops_writes(alive, alive);
 }
