@@ -49,6 +49,7 @@ In a split, dhetcd stops neither side, sends a notification, and refuses jobs th
 shows the members, revision and number of keys of each side. Decide which one to give up, and pass one of its members to
 *dhetcd abandon*, on either side. Its members are disabled, their data is moved aside, and their clients get the endpoints
 of the other side. *Writes are not merged.* An unreachable side stops when it returns, unless a job has changed it.
+The job fails if the side that stays has no quorum at the end. The other side remains abandoned in that case.
 
 After a rescue without a backup, old members exit with their data intact when they contact the rescued one. If you keep
 the old side, *abandon* starts them again, and may have to restart the running ones. To continue with the old members

@@ -12,7 +12,14 @@ DROP_IN = "/run/systemd/system/dh-etcd.service.d/test.conf"
 MACHINE = "var/lib/dhetcd var/lib/etcd etc/etcd etc/sysconfig/deephaven etc/systemd/system"
 
 
-class Splits(SequenceCase):
+class SplitCase(SequenceCase):
+    def abandon_fails(self, node: str, host: str = "dh1") -> str:
+        said = self.said("abandon", "--yes", node, expect=1, host=host)
+        self.assertEqual(self.newest_job(host)["state"], "failed")
+        return " ".join(said.split())
+
+
+class Splits(SplitCase):
     def test_each_side_abandons_the_other(self):
         self.split()
         self.off(*OLD)
@@ -41,6 +48,14 @@ class Splits(SequenceCase):
         self.assertNotIn("does not serve", self.said("abandon", "--yes", address(1), host="dh2"))
         self.assertEqual(self.get("dh3"), "precious")
 
+    def test_the_job_fails_if_all_members_that_stay_hang(self):
+        self.split()
+        for host in OLD:
+            self.lab.exec(host, ["systemctl", "kill", "--signal=STOP", "dh-etcd"])
+        self.assertIn("no member of that cluster answers", self.abandon_fails(address(1)))
+        for host in OLD:
+            self.lab.exec(host, ["systemctl", "kill", "--signal=CONT", "dh-etcd"])
+
     def test_a_hanging_member_that_is_slow_to_stop_is_awaited(self):
         """The start of the other member times out before this one is back."""
         self.split()
@@ -61,7 +76,7 @@ class Splits(SequenceCase):
         self.lab.write("dh3", DROP_IN, "[Unit]\nRefuseManualStop=yes\n")
         self.lab.exec("dh2", ["systemctl", "stop", "dh-etcd"])
         self.lab.exec("dh3", ["sh", "-ec", "systemctl daemon-reload; systemctl kill --signal=STOP dh-etcd"])
-        said = " ".join(self.said("abandon", "--yes", address(1), host="dh2").split())
+        said = self.abandon_fails(address(1), host="dh2")
         self.lab.exec("dh3", ["systemctl", "kill", "--signal=CONT", "dh-etcd"])
         self.assertIn(f"does not serve: {address(3)}: restart failed", said)
 
@@ -150,7 +165,7 @@ class Splits(SequenceCase):
         self.assertEqual(self.get("dh2"), "current")
 
 
-class SplitOfFive(SequenceCase):
+class SplitOfFive(SplitCase):
     seconds = 120
     lab_options = {"hosts": 5, "members": 5, **BUILD}
 
@@ -165,7 +180,7 @@ class SplitOfFive(SequenceCase):
         self.lab.exec("dh2", ["sh", "-ec", "systemctl stop dh-etcd; chown root /var/lib/etcd/dh/*/member/snap/db"])
         before = invocations()
         with self.firewall("dh1"), self.firewall("dh3"), self.firewall("dh4"):
-            self.assertIn("does not serve", " ".join(self.said("abandon", "--yes", address(5)).split()))
+            self.assertIn("does not serve", self.abandon_fails(address(5)))
         self.assertEqual(invocations(), before)
         self.assertEqual(self.get("dh3"), "precious")
 
