@@ -251,6 +251,20 @@ static int run_step(Txn *t, size_t i, Error **reterr) {
 
 /* ---- back ---- */
 
+int txn_record_back(Txn *t, Error **reterr) {
+        int r;
+
+        if (t->back)
+                return 0;
+
+        r = txn_log_append(t->log, TXN_RECORD_BACK, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        t->back = true;
+        return 0;
+}
+
 static int undo_once(Txn *t, bool quiet, Error **reterr) {
         int r;
 
@@ -259,10 +273,9 @@ static int undo_once(Txn *t, bool quiet, Error **reterr) {
                 if (r < 0)
                         return r;
                 FAILPOINT("undo", "commit", "applied");
-                r = txn_log_append(t->log, TXN_RECORD_BACK, NULL, reterr);
+                r = txn_record_back(t, reterr);
                 if (r < 0)
                         return r;
-                t->back = true;
         }
         r = t->ops->undo(t->world, reterr);
         if (r < 0)
@@ -453,12 +466,11 @@ int txn_adopt(Txn *t, bool reverted, bool back, const Error *why, Error **reterr
 
         if (r >= 0 && reverted && !t->reverted)
                 r = note_why(t, TXN_RECORD_REVERT, why, reterr);
-        if (r >= 0 && back && !t->back)
-                r = txn_log_append(t->log, TXN_RECORD_BACK, NULL, reterr);
+        if (r >= 0 && back)
+                r = txn_record_back(t, reterr);
         if (r < 0)
                 return r;
         txn_adopt_progress(t);
-        t->back = t->back || back;
         t->reverted = t->reverted || reverted;
         return 0;
 }

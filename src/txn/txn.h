@@ -127,6 +127,9 @@ int txn_adopt(Txn *t, bool reverted, bool back, const Error *why, Error **reterr
 /* Ends the transaction as it is: refused, stuck, or as another host has ended it. Returns the state. */
 int txn_end(Txn *t, TxnState state, const Error *why, Error **reterr) _must_check_;
 
+/* Records that the point of no return has not happened, or has been undone. */
+int txn_record_back(Txn *t, Error **reterr) _must_check_;
+
 /* From here until txn_revert() or txn_refuse_revert() it is checked whether a transaction that succeeded can be rolled
  * back. The check may lock something: until it is over, the transaction has not ended, and who recovers it must unlock
  * that, and refuse. */

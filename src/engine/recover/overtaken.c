@@ -40,11 +40,21 @@ int overtaken_end_succeeded(Work *w, const Error *text, Error **reterr) {
         return txn_end(w->transaction, missing ? TXN_FAILED : TXN_SUCCEEDED, missing ?: text, reterr);
 }
 
-int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **reterr) {
-        const TakeoverNote note = { .by = by, .outcome = succeeded ? "succeeded" : "rolled-back" };
+static int end_failed_elsewhere(Work *w, const char *by, Error **reterr) {
+        _cleanup_free_ Error *missing = w->plan->missing ? w->plan->missing(w) : NULL;
+        _cleanup_free_ Error *text = error_new("%s took the job over, and it failed%s%s", by, missing ? ": " : "",
+                                               missing, advise_on(by, "For details, run", "dhetcd show %s", w->job));
+
+        return txn_end(w->transaction, TXN_FAILED, text, reterr);
+}
+
+int overtaken_end_followed(Work *w, const char *by, bool back, bool failed, Error **reterr) {
+        TakeoverNote note = { .by = by, .outcome = back ? "rolled-back" : "succeeded" };
         _cleanup_free_ Error *text = error_new("%s took the job over and ended it: %s", by, note.outcome);
         int r;
 
+        if (failed)
+                note.outcome = "failed";
         work_event(w, EVENT_TXN_FOLLOWED, LOG_WARNING, NULL,
                    "Host %s took job %s over and ended it as %s; this host's files now match that outcome.", by, w->job,
                    note.outcome);
@@ -52,9 +62,17 @@ int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **rete
         if (r < 0)
                 return r;
 
-        if (succeeded)
-                return overtaken_end_succeeded(w, text, reterr);
-        return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+        if (back) {
+                r = txn_record_back(w->transaction, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        if (failed)
+                return end_failed_elsewhere(w, by, reterr);
+        if (back)
+                return txn_end(w->transaction, TXN_ROLLED_BACK, text, reterr);
+        return overtaken_end_succeeded(w, text, reterr);
 }
 
 static int end_displaced(Work *w, const HistoryEntry *by, Error **reterr) {
@@ -79,7 +97,7 @@ static int end_taken_over(Work *w, const History *history, const HistoryEntry *o
                 if (r < 0)
                         return r;
         }
-        return overtaken_end_followed(w, own->host, !own->back, reterr);
+        return overtaken_end_followed(w, own->host, own->back, streq(own->outcome, "failed"), reterr);
 }
 
 static int end_passed(Work *w, const HistoryEntry *last, const HistoryEntry *own, Error **reterr) {

@@ -12,7 +12,7 @@ int overtaken_check(Work *w, const Recovery *how, bool ask, Error **reterr) _mus
 int overtaken_note_boot(Work *w, Error **reterr) _must_check_;
 
 /* Ends a job that another host has taken over and ended, once this host's files match. Returns the state. */
-int overtaken_end_followed(Work *w, const char *by, bool succeeded, Error **reterr) _must_check_;
+int overtaken_end_followed(Work *w, const char *by, bool back, bool failed, Error **reterr) _must_check_;
 
 /* Ends a job that has gone forward on other hosts. Returns the state. */
 int overtaken_end_succeeded(Work *w, const Error *text, Error **reterr) _must_check_;

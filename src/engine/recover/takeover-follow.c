@@ -97,7 +97,7 @@ static int end_here(Work *w, const Takeover *t, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return overtaken_end_followed(w, t->by, succeeded, reterr);
+        return overtaken_end_followed(w, t->by, /* back= */ !succeeded, /* failed= */ false, reterr);
 }
 
 static int follow_once(Work *w, const Recovery *how, Error **reterr) {

@@ -184,13 +184,15 @@ void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
         const Aftermath aftermath = job_aftermath(w);
         bool back = txn_is_back(w->transaction), unfinished, affected;
         bool not_added = job_adds_members(w->request->kind) && back && !work_is_reverted(w);
+        const TakeoverNote *takeover = NOTES(w, job_notes).takeover;
+        bool removed_elsewhere = takeover && takeover->by && not_added && aftermath.changed_members;
         SiteFacts *facts = &ret->facts;
 
         *ret = (JobSite){};
         unfinished = find_unfinished_run(w, &job, ret);
 
         /* A job that another job or host has ended no longer knows what became of its change. */
-        affected = (complete || w->request->kind->runs_installer) && state != TXN_STUCK &&
+        affected = (complete || removed_elsewhere || w->request->kind->runs_installer) && state != TXN_STUCK &&
                    (aftermath.changed_members || job.edited_cnf || job.installer_awaits_nodes ||
                     aftermath.restored_backup);
         if (!affected && !unfinished && !(not_added && complete && follows_failed_replacement(ret)))
@@ -209,6 +211,10 @@ void job_site_gather(Work *w, TxnState state, bool complete, JobSite *ret) {
                 facts->requested = w->request->nodes;
 
         gather(w, unfinished, ret);
+
+        /* This host has updated its files on its return, but the rollback has left the dead member in the others. */
+        if (removed_elsewhere)
+                facts->needs_repair = true;
 
         /* The operator has chosen other nodes since that replacement. */
         if (not_added && facts->successor &&

@@ -85,6 +85,19 @@ class DeadMember(ReplacementCase):
         self.operator.follow_steps("dh1", job["next_steps"], repair=self.repair)
         self.assert_replaced(old_stays=False)
 
+    def test_takeover_after_the_removal(self):
+        self.lose_old_host()
+        job = self.start_and_hold("--all-roles")
+        self.lab.cut_power("dh1")
+        self.lab.exec("dh2", ["dhetcd", "recover", "--takeover", "--no-block", job])
+        self.wait("dh2 has the locks", lambda: "is now run by" in self.lab.journal("dh2", f"DHETCD_JOB={job}"))
+        self.lab.boot("dh1")
+        self.lab.exec("dh2", ["dhetcd", "watch", job], check=False, timeout=400)
+        self.dhetcd("recover", job)
+        ended = self.ended()
+        self.assertEqual((self.job(job, "dh2")["state"], ended["state"]), ("failed", "failed"))
+        self.assertEqual(self.commands(ended), AFTER_REMOVAL)
+
     def test_power_cut_after_the_removal(self):
         self.lose_old_host()
         self.start_and_hold("--all-roles")
