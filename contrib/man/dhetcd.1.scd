@@ -323,7 +323,8 @@ The state describes etcd and its configuration. Only the summary tells you wheth
 
 *failed*
 	The job made a change that dhetcd can neither undo nor complete, for example because the installer
-	failed. The hosts are unlocked, and the summary lists what remains.
+	failed. The hosts are unlocked, and the summary lists what remains. A job also fails if its worker crashes
+	before the first change.
 
 *stuck*
 	The job can be neither completed nor rolled back at the moment, for example without a quorum. The hosts

@@ -189,6 +189,9 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         account_add_rehearsal(view);
         account_add_preview(view);
         account_add_deephaven(view);
+        if (view->notes.crash && has_state(view, JOB_SUCCEEDED))
+                job_view_add_line(view, "Warning", "the worker %s, and another one completed the job",
+                                  view->notes.crash);
         add_pauses(view);
         account_add_tolerance(view);
         r = account_add_client_servers(view);

@@ -3,6 +3,7 @@
 #include "job-policy.h"
 
 #include "basic/advice.h"
+#include "basic/names.h"
 #include "guidance/job-command.h"
 #include "kinds/kinds.h"
 #include "systemd/polkit.h"
@@ -280,6 +281,14 @@ JobState job_ending(const Job *j, const JobResult *result, Error **ret_text) {
 
         if (j->revert)
                 return rollback_ending(j, result, ret_text);
+
+        /* A crash is no refusal. However, only a refused takeover can be requested again. */
+        if (result->crashed && !j->taken_over_from && (result->state == TXN_EMPTY || result->state == TXN_REFUSED)) {
+                *ret_text =
+                        error_new("%s%s; nothing was changed", result->state == TXN_EMPTY ? "the worker crashed: " : "",
+                                  reason, advise("For details, run", "journalctl -u " DHETCD_JOB_UNIT, j->id));
+                return JOB_FAILED;
+        }
 
         switch (result->state) {
         case TXN_SUCCEEDED:

@@ -65,6 +65,7 @@ typedef struct JobResult {
         bool went_back;               /* as txn_went_back() says */
         char *const *already_members; /* those of the job's nodes that it did not have to add */
         bool displaced;               /* a job of another host has ended it */
+        bool crashed;                 /* its worker has crashed */
 } JobResult;
 
 /* Returns the state in which the job ends, with its text in *ret_text. */

@@ -54,6 +54,7 @@ typedef struct Job {
         bool retry;               /* … by the timer: for a short while only; in memory only, as these: */
         char *stuck_text;         /* with what it was stuck before it was asked */
         bool cancel_was_called;   /* by CancelJob; a stop of a unit does not count */
+        bool worker_crashed;      /* before it had written anything to the job log */
         bool unsaved;             /* the disk did not take its newest state yet */
         bool kept;                /* it is not pruned, since a record cannot be read   */
         uint64_t gathering_since; /* CLOCK_BOOTTIME; 0 once no further unit may join the job */

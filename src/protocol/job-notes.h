@@ -180,6 +180,7 @@ typedef struct PreviewNote {
 } PreviewNote;
 DECLARE_RECORD_PART(PreviewNote, preview_note);
 
+#define NOTE_CRASH "crash"
 #define NOTE_UNDONE_STEP "undone-step"
 
 typedef struct JobNotes {
@@ -213,6 +214,7 @@ typedef struct JobNotes {
         size_t n_restarts;
         const VoterCount *voter_history;
         size_t n_voter_history;
+        const char *crash; /* how a worker has crashed, as in "crashed with signal SEGV" */
         const TakeoverNote *takeover;
         const char *ended_by; /* the rescue or restore of another host that has ended the job */
 } JobNotes;

@@ -48,6 +48,16 @@ const char *unit_kill_cause(const char *result, bool by_sigkill) {
         return NULL;
 }
 
+char *worker_crash_text(const char *result, const char *status) {
+        if (streq(result, "oom-kill"))
+                return xstrdup("was killed for lack of memory");
+        if (streq(result, "exit-code") && streq(status, "1")) /* See out_of_memory(). */
+                return xstrdup("crashed with exit status 1, probably for lack of memory");
+        if ((streq(result, "signal") || streq(result, "core-dump")) && status && !streq(status, "KILL"))
+                return format("crashed with signal %s", status);
+        return NULL;
+}
+
 const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STATUS_SIZE]) {
         const char *result, *step, *killed;
 

@@ -16,6 +16,10 @@ const char *unit_failure_status(const UnitState *state, char ret[static UNIT_STA
  * Before version 243 systemd does not tell the kernel's kills from others. */
 const char *unit_kill_cause(const char *result, bool by_sigkill);
 
+/* Describes the crash of a worker that has left its job unfinished, as in "crashed with signal SEGV". The arguments
+ * are like $SERVICE_RESULT and $EXIT_STATUS. Returns NULL for any other end, such as a SIGKILL. Caller frees. */
+char *worker_crash_text(const char *result, const char *status);
+
 /* Gives a unit with TransientUnit.may_fail the result that it would have had without. */
 void unit_state_heed_failure(UnitState *state);
 

@@ -500,8 +500,8 @@ int txn_run(Txn *t, Error **reterr) {
 /* The worker died in a step that is not tried again; it may have failed by itself before. */
 static int end_abandoned(Txn *t, const Error *cause, Error **reterr) {
         const Step *s = t->steps[t->at];
-        _cleanup_free_ Error *text = error_new(
-                "%s" STEP_NAME_SEPARATOR "it was interrupted, because its worker or its host went down", s->name);
+        _cleanup_free_ Error *text = error_new("%s" STEP_NAME_SEPARATOR "it was interrupted, because its worker %s",
+                                               s->name, t->death ?: "or its host went down");
         const Error *why = txn_is_recorded(txn_log_records(t->log), TXN_RECORD_FAILED, s->name, NULL) ? cause : text;
         int r = s->abandon(t->world, reterr);
 
@@ -512,16 +512,12 @@ void txn_explain_death(Txn *t, const char *how) {
         t->death = how;
 }
 
-static Error *describe_interruption(const Txn *t) {
-        if (t->death)
-                return error_new("the worker was %s", t->death);
-        return error_new("the worker exited before the job was complete");
-}
-
 int txn_recover(Txn *t, Error **reterr) {
         TxnState state = txn_state_of(txn_log_records(t->log));
         const Error *reason = txn_cause_of(txn_log_records(t->log));
-        _cleanup_free_ Error *why = reason ? error_copy(reason) : describe_interruption(t);
+        _cleanup_free_ Error *why =
+                reason ? error_copy(reason)
+                       : error_new("the worker %s", t->death ?: "exited before the job was complete");
         int r;
 
         if (txn_state_is_final(state))

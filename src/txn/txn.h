@@ -116,7 +116,7 @@ int txn_run(Txn *t, Error **reterr) _must_check_;
  * Where it has ended nothing is done. Returns as txn_run(). */
 int txn_recover(Txn *t, Error **reterr) _must_check_;
 
-/* Tells txn_recover() how the worker has died, as in "killed for lack of memory". The text must outlive the Txn. */
+/* Tells txn_recover() how the worker has died, as in "was killed for lack of memory". The text must outlive the Txn. */
 void txn_explain_death(Txn *t, const char *how);
 
 /* The transaction was begun by another host, whose log is lost: whether its point of no return happened is asked of the

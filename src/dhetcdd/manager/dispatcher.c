@@ -47,6 +47,12 @@ static void read_result(const JobStore *s, const Job *j, JobView *scratch, JobRe
         scratch->notes.etcd_trouble = notes.etcd_trouble;
 }
 
+static bool has_crashed(const JobStore *s, const Job *j) {
+        _cleanup_(txn_records_freep) TxnRecords *records = NULL;
+
+        return j->worker_crashed || (job_read_log(j, s->dir, &records, NULL) >= 0 && txn_noted(records, NOTE_CRASH));
+}
+
 static void end_displaced(JobStore *s, const Job *j, TxnState log) {
         Job *stuck = job_displaced_by(&s->queue, j, log);
         _cleanup_free_ char *text = NULL;
@@ -72,6 +78,7 @@ static void on_run_ended(void *userdata, Job *j, TxnState log, const Error *reas
 
         if (log == TXN_SUCCEEDED || log == TXN_FAILED || log == TXN_ROLLED_BACK)
                 read_result(s, j, &scratch, &result);
+        result.crashed = has_crashed(s, j);
         state = job_ending(j, &result, &text);
 
         if (result.skipped_lock && j->options.timer)

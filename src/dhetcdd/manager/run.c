@@ -158,11 +158,15 @@ static void begin_attempt(JobRun *t, const char *verb) {
 
 /* The worker has not recorded why the job stops here, so systemd and the journal are asked. */
 static void explain_unit_end(JobRun *t) {
-        _cleanup_free_ char *failure = NULL;
+        _cleanup_free_ char *failure = NULL, *crash = NULL;
         char status[UNIT_STATUS_SIZE];
 
         if (t->error || !*unit_failure_status(&t->end, status))
                 return;
+
+        crash = worker_crash_text(t->end.result,
+                                  t->end.exec_main_status == SIGKILL ? "KILL" : PURPOSE("%d", t->end.exec_main_status));
+        t->job->worker_crashed = crash;
 
         failure = unit_failure_text(t->unit, &t->end);
         (void) fail(&t->error, -EIO, "%s", failure, advise("For details, run", "journalctl -u %s", t->unit));

@@ -121,10 +121,21 @@ static int claim_job(Work *w, const Recovery *how, Course course, Error **reterr
         return takeover_prepare(w, &claim, reterr);
 }
 
-static const char *describe_death(const Work *w, const TxnRecords *records) {
+/* Uses the variables that systemd passes to ExecStopPost=. */
+static int note_crash(Work *w, Error **reterr) {
+        _cleanup_free_ char *crash = worker_crash_text(getenv("SERVICE_RESULT"), getenv("EXIT_STATUS"));
+
+        return crash ? NOTE(w, job_notes, crash, crash, reterr) : 0;
+}
+
+static const char *describe_death(Work *w, const TxnRecords *records) {
+        if (NOTES(w, job_notes).crash)
+                return NOTES(w, job_notes).crash;
         if (!w->taken_over_from && txn_began_in_other_boot(records))
-                return "interrupted, and its host has rebooted or lost power";
-        return unit_kill_cause(getenv("SERVICE_RESULT"), streq(getenv("EXIT_STATUS"), "KILL"));
+                return "was interrupted, and its host has rebooted or lost power";
+        if (streq(getenv("EXIT_STATUS"), "KILL"))
+                return "was killed by signal 9, perhaps for lack of memory";
+        return NULL;
 }
 
 int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
@@ -145,6 +156,10 @@ int job_recover(Work *w, const Recovery *how, TxnState *ret, Error **reterr) {
                 return take_state(txn_state_of(records), ret);
         if (course == COURSE_TRANSACTION)
                 announce(w, txn_state_of(records));
+
+        r = note_crash(w, reterr);
+        if (r < 0)
+                return r;
 
         r = claim_job(w, how, course, reterr);
         if (r != 0)

@@ -100,6 +100,7 @@ class RecoverCase(LabCase):
 
 
 class Recover(RecoverCase):
+    sent_signals = ("SEGV",)
     seconds, independent = 35, True
 
     # The job's host is off in the middle of a step, and of the undo.
@@ -185,7 +186,7 @@ class Recover(RecoverCase):
     def test_3_worker_segfault(self):
         """PID 1 recovers it, in the same run of the unit: dhetcdd need not be there for that."""
         kill = When(self.lab, "unpack", "intent", lambda: self.worker("SEGV"))
-        self.add(address(3), expect=ROLLED_BACK)
+        self.assertIn("the worker crashed with signal SEGV", self.add(address(3), expect=ROLLED_BACK))
         kill.done()
         told = [e for e in self.journal(self.newest_job()["job"]) if e.get("_COMM") == "dhetcd-worker"]
         self.assertEqual(len({e["_PID"] for e in told}), 2)
