@@ -127,3 +127,29 @@ int data_place_find_own(DataPlace *ret, Error **reterr) {
         r = data_path_find_configured(config->data_dir, &real, reterr);
         return r < 0 ? r : data_place_find(real, ret, reterr);
 }
+
+/* Adds "/A", "/A/B" and so on for the path "/A/B/…". */
+static void add_prefixes(const char *path, char ***list) {
+        for (const char *end = path; end[0] && end[1];) {
+                _cleanup_free_ char *prefix = NULL;
+
+                end = strchrnul(end + 1, '/');
+                prefix = xstrndup(path, (size_t) (end - path));
+                strv_append_once(list, prefix);
+        }
+}
+
+void data_path_add_traversed(const char *path, char ***list) {
+        _cleanup_strv_ char **prefixes = NULL;
+
+        if (path[0] != '/')
+                return;
+
+        add_prefixes(path, &prefixes);
+        STRV_FOREACH (prefix, prefixes) {
+                _cleanup_free_ char *real = realpath(*prefix, NULL);
+
+                if (real)
+                        add_prefixes(real, list);
+        }
+}

@@ -7,16 +7,16 @@
 
 #include <ctype.h>
 #include <linux/magic.h>
-#include <sys/stat.h>
 #include <sys/vfs.h>
 
 #include "basic/names.h"
 #include "basic/string-util.h"
 #include "basic/untrusted-path.h"
+#include "disk/data-path.h"
 #include "disk/fstab.h"
 #include "systemd/unit-state.h"
 
-#define ZFS_MAGIC 0x2fc12fc1
+#define UNIT_NAME_LENGTH_MAX 255U
 #define BINDS_MAX 4U /* in a chain of bind mounts */
 
 /* The name is escaped as systemd.unit(5) describes. */
@@ -71,7 +71,7 @@ static int add_unit_file(sd_bus *bus, const char *unit, BootMounts *mounts) {
         if (where[0] != '/' || has_failed_condition(bus, path))
                 return 0;
 
-        boot_mounts_add(mounts, &(BootMount){ .where = where, .unit = unit });
+        boot_mounts_add(mounts, &(BootMount){ .where = where, .unit = unit, .time = MOUNT_LATE });
         return 0;
 }
 
@@ -124,70 +124,139 @@ static int list_boot_mounts(sd_bus *bus, BootMounts *mounts, Error **reterr) {
         return 0;
 }
 
-/* ---- a file system that the next boot lacks ---- */
+/* ---- the file systems that hold the data now ---- */
 
-/* Returns the real path of the nearest directory that exists, or NULL. */
-static char *resolve_existing(const char *path) {
-        _cleanup_free_ char *at = xstrdup(path);
-
-        while (strchr(at, '/')) {
-                char *real = realpath(at, NULL);
-
-                if (real || errno != ENOENT)
-                        return real;
-                *strrchr(at, '/') = '\0';
-        }
-        return NULL;
+static bool is_active(const char *state) {
+        return streq(state, "active") || streq(state, "reloading");
 }
 
-/* Shortens a real path to the top of its file system. The root file system leaves "". */
-static void cut_to_mount_point(char *path) {
-        struct stat own, parent;
-        char *slash;
+int data_mounts_list(sd_bus *bus, const char *data_dir, const char *wal_dir, char ***ret, Error **reterr) {
+        _cleanup_free_ char *snap = format("%s/member/snap", data_dir), *wal = format("%s/member/wal", data_dir);
+        _cleanup_strv_ char **directories = NULL, **mount_points = NULL;
 
-        while ((slash = strrchr(path, '/')) && stat(path, &own) >= 0) {
-                *slash = '\0';
-                if (stat(*path ? path : "/", &parent) < 0 || parent.st_dev != own.st_dev) {
-                        *slash = '/';
-                        return;
-                }
+        data_path_add_traversed(snap, &directories);
+        data_path_add_traversed(wal_dir ?: wal, &directories);
+
+        STRV_FOREACH (directory, directories) {
+                _cleanup_free_ char *unit = unit_name_of(*directory, ".mount"), *state = NULL;
+
+                if (strlen(unit) > UNIT_NAME_LENGTH_MAX)
+                        continue;
+
+                state = unit_read_property(bus, unit, "ActiveState");
+                if (!state)
+                        return fail(reterr, -EIO, "systemd does not report the state of %s", SHORT(unit));
+                if (is_active(state))
+                        strv_append(&mount_points, *directory);
         }
+
+        *ret = TAKE_PTR(mount_points);
+        return 0;
 }
 
-static bool is_mounted_by_hand(sd_bus *bus, const BootMounts *mounts, const char *mount_point) {
-        _cleanup_free_ char *unit = unit_name_of(mount_point, ".mount"), *state = NULL, *file = NULL, *source = NULL;
-        const BootMount *at_boot = boot_mounts_find(mounts, mount_point);
+/* Returns whether the next boot will have a mount unit for this active mount. systemd also makes units for the mounts
+ * that it finds in place, and keeps that of a deleted line of fstab until its next reload. */
+static bool has_unit_at_boot(sd_bus *bus, const BootMounts *mounts, const char *mount_point, const char *unit) {
+        _cleanup_free_ char *load = unit_read_property(bus, unit, "LoadState"), *source = NULL, *file = NULL;
 
-        if ((at_boot && streq(at_boot->where, mount_point)))
+        if (streq(load, "masked"))
                 return false;
-
-        /* A subvolume of btrfs has a device number of its own, but no active mount unit. */
-        state = unit_read_property(bus, unit, "ActiveState");
-        if (!streq(state, "active"))
-                return false;
-
-        /* The unit comes from a line that has "noauto", or that was deleted. */
-        source = unit_read_property(bus, unit, "SourcePath");
-        if (streq(source, FSTAB_PATH))
+        if (boot_mounts_get(mounts, mount_point))
                 return true;
 
+        source = unit_read_property(bus, unit, "SourcePath");
         file = unit_read_property(bus, unit, "FragmentPath");
-        return file && (!*file || path_is_below(file, "/run/systemd/transient"));
+        return !streq(source, FSTAB_PATH) && file && *file && !path_is_below(file, "/run/systemd/transient");
 }
 
-static void add_data_mount(sd_bus *bus, const BootMounts *mounts, HostFacts *facts) {
-        _cleanup_free_ char *path = resolve_existing(facts->data_directory.path ?: DH_ETCD_DATA_PARENT);
+static bool has_dependency(sd_bus *bus, const char *unit, const char *kind, const char *other) {
+        _cleanup_strv_ char **list = NULL;
+
+        return unit_read_list(bus, unit, kind, &list) >= 0 && strv_contains(list, other);
+}
+
+/* After= alone would let the unit start once the mount has failed. */
+static bool starts_only_after(sd_bus *bus, const char *unit, const char *mount) {
+        return has_dependency(bus, unit, "After", mount) &&
+               (has_dependency(bus, unit, "Requires", mount) || has_dependency(bus, unit, "BindsTo", mount) ||
+                has_dependency(bus, unit, "Requisite", mount));
+}
+
+static bool etcd_waits_for(sd_bus *bus, const BootMounts *mounts, const char *mount_point, const char *unit) {
+        _cleanup_free_ char *automount = unit_name_of(mount_point, ".automount"), *state = NULL;
+        const BootMount *line = boot_mounts_get(mounts, mount_point);
+
+        if (starts_only_after(bus, DH_ETCD_UNIT, unit))
+                return true;
+
+        /* A unit with DefaultDependencies=no may start before the local file systems are mounted. */
+        if (!has_dependency(bus, DH_ETCD_UNIT, "After", "sysinit.target"))
+                return false;
+
+        /* With an automount, etcd's first access waits for the file system. */
+        state = unit_read_property(bus, automount, "ActiveState");
+        if (is_active(state))
+                return true;
+        if (line && !line->unit)
+                return line->time == MOUNT_EARLY;
+        return starts_only_after(bus, "local-fs.target", unit);
+}
+
+static bool any_is_below(char *const *paths, const char *directory) {
+        STRV_FOREACH (path, paths)
+                if (path_is_below(*path, directory))
+                        return true;
+        return false;
+}
+
+static bool is_in_memory(const char *mount_point) {
         struct statfs fs;
 
-        /* ZFS mounts its file systems without fstab. */
-        if (!path || statfs(path, &fs) < 0 || fs.f_type == ZFS_MAGIC)
-                return;
+        return statfs(mount_point, &fs) >= 0 && (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC);
+}
 
-        cut_to_mount_point(path);
-        if (fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC)
-                facts->next_boot.data_in_memory = pool_text(&facts->pool, *path ? path : "/");
-        else if (*path && is_mounted_by_hand(bus, mounts, path))
-                facts->next_boot.data_not_mounted = pool_text(&facts->pool, path);
+/* The list has each mount before those below it. A mount requires those above it, so it is searched backwards. */
+static int judge_data_mounts(sd_bus *bus, const BootMounts *mounts, char *const *mount_points, HostFacts *facts,
+                             Error **reterr) {
+        _cleanup_strv_ char **awaited = NULL;
+        int r;
+
+        r = unit_read_list(bus, DH_ETCD_UNIT, "RequiresMountsFor", &awaited);
+        if (r < 0)
+                return fail(reterr, r, "systemd does not list the mounts of " DH_ETCD_UNIT ": %s", strerror(-r));
+
+        for (size_t i = strv_length(mount_points); i > 0; i--) {
+                const char *where = mount_points[i - 1];
+                _cleanup_free_ char *unit = unit_name_of(where, ".mount");
+                const BootMount *line = boot_mounts_get(mounts, where);
+
+                if (line && streq(line->bind_from, where)) /* This mount changes only the options. */
+                        continue;
+
+                if (!any_is_below(mount_points + i, where) && is_in_memory(where))
+                        facts->next_boot.data_in_memory = pool_text(&facts->pool, where);
+                else if (!has_unit_at_boot(bus, mounts, where, unit))
+                        facts->next_boot.data_not_mounted = pool_text(&facts->pool, where);
+                else if (!any_is_below(awaited, where) && !etcd_waits_for(bus, mounts, where, unit))
+                        facts->next_boot.data_not_awaited = pool_text(&facts->pool, where);
+                else
+                        strv_append(&awaited, where);
+        }
+        return 0;
+}
+
+static int add_data_mounts(sd_bus *bus, const BootMounts *mounts, HostFacts *facts, Error **reterr) {
+        const char *data_dir = facts->data_directory.path ?: DH_ETCD_DATA_PARENT;
+        _cleanup_strv_ char **mount_points = NULL;
+        int r;
+
+        r = data_mounts_list(bus, data_dir, facts->config.wal_dir, &mount_points, reterr);
+        if (r < 0)
+                return r;
+
+        if (!mount_points && is_in_memory("/"))
+                facts->next_boot.data_in_memory = "/";
+        return judge_data_mounts(bus, mounts, mount_points, facts, reterr);
 }
 
 /* ---- a file system that the next boot adds ---- */
@@ -200,7 +269,7 @@ static int is_pending(sd_bus *bus, const BootMount *mount, Error **reterr) {
         _cleanup_free_ char *load = NULL, *state = NULL, *automount_state = NULL;
 
         state = unit_read_property(bus, unit, "ActiveState");
-        if (streq(state, "active") || streq(state, "reloading"))
+        if (is_active(state))
                 return 0;
 
         load = unit_read_property(bus, unit, "LoadState");
@@ -324,8 +393,11 @@ static int add_facts(sd_bus *bus, HostFacts *facts, Error **reterr) {
         if (r < 0)
                 return r;
 
-        add_data_mount(bus, &mounts, facts);
-        return add_covers(bus, &mounts, facts, reterr);
+        r = add_covers(bus, &mounts, facts, reterr);
+        if (r < 0)
+                return r;
+
+        return add_data_mounts(bus, &mounts, facts, reterr);
 }
 
 void boot_mounts_add_facts(sd_bus *bus, HostFacts *facts) {

@@ -16,6 +16,7 @@ host_sources = files(
   'member.c',
   'method.c',
   'monit.c',
+  'mount-drop-in.c',
   'next-boot.c',
   'outline.c',
   'places.c',

@@ -193,7 +193,8 @@ typedef struct HostFacts {
         } other_etcd;
         struct {
                 const char *data_in_memory;   /* the mount point of etcd's data, if that is a tmpfs; else NULL */
-                const char *data_not_mounted; /* that mount point, if neither fstab nor a unit file has it; else NULL */
+                const char *data_not_mounted; /* a mount of that data without a line of fstab or a unit file */
+                const char *data_not_awaited; /* one that has either, but dh-etcd.service would not wait for it */
                 bool no_recovery;             /* dhetcd-recover.service is disabled or masked */
                 const char *mounts_error;     /* why the mounts of the next boot are unknown */
         } next_boot;

@@ -292,7 +292,7 @@ typedef struct PruneDataRequest {
 
 typedef struct ManageUnitRequest {
         Pool *pool;
-        const char *verb; /* start, stop, restart, enable or disable */
+        const char *verb; /* start, stop, restart, enable, disable or wait-for-mounts */
         struct {
                 const char *cluster, *member; /* etcd's IDs in hexadecimal */
         } alone;                              /* if set, the only member is told to elect itself */

@@ -2,6 +2,7 @@
 
 #include "stopped-member.h"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "basic/error.h"
@@ -63,10 +64,12 @@ static int make_note(const char *job, Error **reterr) {
                                reterr);
 }
 
-static int write_drop_in(const char *folder, const char *path, const char *text, Error **reterr) {
+int drop_in_write(const char *folder, const char *path, const char *text, Error **reterr) {
         int r;
 
         r = mkdir_durable(folder, 0755);
+        if (r > 0 && chmod(folder, 0755) < 0) /* The umask has closed the new directory to other users. */
+                r = -errno;
         if (r < 0)
                 return fail(reterr, r, "%s cannot be created: %s", folder, strerror(-r));
 
@@ -98,13 +101,13 @@ int start_block_set(const char *job, BlockScope scope, Error **reterr) {
                       "[Unit]\nAssertPathExists=!%s\n",
                       job, path);
         if (scope == BLOCK_UNTIL_BOOT)
-                return write_drop_in(RUNTIME_FOLDER, path, text, reterr);
+                return drop_in_write(RUNTIME_FOLDER, path, text, reterr);
 
         r = make_note(job, reterr);
         if (r < 0)
                 return r;
 
-        return write_drop_in(START_BLOCK_FOLDER, path, text, reterr);
+        return drop_in_write(START_BLOCK_FOLDER, path, text, reterr);
 }
 
 int start_block_adopt(const char *job, Error **reterr) {
@@ -161,7 +164,7 @@ int start_block_undo(const char *job, Error **reterr) {
         if (!note.text)
                 return start_block_lift(job, BLOCK_ACROSS_BOOTS, reterr);
 
-        r = write_drop_in(START_BLOCK_FOLDER, START_BLOCK_PATH, note.text, reterr);
+        r = drop_in_write(START_BLOCK_FOLDER, START_BLOCK_PATH, note.text, reterr);
         if (r < 0)
                 return r;
 

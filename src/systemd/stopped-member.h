@@ -18,6 +18,9 @@ typedef enum BlockScope {
         BLOCK_UNTIL_BOOT, /* for work after which, wherever it is cut short, a boot starts the right etcd or none */
 } BlockScope;
 
+/* Writes a drop-in, and creates its directory if necessary. All users can read both. */
+int drop_in_write(const char *folder, const char *path, const char *text, Error **reterr) _must_check_;
+
 const char *start_block_path(BlockScope scope);
 
 /* A block across boots takes the place of an earlier job's. */

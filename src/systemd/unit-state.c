@@ -413,3 +413,14 @@ char *unit_read_property(sd_bus *bus, const char *unit, const char *name) {
                 return NULL;
         return value;
 }
+
+int unit_read_list(sd_bus *bus, const char *unit, const char *name, char ***ret) {
+        _cleanup_free_ char *path = NULL;
+        int r;
+
+        r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
+        if (r < 0)
+                return r;
+
+        return sd_bus_get_property_strv(bus, SYSTEMD_SERVICE, path, "org.freedesktop.systemd1.Unit", name, NULL, ret);
+}

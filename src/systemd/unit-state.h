@@ -64,6 +64,9 @@ int unit_read_state(sd_bus *bus, const char *unit, UnitState *ret, Error **reter
 /* Returns a text property of org.freedesktop.systemd1.Unit, or NULL if systemd does not answer. Caller frees. */
 char *unit_read_property(sd_bus *bus, const char *unit, const char *name);
 
+/* Reads a property of the same interface that is a list of texts, such as After. */
+int unit_read_list(sd_bus *bus, const char *unit, const char *name, char ***ret) _must_check_;
+
 /* Reads what a unit's signal PropertiesChanged carries; the other members stay NULL or 0. The caller calls
  * unit_state_done() also after a failure. */
 int unit_read_changes(sd_bus_message *signal, UnitState *ret) _must_check_;

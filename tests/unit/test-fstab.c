@@ -24,24 +24,39 @@ static void read_text(const char *text, BootMounts *ret) {
         assert_int_equal(boot_mounts_read_fstab(ret, path), 0);
 }
 
+/* The expected results are those of systemd-fstab-generator 252. */
 static void test_lines(void **state) {
         static const struct {
-                const char *text, *where; /* NULL: nothing is mounted at boot */
+                const char *text, *where; /* NULL: systemd makes no unit */
+                MountTime time;
         } rows[] = {
-                { "UUID=1 /no/data xfs defaults,nofail 0 2\n", "/no/data" },
-                { "  LABEL=etcd\t/no//data/\text4", "/no/data" },
-                { "/dev/sdb /no/my\\040data xfs defaults\n", "/no/my data" },
-                { "server:/export /no/data/ nfs _netdev 0 0\n", "/no/data" },
-                { "/dev/sdb /no/data xfs noauto,x-systemd.automount 0 0\n", "/no/data" },
-                { "/dev/sdb /no/data xfs noauto,auto 0 0\n", "/no/data" },
-                { "/dev/sdb /no/data xfs noauto_da_alloc 0 0\n", "/no/data" },
-                { "/dev/sdb /no/data xfs defaults,noauto 0 0\n" },
-                { "/dev/sdb /no/data xfs noauto\r\n" },
+                { "  LABEL=etcd\t/no//data/\text4", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/my\\040data xfs defaults\n", "/no/my data", MOUNT_EARLY },
+                { "/dev/sdb no/data xfs defaults\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs noauto,x-systemd.automount 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs noauto,comment=systemd.automount 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs noauto,auto 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs nofail,fail 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs noauto_da_alloc 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs x-a=b\\,noauto 0 0\n", "/no/data", MOUNT_EARLY },
+                { "/dev/sdb /no/data xfs noauto\r\n", "/no/data", MOUNT_EARLY },
+                { "UUID=1 /no/data xfs defaults,nofail 0 2\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data/ xfs _netdev 0 0\n", "/no/data", MOUNT_LATE },
+                { "server:/export /no/data/ nfs4 defaults 0 0\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data ocfs2 defaults 0 0\n", "/no/data", MOUNT_LATE },
+                { "volume /no/data fuse.glusterfs defaults 0 0\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data xfs noauto,x-systemd.wanted-by=a.target\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data xfs x-systemd.required-by=a.service,noauto\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data xfs x-systemd.required-by=a.service\n", "/no/data", MOUNT_LATE },
+                { "/dev/sdb /no/data xfs noauto,defaults 0 0\n", "/no/data", MOUNT_ON_DEMAND },
+                { "/dev/sdb /no/data xfs noauto=1 0 0\n", "/no/data", MOUNT_ON_DEMAND },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/data xfs defaults\n", "/no/data", MOUNT_ON_DEMAND },
                 { " # /dev/sdb /no/data xfs defaults 0 0\n\n" },
                 { "/dev/sdb none swap sw 0 0\n/dev/sdc /no/data swap sw 0 0\n" },
+                { "map /no/data autofs defaults 0 0\n" },
                 { "/dev/sda / xfs defaults 0 1\n" },
-                { "/no/data /no/data none bind,noexec 0 0\n" },
-                { "/dev/sdb /no/data\n" },
+                { "/dev/sda\n" },
         };
 
         for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
@@ -50,8 +65,40 @@ static void test_lines(void **state) {
                 read_text(rows[i].text, &mounts);
                 if (mounts.n_items != (rows[i].where ? 1 : 0))
                         fail_msg("%zu mounts in %s", mounts.n_items, rows[i].text);
-                if (rows[i].where)
-                        assert_string_equal(mounts.items[0].where, rows[i].where);
+                if (!rows[i].where)
+                        continue;
+
+                assert_string_equal(mounts.items[0].where, rows[i].where);
+                if (mounts.items[0].time != rows[i].time)
+                        fail_msg("time %u for %s", mounts.items[0].time, rows[i].text);
+        }
+}
+
+static void test_which_lines_hide_a_path(void **state) {
+        static const struct {
+                const char *text;
+                bool hides;
+        } rows[] = {
+                { "/dev/sdb /no/data xfs nofail\n", true },
+                { "/dev/sdb /no/data xfs noauto\n", false },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/data/logs xfs defaults\n", true },
+                { "/dev/sdb /no/data xfs noauto\n/no/data/logs /no/logs bind defaults\n", true },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs x-systemd.requires-mounts-for=/no/data/a\n", true },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs x-systemd.wants=/no/data\n", true },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs x-systemd.requires=no-d\\x61ta.mount\n", true },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs x-systemd.requires=no-data.service\n", false },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs x-systemd.after=/no/data\n", false },
+                { "/dev/sdb /no/data xfs noauto\n/dev/sdc /no/b xfs noauto,x-systemd.requires=/no/data\n", false },
+                { "/dev/sdb /no/data xfs noauto,x-systemd.wanted-by\n", false },
+                { "/no/data /no/data none bind,noexec\n", false },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_(boot_mounts_done) BootMounts mounts = {};
+
+                read_text(rows[i].text, &mounts);
+                if (!!boot_mounts_find(&mounts, "/no/data/etcd") != rows[i].hides)
+                        fail_msg("wrong result for %s", rows[i].text);
         }
 }
 
@@ -88,6 +135,7 @@ static void test_unreadable_file(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_lines),
+                cmocka_unit_test(test_which_lines_hide_a_path),
                 cmocka_unit_test(test_links_are_resolved),
                 cmocka_unit_test(test_the_deepest_mount_contains_a_path),
                 cmocka_unit_test(test_unreadable_file),

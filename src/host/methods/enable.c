@@ -16,6 +16,7 @@
 #include "deephaven/yaml/config-yaml.h"
 #include "disk/data-directory.h"
 #include "host/member.h"
+#include "host/mount-drop-in.h"
 #include "host/scripts/join-failure.h"
 #include "host/scripts/learner-restart.h"
 #include "host/scripts/peer-wait.h"
@@ -240,6 +241,10 @@ int enable_run(const Call *c, json_t **ret, Error **reterr) {
         _cleanup_free_ char *unit = format(DHETCD_EXEC_UNIT, c->job, c->step, SCRIPT);
         _cleanup_(transfer_watch_done) TransferWatch watch = {};
         int r;
+
+        r = mount_drop_in_update(c, reterr);
+        if (r < 0)
+                return r;
 
         /* A job that was abandoned may have left its block. */
         r = member_unblock(c, reterr);

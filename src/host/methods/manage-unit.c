@@ -10,6 +10,7 @@
 #include "systemd/transient-unit.h"
 #include "systemd/unit-state.h"
 #include "host/member.h"
+#include "host/mount-drop-in.h"
 
 #define ELECTION_UNIT "dhetcd-etcd-election.service"
 #define ELECTION_START_TIMEOUT (10 * USEC_PER_SEC)
@@ -62,7 +63,10 @@ static int run_verb(const Call *c, const char *verb, Error **reterr) {
                 return member_restart(c, reterr);
         if (streq(verb, "enable") || streq(verb, "disable"))
                 return member_enable(c, streq(verb, "enable"), reterr);
-        return fail(reterr, -EINVAL, "'%s' is not one of start, stop, restart, enable, disable", SHORT(verb ?: ""));
+        if (streq(verb, "wait-for-mounts"))
+                return mount_drop_in_update(c, reterr);
+        return fail(reterr, -EINVAL, "'%s' is not one of start, stop, restart, enable, disable, wait-for-mounts",
+                    SHORT(verb ?: ""));
 }
 
 int manage_unit_run(const Call *c, json_t **ret, Error **reterr) {

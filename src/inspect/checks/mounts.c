@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 
-/* Whether the next boot mounts a file system over etcd's data. A member then starts without data, and several such
- * members form an empty cluster without authentication. */
+/* Whether etcd finds its data after the next boot. A file system may be mounted over the data, or too late. A member
+ * then starts without data, and several such members form an empty cluster without authentication. */
 
 #include "basic/advice.h"
 #include "subjects.h"
 
 static bool is_new(const ViewHost *h) {
         return h->role == ROLE_JOINING || h->role == ROLE_JOINED;
+}
+
+static bool stays_member(const View *v, const ViewHost *h) {
+        return view_member_at(v, h->address) && !is_new(h) && h->role != ROLE_LEAVING && h->role != ROLE_LEFT;
 }
 
 static const CoverFacts *find_cover(const HostFacts *facts, const char *directory) {
@@ -66,9 +70,7 @@ void check_data_covered(Examiner *e, const ViewHost *h) {
         Finding *f;
 
         cover = cover ?: find_cover(&h->facts, h->facts.config.wal_dir);
-        if (!cover || !view_member_at(e->view, h->address))
-                return;
-        if (is_new(h) || h->role == ROLE_LEAVING || h->role == ROLE_LEFT)
+        if (!cover || !stays_member(e->view, h))
                 return;
 
         f = add_cover(e, h, cover);
@@ -76,6 +78,38 @@ void check_data_covered(Examiner *e, const ViewHost *h) {
                         SHELL_QUOTED(cover->unit ?: "/etc/fstab"),
                         advise_text("before any reboot, remove this mount, or stop etcd and move its data to that file "
                                     "system"));
+}
+
+/* A new node gets the drop-in from its job. */
+void check_mount_not_awaited(Examiner *e, const ViewHost *h) {
+        const char *mount_point = h->facts.next_boot.data_not_awaited;
+        Finding *f;
+
+        if (!mount_point || !stays_member(e->view, h) || !h->facts.has_config ||
+            !streq(h->facts.unit.load_state, "loaded"))
+                return;
+
+        f = finding_add(e, h->address, NULL,
+                        DH_ETCD_UNIT " does not wait for %s, so etcd starts without its data if that is mounted late "
+                                     "or not at all",
+                        SHORT(mount_point));
+        finding_command(f, NULL, "dhetcd doctor --fix", advise_text("adds a drop-in, and restarts nothing"));
+        finding_fix(f, &(FindingFix){});
+}
+
+void check_mount_without_unit(Examiner *e, const ViewHost *h) {
+        const char *mount_point = h->facts.next_boot.data_not_mounted;
+        Finding *f;
+
+        if (!mount_point || !(is_new(h) || stays_member(e->view, h)))
+                return;
+
+        f = finding_add(e, h->address, "mount",
+                        "etcd's data is on %s, which neither /etc/fstab nor a unit file mounts. etcd cannot wait for "
+                        "that mount, and may start without its data after the next boot",
+                        SHORT(mount_point));
+        finding_command(f, h->address, "findmnt %s", SHELL_QUOTED(mount_point),
+                        advise_text("add this mount to /etc/fstab; for ZFS, see zfs-mount-generator(8)"));
 }
 
 void check_mounts_unknown(Examiner *e, const ViewHost *h) {

@@ -391,11 +391,6 @@ void check_next_boot(Examiner *e, const ViewHost *h) {
                 finding_add(e, h->address, NULL,
                             "etcd's data is on %s, a file system in memory, so the next boot erases it",
                             SHORT(h->facts.next_boot.data_in_memory));
-        if (h->facts.next_boot.data_not_mounted)
-                finding_add(e, h->address, NULL,
-                            "etcd's data is on %s, which neither /etc/fstab nor a unit file mounts. Unless something "
-                            "else mounts it, etcd does not find its data after the next boot",
-                            SHORT(h->facts.next_boot.data_not_mounted));
         if (h->facts.next_boot.no_recovery)
                 finding_add(
                         e, h->address, NULL,

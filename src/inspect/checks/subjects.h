@@ -50,7 +50,8 @@ MemberCheck check_data_damaged, check_data_directory_unknown, check_dead_learner
         check_phantom_voter, check_voter_silent, check_voter_behind;
 
 /* mounts.c */
-HostCheck check_new_node_covered, check_data_covered, check_mounts_unknown;
+HostCheck check_new_node_covered, check_data_covered, check_mount_not_awaited, check_mount_without_unit,
+        check_mounts_unknown;
 
 /* peers.c */
 HostCheck check_new_node_paths, check_new_node_paths_unknown, check_peers;

@@ -6,6 +6,7 @@ kind_sources += files(
   'repair-clients.c',
   'repair-config.c',
   'repair-learner.c',
+  'repair-mounts.c',
   'repair-owner.c',
   'repair-try.c',
   'repair-verify.c',

@@ -9,6 +9,7 @@ static const Step *const steps[] = {
         &step_repair_config,  /* initial-cluster = the voters, state "new" */
         &step_repair_clients,
         &step_repair_owner,   /* of data directories */
+        &step_repair_mounts,
         &step_repair_try,     /* a failure rolls back */
         &step_repair_verify,  /* runs the doctor again; a failure rolls back */
         &step_repair_learner, /* the point of no return: a learner that is removed has no way back */

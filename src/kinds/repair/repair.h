@@ -9,8 +9,8 @@
 #include "protocol/finding.h"
 
 extern const Examination repair_examination;
-extern const Step step_repair_config, step_repair_clients, step_repair_owner, step_repair_try, step_repair_verify,
-        step_repair_learner;
+extern const Step step_repair_config, step_repair_clients, step_repair_owner, step_repair_mounts, step_repair_try,
+        step_repair_verify, step_repair_learner;
 
 /* A finding that the job fixes. */
 typedef struct Repair {

@@ -52,6 +52,7 @@ class NewNode(CoveredCase):
                                         (own, "defaults", True),
                                         (f"{own}/member/wal", "defaults", True),
                                         ("/var/lib/etcd", "noauto,x-systemd.automount", True),
+                                        ("/var/lib/etcd", "noauto,x-systemd.wanted-by=multi-user.target", True),
                                         ("/var/lib/etcd", "noauto", False),
                                         ("/var/lib/etcd/dh/c0ther", "defaults", False),
                                         ("/var/lib/etcd/backups", "defaults", False),

@@ -50,7 +50,7 @@ class NextBoot(DistributionCase):
         self.addCleanup(self.sh, "dh2", f"{STOP_DAEMON}; umount /var/lib/etcd; : >/etc/fstab")
         self.assertIn("/var/lib/etcd, which neither /etc/fstab nor a unit file mounts", self.plan())
         self.sh("dh2", "echo 'disk /var/lib/etcd overlay noauto' >/etc/fstab; systemctl daemon-reload")
-        self.assertIn("/var/lib/etcd, which neither /etc/fstab nor a unit file mounts", self.plan())
+        self.assertNotIn("next boot", self.plan())
         self.sh("dh2", "echo 'disk /var/lib/etcd/ overlay defaults' >/etc/fstab")
         self.assertNotIn("next boot", self.plan())
 

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+
+#include "engine/hosts.h"
+#include "repair.h"
+
+static int repair_mounts_check(void *world, Error **ret_why) {
+        if (repair_find(world, "data-mount", NULL))
+                return 1;
+
+        skip_step(ret_why, "no member would start without its disk");
+        return 0;
+}
+
+static int repair_mounts_apply(void *world, Error **reterr) {
+        Work *w = world;
+
+        FOREACH_HOST (h, w, HOSTS_PRESENT) {
+                int r;
+
+                if (!repair_find(w, "data-mount", h->address))
+                        continue;
+
+                r = snapshot_host(w, h, reterr);
+                if (r < 0)
+                        return r;
+
+                r = host_unit_verb(h->client, w->job, step_repair_mounts.name, "wait-for-mounts",
+                                   w->config->step_timeout_usec, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return 0;
+}
+
+const Step step_repair_mounts = {
+        .name = "repair-mounts",
+        .title = "Making etcd wait for its data disk",
+        .check = repair_mounts_check,
+        .apply = repair_mounts_apply,
+};
