@@ -9,11 +9,16 @@
 
 #include <endian.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "basic/string-util.h"
+#include "basic/untrusted-path.h"
+
+#define REMOVED_MAX 4096U
 #define MAGIC 0xed0cdaedU
 #define PAGE_BRANCH 0x01U
 #define PAGE_LEAF 0x02U
@@ -183,41 +188,59 @@ uint64_t database_read_index(int fd) {
         return open_database(fd, &db) ? read_number(&db, "meta", "consistent_index") : 0;
 }
 
-/* The keys of the bucket are the lease IDs. `budget` limits the number of pages, which may form a cycle. */
-static bool list_leases(Database *db, uint64_t page, unsigned depth, size_t *budget, DatabaseState *state) {
+/* Called for each key of a bucket. Returns 1 to continue, 0 to stop, or a negative errno. */
+typedef int (*KeyVisitor)(Database *db, uint64_t offset, uint32_t size, void *userdata);
+
+/* Returns like the visitor. `budget` limits the number of pages, which may form a cycle. */
+static int visit_keys(Database *db, uint64_t page, unsigned depth, size_t *budget, KeyVisitor visit, void *userdata) {
         PageHeader header;
 
         if (page == 0 || depth == DEPTH_MAX || (*budget)-- == 0 || !read_at(db, page, &header, sizeof(header)))
-                return false;
+                return -EBADMSG;
         if (header.flags != PAGE_LEAF && header.flags != PAGE_BRANCH)
-                return false;
+                return -EBADMSG;
 
-        for (unsigned i = 0; i < header.count && state->n_leases < DATABASE_LEASES_MAX; i++) {
-                uint64_t at = page + sizeof(header) + i * sizeof(Element), id;
+        for (unsigned i = 0; i < header.count; i++) {
+                uint64_t at = page + sizeof(header) + i * sizeof(Element);
                 Element e;
+                int r;
 
                 if (!read_at(db, at, &e, sizeof(e)))
-                        return false;
+                        return -EBADMSG;
 
-                if (header.flags == PAGE_BRANCH) {
-                        if (!list_leases(db, e.branch.child * db->page_size, depth + 1, budget, state))
-                                return false;
-                        continue;
-                }
-
-                if (e.leaf.key_size != sizeof(id) || !read_at(db, at + e.leaf.position, &id, sizeof(id)))
-                        return false;
-                state->leases[state->n_leases++] = be64toh(id);
+                if (header.flags == PAGE_BRANCH)
+                        r = visit_keys(db, e.branch.child * db->page_size, depth + 1, budget, visit, userdata);
+                else
+                        r = visit(db, at + e.leaf.position, e.leaf.key_size, userdata);
+                if (r <= 0)
+                        return r;
         }
-        return true;
+        return 1;
+}
+
+/* bbolt reuses the pages of a transaction only after it has committed the next one. */
+static bool is_outdated(const Database *db) {
+        Database now;
+
+        return !open_database(db->fd, &now) || now.transaction != db->transaction;
+}
+
+static int add_lease(Database *db, uint64_t offset, uint32_t size, void *userdata) {
+        DatabaseState *state = userdata;
+        uint64_t id;
+
+        if (size != sizeof(id) || !read_at(db, offset, &id, sizeof(id)))
+                return -EBADMSG;
+
+        state->leases[state->n_leases++] = be64toh(id);
+        return state->n_leases < DATABASE_LEASES_MAX;
 }
 
 int database_read_state(int fd, DatabaseState *ret) {
         size_t budget = DATABASE_LEASES_MAX;
-        uint64_t transaction;
         uint8_t enabled;
-        bool has_leases;
         Database db;
+        int r;
 
         if (!open_database(fd, &db))
                 return -EBADMSG;
@@ -226,12 +249,62 @@ int database_read_state(int fd, DatabaseState *ret) {
         ret->auth_revision = read_number(&db, "auth", "authRevision");
         ret->auth_enabled = read_value(&db, "auth", "authEnabled", &enabled, sizeof(enabled)) && enabled == 1;
         ret->n_leases = 0;
-        has_leases = list_leases(&db, find_bucket(&db, "lease"), /* depth= */ 0, &budget, ret);
-
-        /* bbolt reuses the pages of a transaction only after it has committed the next one. */
-        transaction = db.transaction;
-        if (!open_database(fd, &db) || db.transaction != transaction)
+        r = visit_keys(&db, find_bucket(&db, "lease"), /* depth= */ 0, &budget, add_lease, ret);
+        if (is_outdated(&db))
                 return -EAGAIN;
 
-        return has_leases && ret->auth_revision > 0 ? 0 : -EBADMSG;
+        return r >= 0 && ret->auth_revision > 0 ? 0 : -EBADMSG;
+}
+
+static int add_removed(Database *db, uint64_t offset, uint32_t size, void *userdata) {
+        char id[sizeof("0123456789abcdef")] = "", ***ids = userdata;
+
+        if (size >= sizeof(id) || !read_at(db, offset, id, size) || strspn(id, "0123456789abcdef") != size)
+                return -EBADMSG;
+        if (strv_length(*ids) == REMOVED_MAX)
+                return -E2BIG;
+
+        strv_append(ids, id);
+        return 1;
+}
+
+int database_read_removed(int fd, char ***ret) {
+        for (unsigned i = 0; i < DATABASE_ATTEMPTS; i++) {
+                _cleanup_strv_ char **ids = NULL;
+                size_t budget = REMOVED_MAX;
+                Database db;
+                int r;
+
+                if (!open_database(fd, &db))
+                        return -EBADMSG;
+
+                r = visit_keys(&db, find_bucket(&db, "members_removed"), /* depth= */ 0, &budget, add_removed, &ids);
+                if (is_outdated(&db))
+                        continue;
+                if (r < 0)
+                        return r;
+
+                *ret = TAKE_PTR(ids);
+                return 0;
+        }
+        return -EAGAIN;
+}
+
+int database_open(const char *data_dir, Error **reterr) {
+        _cleanup_free_ char *path = format("%s/member/snap", data_dir), *directory = NULL;
+        _cleanup_close_ int directory_fd = -EBADF;
+        int fd, r;
+
+        r = untrusted_path_resolve(path, &directory, reterr);
+        if (r < 0)
+                return r;
+
+        directory_fd = untrusted_path_open(directory);
+        if (directory_fd < 0)
+                return fail(reterr, directory_fd, "%s cannot be opened: %s", path, strerror(-directory_fd));
+
+        fd = openat(directory_fd, "db", O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
+        if (fd < 0)
+                return fail(reterr, -errno, "%s/db cannot be opened: %s", path, strerror(errno));
+        return fd;
 }

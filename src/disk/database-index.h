@@ -5,8 +5,13 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "basic/cleanup.h"
+#include "basic/error.h"
 #include "protocol/host-answers.h"
+
+#define DATABASE_ATTEMPTS 200U /* A read takes far less time than there is between two commits. */
+
+/* Returns a descriptor of the database in a data directory, or a negative errno. */
+int database_open(const char *data_dir, Error **reterr) _must_check_;
 
 /* Returns the raft index of the last entry that an etcd database contains, which etcd calls its consistent index.
  * Returns 0 if the file cannot be read or has no such index. No etcd may be writing to the file. */
@@ -22,3 +27,6 @@ typedef struct DatabaseState {
 /* Reads the last committed transaction of a database, which etcd may be using. Returns -EAGAIN if etcd has committed
  * another one meanwhile, and -EBADMSG if the file is not a readable etcd database. */
 int database_read_state(int fd, DatabaseState *ret) _must_check_;
+
+/* Lists the IDs of the members that the cluster has removed, in hexadecimal. etcd may be using the database. */
+int database_read_removed(int fd, char ***ret) _must_check_;

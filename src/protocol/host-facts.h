@@ -20,6 +20,7 @@ DECLARE_RECORD_PART(CertificateFacts, certificate_facts);
 typedef struct DirectoryFacts {
         const char *state;  /* "absent", "empty", "in-use" */
         int64_t free_bytes; /* -1: unknown */
+        MemberIdentity identity;
 } DirectoryFacts;
 DECLARE_RECORD_PART(DirectoryFacts, directory_facts);
 
@@ -113,6 +114,10 @@ typedef struct HostFacts {
         const char *left_by;     /* the job with which it has left the cluster, by its history */
         char *const *awaited;    /* the former members that have an order, and have not been heard of */
         MemberIdentity identity; /* of the data in its data directory */
+        struct {                 /* the members that etcd has removed, according to the database in that directory */
+                bool known;
+                char *const *ids; /* hexadecimal */
+        } removed;
         const Unfinished *unfinished;
         bool state_with_data; /* dhetcd's state is on the file system of etcd's data */
         struct {

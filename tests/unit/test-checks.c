@@ -1191,7 +1191,8 @@ static char *messages_of(const char *id, Moment moment, const Change set[static 
 /* clang-format off */
 #define SYNCS(host, msec) { "hosts." #host ".survey.syncs", "{'count':5,'usec':" #msec "000}" }
 #define DATA(state) { NEW "identity", "{'cluster_id':193,'member_id':163}" }, { NEW "unit", state },                   \
-        { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000}}" }
+        { NEW "data_directories", "{'c12345678':{'state':'in-use','free_bytes':9000000000,"                              \
+                                  "'identity':{'cluster_id':193,'member_id':163}}}" }
 #define SCHEDULE(state) { F "nights", "{'schedules':[{'nodes':['10.0.0.9'],'state':'" state "','date':'Sat'}]}" }
 /* clang-format on */
 
@@ -1322,7 +1323,6 @@ static void test_node_of_other_side(void **state) {
                 { "10.0.0.8 is on the other",
                   NULL,
                   { DATA("{'active_state':'inactive'}"), { NEW "history", "{'state':{'rivals':['10.0.0.8']}}" } } },
-                { NULL, "--move-data-aside", { DATA("{'active_state':'inactive'}") } },
                 { NULL, "systemctl stop", { DATA("{'active_state':'activating','sub_state':'auto-restart'}") } },
                 { NULL, "systemctl stop", { DATA("{'active_state':'active'}"), { NEW "left_by", "'0badcafe'" } } },
                 { NULL, "systemctl stop", { DATA("{'active_state':'active'}"), { NEW "cluster_id", "'c2'" } } },
@@ -1334,6 +1334,35 @@ static void test_node_of_other_side(void **state) {
 
                 assert_refusal(i, split, rows[i].split);
                 assert_refusal(i, in_use, rows[i].in_use);
+        }
+}
+
+#define FORGOTTEN DATA("{'active_state':'inactive'}")
+#define REMOVED(ids)                                                                                                   \
+        { F "identity", "{'cluster_id':193,'member_id':162}" }, {                                                      \
+                F "removed", "{'known':true,'ids':" ids "}"                                                            \
+        }
+
+static void test_data_newer(void **state) {
+        static const struct {
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "refused: 10.0.0.3: /var/lib/etcd/dh/c12345678 has the data of member a3",
+                  { FORGOTTEN, REMOVED("['a9']") } },
+                { "No member's database could be read", { FORGOTTEN } },
+                { NULL, { FORGOTTEN, REMOVED("['a9','a3']") } },
+                { NULL, { FORGOTTEN, REMOVED("[]"), { NEW "left_by", "'0badcafe'" } } },
+                /* The data is that of another cluster, as after a restore. */
+                { NULL, { FORGOTTEN, REMOVED("[]"), { NEW "data_directories.c12345678.identity.cluster_id", "194" } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *newer = messages_of("data-newer", MOMENT_PREFLIGHT, rows[i].set);
+                _cleanup_free_ char *in_use = messages_of("node-in-use", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, newer, rows[i].words);
+                assert_refusal(i, in_use, rows[i].words ? NULL : "--move-data-aside");
         }
 }
 
@@ -2016,6 +2045,7 @@ int main(void) {
                 cmocka_unit_test(test_blocked_paths),
                 cmocka_unit_test(test_late_reply_is_no_firewall),
                 cmocka_unit_test(test_node_of_other_side),
+                cmocka_unit_test(test_data_newer),
                 cmocka_unit_test(test_schedule_leaves),
                 cmocka_unit_test(test_timer_of_leaving_member),
                 cmocka_unit_test(test_installer_and_etcd),

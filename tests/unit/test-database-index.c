@@ -51,10 +51,20 @@ static void test_state(void **state) {
         assert_int_equal(database_read_state(empty, &found), -EBADMSG);
 }
 
+static void test_removed_members(void **state) {
+        _cleanup_close_ int fd = open(SAMPLE, O_RDONLY | O_CLOEXEC), empty = memfd_create("db", MFD_CLOEXEC);
+        char **ids = NULL;
+
+        assert_int_equal(database_read_removed(fd, &ids), 0);
+        assert_null(ids);
+        assert_int_equal(database_read_removed(empty, &ids), -EBADMSG);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_sample),
                 cmocka_unit_test(test_state),
+                cmocka_unit_test(test_removed_members),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

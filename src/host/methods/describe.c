@@ -29,6 +29,7 @@
 #include "disk/data-directory.h"
 #include "disk/data-owner.h"
 #include "disk/data-path.h"
+#include "disk/database-index.h"
 #include "disk/history/history.h"
 #include "disk/lock-file.h"
 #include "disk/own-address.h"
@@ -271,14 +272,18 @@ static json_t *data_directories(void) {
 
         while (d && (e = readdir(d)) && json_object_size(list) < DIRECTORIES_MAX) {
                 _cleanup_free_ char *path = format("%s/%s", DH_ETCD_DATA_PARENT, e->d_name);
+                _cleanup_free_ char *wal = format("%s/%s/member/wal", DH_ETCD_DATA_PARENT, e->d_name);
                 DataDirectoryState state;
 
-                if (e->d_name[0] != '.' && data_directory_state(path, &state, NULL) >= 0)
-                        (void) json_object_set_new(
-                                list, e->d_name,
-                                record_write(
-                                        directory_facts_type(),
-                                        &(DirectoryFacts){ data_directory_state_to_string(state), free_bytes(path) }));
+                if (e->d_name[0] == '.' || data_directory_state(path, &state, NULL) < 0)
+                        continue;
+
+                const DirectoryFacts entry = {
+                        .state = data_directory_state_to_string(state),
+                        .free_bytes = free_bytes(path),
+                        .identity = wal_read_identity(wal),
+                };
+                (void) json_object_set_new(list, e->d_name, record_write(directory_facts_type(), &entry));
         }
         return list;
 }
@@ -309,6 +314,21 @@ static MemberIdentity read_identity(const ConfigYaml *c) {
         return wal_read_identity(path);
 }
 
+static void add_removed_members(HostFacts *facts) {
+        _cleanup_strv_ char **ids = NULL;
+        _cleanup_close_ int fd = -EBADF;
+
+        if (!facts->data_directory.path)
+                return;
+
+        fd = database_open(facts->data_directory.path, NULL);
+        if (fd < 0 || database_read_removed(fd, &ids) < 0)
+                return;
+
+        facts->removed.known = true;
+        facts->removed.ids = pool_texts(&facts->pool, ids);
+}
+
 static void add_config(HostFacts *facts, const UnitState *unit) {
         _cleanup_(config_yaml_freep) ConfigYaml *c = NULL;
         _cleanup_free_ Error *why = NULL;
@@ -322,6 +342,7 @@ static void add_config(HostFacts *facts, const UnitState *unit) {
         add_trust(facts, c, unit);
         add_data_directory(facts, c);
         facts->identity = read_identity(c);
+        add_removed_members(facts);
         add_obstacles(facts, c, unit);
         facts->data_directories = pool_take_json(&facts->pool, data_directories());
         facts->data_parent_free_bytes = free_bytes(DH_ETCD_DATA_PARENT);

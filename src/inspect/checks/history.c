@@ -124,6 +124,86 @@ void check_node_apart(Examiner *e, const ViewHost *h) {
         finding_command(f, h->address, "dhetcd doctor", advise_text("compare the two sides"));
 }
 
+/* The data that a job would move aside on a host. */
+typedef struct HostData {
+        MemberIdentity identity;
+        const char *path; /* NULL: it is in the usual directory of this installation */
+} HostData;
+
+/* A new node may have kept its data disk, and lost the config.yaml that points to it. */
+static HostData find_data(const View *v, const ViewHost *h) {
+        DirectoryFacts usual = host_facts_directory(&h->facts, v->job.vendor_cluster_id ?: "");
+
+        if (h->role == ROLE_JOINING && usual.identity.cluster_id != 0)
+                return (HostData){ .identity = usual.identity };
+        if (streq(h->facts.data_directory.state, "in-use"))
+                return (HostData){ .identity = h->facts.identity, .path = h->facts.data_directory.path };
+        return (HostData){};
+}
+
+static bool shows_removals(const View *v, const ViewHost *h) {
+        return h->facts.removed.known && h->facts.identity.cluster_id == v->cluster.list->cluster_id &&
+               view_member_by_id(v, h->facts.identity.member_id);
+}
+
+static bool removals_are_known(const View *v) {
+        FOREACH_VIEW_HOST (h, v)
+                if (shows_removals(v, h))
+                        return true;
+        return false;
+}
+
+/* etcd records the ID of every member that it has removed. If the cluster has no trace of one of its own members, it has
+ * gone back to a state from before that member joined. A rescue or an abandonment may give up a member that the cluster
+ * does not know, which the host's history then shows. */
+bool host_may_have_newer_data(const View *v, const ViewHost *h) {
+        MemberIdentity data = find_data(v, h).identity;
+
+        if (v->cluster.source != LIST_OF_QUORUM || data.cluster_id != v->cluster.list->cluster_id)
+                return false;
+        if (view_member_by_id(v, data.member_id) || h->facts.left_by)
+                return false;
+
+        FOREACH_VIEW_HOST (member, v)
+                if (shows_removals(v, member) && strv_contains(member->facts.removed.ids, ID_TEXT(data.member_id)))
+                        return false;
+        return true;
+}
+
+static const char *status_tool(const View *v) {
+        FOREACH_VIEW_MEMBER (m, v)
+                if (member_works(m) && strncmp(m->status.version, "3.4.", strlen("3.4.")) == 0)
+                        return "etcdctl";
+        return "etcdutl";
+}
+
+void check_data_newer(Examiner *e, const ViewHost *h) {
+        const View *v = e->view;
+        HostData data = find_data(v, h);
+        _cleanup_free_ char *path = NULL;
+        Finding *f;
+
+        if (e->moment == MOMENT_DOCTOR &&
+            (h->facts.lock.job || v->n_sides > 0 || !v->cluster.list || !removals_are_known(v)))
+                return;
+        if (e->moment != MOMENT_DOCTOR && h->role != ROLE_JOINING && h->role != ROLE_LEAVING)
+                return;
+        if (!host_may_have_newer_data(v, h) || (h->role == ROLE_JOINING && node_is_of_other_side(v, h)))
+                return;
+
+        path = data.path ? xstrdup(data.path) : format(DH_ETCD_DATA_PARENT "/%s", v->job.vendor_cluster_id ?: "");
+        f = finding_add(e, h->address, NULL,
+                        "%s has the data of member %" PRIx64 " of this cluster, which the cluster does not list%s",
+                        SHORT(path), data.identity.member_id,
+                        removals_are_known(v) ? " and has never removed, as after the revert of a machine"
+                                              : ". No member's database could be read to see whether it was removed");
+        finding_command(
+                f, h->address, "%s snapshot status -w table %s/member/snap/db", status_tool(v), SHELL_QUOTED(path),
+                advise_text("Stop etcd there first, and compare the revision with the cluster's, which is %" PRId64
+                            ". If you can do without that data, move the directory away by hand",
+                            v->cluster.revision));
+}
+
 void check_host_behind(Examiner *e, const ViewHost *h) {
         const HistoryState *state = &h->facts.history.state;
         Finding *f;
@@ -160,6 +240,8 @@ void check_removed_enabled(Examiner *e, const ViewHost *h) {
                 return;
         if (view_member_by_id(e->view, data->member_id) || view_member_at(e->view, h->address) ||
             !streq(h->facts.unit.unit_file_state, "enabled") || h->facts.history.state.behind > 0 || h->misses_entries)
+                return;
+        if (removals_are_known(e->view) && host_may_have_newer_data(e->view, h))
                 return;
 
         finding_command(finding_add(e, h->address, "enabled",

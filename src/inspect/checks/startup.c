@@ -20,7 +20,8 @@ void check_learner_state(Examiner *e, const ViewMember *m, const HostFacts *fact
         Finding *f;
 
         if (!facts || !m->learner || m->health != MEMBER_NOT_STARTED ||
-            !streq(facts->config.initial_cluster_state, "new"))
+            !streq(facts->config.initial_cluster_state, "new") ||
+            host_may_have_newer_data(e->view, view_host(e->view, m->address)))
                 return;
 
         id = shell_word(facts->cluster_id, "ID");
@@ -36,6 +37,8 @@ void check_learner_data(Examiner *e, const ViewMember *m, const HostFacts *facts
         Finding *f;
 
         if (!path || !m->learner || !member_never_started(m) || !streq(facts->data_directory.state, "in-use"))
+                return;
+        if (host_may_have_newer_data(e->view, view_host(e->view, m->address)))
                 return;
 
         f = finding_add(e, m->address, NULL, "%s is not empty, but this member has never started", path);
@@ -286,7 +289,7 @@ void check_node_in_use(Examiner *e, const ViewHost *h) {
         else if (h->facts.data_directory.refused)
                 finding_add(e, h->address, NULL, "%s",
                             host_facts_problem(&h->facts, h->address, h->facts.data_directory.refused));
-        else if (streq(place.state, "in-use") && !e->view->job.move_data_aside)
+        else if (streq(place.state, "in-use") && !e->view->job.move_data_aside && !host_may_have_newer_data(e->view, h))
                 finding_add(e, h->address, NULL, "the data directory %s/%s is not empty, so etcd would not join",
                             DH_ETCD_DATA_PARENT, id,
                             advise("Check that directory. To move it aside and add the node, run",

@@ -119,3 +119,6 @@ void check_unfinished(Examiner *e, const ViewHost *h);
 void check_node_apart(Examiner *e, const ViewHost *h);
 /* Returns whether a new node serves or holds this installation's data, and may have writes that the cluster lacks. */
 bool node_is_of_other_side(const View *v, const ViewHost *h);
+HostCheck check_data_newer;
+/* Returns whether a host has the data of a member that the cluster has forgotten. No advice may move such data. */
+bool host_may_have_newer_data(const View *v, const ViewHost *h);

@@ -45,6 +45,8 @@ const Check checks[] = {
           .once = check_split_undecided },
         { "cluster-split",        "error",   { R, _, _, _, _, _, _, _, _, _, _, _ }, -EUCLEAN,
           "A new node may have writes that this cluster lacks", .host = check_node_apart },
+        { "data-newer",           "error",   { R, _, _, R, _, _, _, _, W, _, _, _ }, -EUCLEAN,
+          "The host may have writes that the cluster has lost", .host = check_data_newer },
         { "host-silent",          "error",   { R, R, R, _, W, _, _, R, W, _, R, R }, -EHOSTUNREACH,
           "A host cannot be examined", .once = check_host_silent },
         { "member-unfit",         "error",   { _, _, _, _, _, _, _, _, _, R, R, _ }, -EUCLEAN,

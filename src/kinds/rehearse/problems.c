@@ -29,6 +29,7 @@ static const struct {
         { "admin-user-unset", TRIAL_GENERATE },
         { "config-unusable", TRIAL_GENERATE },
         { "config-own", TRIAL_GENERATE },
+        { "data-newer", TRIAL_UNPACK },
         { "node-in-use", TRIAL_UNPACK },
         { "port-in-use", TRIAL_START },
         { "unit-masked", TRIAL_START },

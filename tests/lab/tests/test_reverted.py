@@ -79,6 +79,24 @@ class SameAuthority(RevertCase):
         self.said("recover", "--all", host="dh2")
         self.wait("dh1 has the history", lambda: self.history() == self.history("dh2"))
 
+    def test_members_that_the_cluster_has_forgotten_keep_their_data(self):
+        """They were added by hand, so no history shows the split."""
+        image = by_hand.take_image(self.lab, "dh1")
+        by_hand.add_by_page(self.lab, "dh1", *ADDED)
+        self.put("dh1", "precious")
+        by_hand.stop_etcd(self.lab, *ADDED)
+        by_hand.revert(self.lab, "dh1", image)
+        self.on("dh1")
+        self.lab.exec("dh3", ["rm", "-r", "/etc/etcd/dh"])
+
+        self.assertNotIn("--move-data-aside", self.said("add", *NODES, expect=REFUSED))
+        self.said("add", "--move-data-aside", address(3), expect=REFUSED)
+        advised = json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)["next"][0]
+        self.assertIn("REVISION", by_hand.sh(self.lab, "dh3", advised["command"]))
+
+        by_hand.sh(self.lab, "dh3", "mv /var/lib/etcd/dh/* /root")
+        self.said("plan", address(3))
+
     def remove_third_by_hand(self):
         self.do("add", *NODES)
         member = next(m for m in self.lab.members()["members"] if m["name"] == "etcd-3")
