@@ -3,6 +3,7 @@
 host_sources = files(
   'adopt-settings.c',
   'after-undo.c',
+  'barriers.c',
   'boot-mounts.c',
   'command.c',
   'defrag-copy.c',

@@ -6,6 +6,7 @@ inspect_sources = files(
   'call-times.c',
   'certificate-dates.c',
   'cnf-match.c',
+  'data-access.c',
   'gather-cluster.c',
   'gather-data.c',
   'gather-deephaven.c',

@@ -89,6 +89,17 @@ typedef struct CoverFacts {
 } CoverFacts;
 DECLARE_RECORD_PART(CoverFacts, cover_facts);
 
+/* A directory whose owner and mode keep etcd's user from its data. */
+typedef struct BarrierFacts {
+        const char *path;
+        const char *directory; /* what it blocks: a data-dir or wal-dir, or their usual parent */
+        const char *user;      /* the User= of dh-etcd.service, or "etcd" on a host without that unit */
+        const char *owner;
+        const char *group; /* on a host without the unit, a group that has access; otherwise NULL */
+        bool written;      /* it is the wal-dir itself, which etcd has to write to */
+} BarrierFacts;
+DECLARE_RECORD_PART(BarrierFacts, barrier_facts);
+
 typedef struct HostFacts {
         Pool *pool;
 
@@ -171,6 +182,8 @@ typedef struct HostFacts {
         } data_directory;
         const json_t *data_directories; /* { NAME: DirectoryFacts } of all below /var/lib/etcd/dh */
         int64_t data_parent_free_bytes; /* of /var/lib/etcd/dh itself */
+        BarrierFacts *barriers;
+        size_t n_barriers;
         AsideFacts *set_aside;
         size_t n_set_aside;
 
@@ -180,6 +193,7 @@ typedef struct HostFacts {
                 const char *etcd;                 /* see host_facts_etcd() */
                 bool etcd_guessed;                /* ExecStart= does not name that binary */
                 const char *user;                 /* the name of its User=; NULL: unknown, as from dhetcd 1.2 */
+                char *const *groups;              /* its Group= and SupplementaryGroups= */
                 bool user_changed;                /* it was started as another user, and still runs */
                 bool job;                         /* one is queued, or under way */
                 int64_t started_usec, ready_usec; /* of its process, and when it became active; by the host's clock */

@@ -1724,6 +1724,40 @@ static void test_data_covered(void **state) {
         assert_refusal(0, unchecked, "warned: 10.0.0.3: the mounts of the next boot could not be checked");
 }
 
+static void test_mount_not_awaited(void **state) {
+        const Change member[CHANGES_MAX] = { { F "next_boot", "{'data_not_awaited':'/data'}" },
+                                             { F "unit.load_state", "'loaded'" } };
+        const Change node[CHANGES_MAX] = { { NEW "next_boot", "{'data_not_awaited':'/data'}" } };
+        _cleanup_free_ char *of_member = messages_of("data-mount", MOMENT_PREFLIGHT, member);
+        _cleanup_free_ char *of_node = messages_of("data-mount", MOMENT_PREFLIGHT, node);
+
+        assert_refusal(0, of_member, "warned: 10.0.0.2: dh-etcd.service does not wait for /data");
+        assert_refusal(1, of_node, NULL);
+}
+
+#define BARRIER(directory, more) "[{'path':'/data','directory':'" directory "','user':'etcd','owner':'4242'" more "}]"
+#define UNIT(plain)                                                                                                    \
+        { "hosts.0.facts.unit", "{'user':'etcd','groups':['dh'],'plain':" plain "}" }
+
+static void test_data_unreachable(void **state) {
+        static const struct {
+                const char *words;
+                Change set[CHANGES_MAX];
+        } rows[] = {
+                { "refused: 10.0.0.3: the user etcd cannot enter /data, which belongs to 4242",
+                  { UNIT("true"), { NEW "barriers", BARRIER("/var/lib/etcd/dh", "") } } },
+                { "warned: 10.0.0.3", { UNIT("false"), { NEW "barriers", BARRIER("/var/lib/etcd/dh", "") } } },
+                { NULL, { UNIT("true"), { NEW "barriers", BARRIER("/var/lib/etcd/dh", ",'group':'dh'") } } },
+                { NULL, { UNIT("true"), { NEW "barriers", BARRIER("/var/lib/etcd/dh/c2", "") } } },
+        };
+
+        for (size_t i = 0; i < ELEMENTSOF(rows); i++) {
+                _cleanup_free_ char *said = messages_of("data-unreachable", MOMENT_PREFLIGHT, rows[i].set);
+
+                assert_refusal(i, said, rows[i].words);
+        }
+}
+
 /* What was broken in the preflight does not stop the job at the gate; what the job would break does. */
 static const struct {
         const char *words;
@@ -2058,6 +2092,8 @@ int main(void) {
                 cmocka_unit_test(test_few_displaced_files_take_no_room),
                 cmocka_unit_test(test_next_boot),
                 cmocka_unit_test(test_data_covered),
+                cmocka_unit_test(test_mount_not_awaited),
+                cmocka_unit_test(test_data_unreachable),
                 cmocka_unit_test(test_commands_of_a_finding),
                 cmocka_unit_test(test_version_command_has_no_comment),
                 cmocka_unit_test(test_baseline),

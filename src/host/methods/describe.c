@@ -37,6 +37,7 @@
 #include "disk/set-aside.h"
 #include "disk/wal-head.h"
 #include "host/after-undo.h"
+#include "host/barriers.h"
 #include "host/clients/client-folder.h"
 #include "host/etcd-account.h"
 #include "host/etcd-binary.h"
@@ -586,6 +587,7 @@ static int read_etcd_unit(const Call *c, UnitState *ret, Error **reterr) {
 }
 
 static void add_account(HostFacts *facts, const UnitState *u) {
+        _cleanup_strv_ char **groups = strv_copy(u->groups);
         ServiceAccount etcd;
 
         if (!unit_user(u) || etcd_account_of_unit(u, &etcd, NULL) < 0)
@@ -593,6 +595,9 @@ static void add_account(HostFacts *facts, const UnitState *u) {
 
         facts->etcd_uid = etcd.uid;
         facts->unit.user = pool_text(&facts->pool, etcd.name);
+        if (u->group && *u->group)
+                strv_append(&groups, u->group);
+        facts->unit.groups = pool_texts(&facts->pool, groups);
         facts->unit.user_changed = etcd_runs_as_other_account(u, &etcd);
 }
 
@@ -629,6 +634,7 @@ int describe_this_host(const Call *c, HostFacts *ret, Error **reterr) {
         ret->cluster_id = cluster_id(&ret->pool);
         add_account(ret, &unit);
         add_config(ret, &unit);
+        barriers_add_facts(&unit, ret);
         (void) (set_aside_find(ret, /* with_displaced= */ true) < 0);
         ret->state_free_bytes = free_bytes(DHETCD_STATE_DIR);
         ret->run_free_bytes = free_bytes("/run/systemd");

@@ -26,7 +26,10 @@ static Advice *way_out(const char *complaints) {
                                     "each member"));
         if (strstr(complaints, "address already in use"))
                 return advise_text("Stop the program that has this port on that host");
-        if (strstr(complaints, "no such file or directory") || strstr(complaints, "permission denied"))
+        if (strstr(complaints, "permission denied"))
+                return advise_text("Give the User= of dh-etcd.service access to that path, and to the directories "
+                                   "above it");
+        if (strstr(complaints, "no such file or directory"))
                 return advise_text(
                         "Create that path on that host as the members have it, for the User= of dh-etcd.service");
         return NULL;

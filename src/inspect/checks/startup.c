@@ -8,6 +8,7 @@
 #include "basic/listen-urls.h"
 #include "deephaven/yaml/config-settings.h"
 #include "etcd/etcd-log.h"
+#include "inspect/data-access.h"
 #include "subjects.h"
 #include "systemd/stopped-member.h"
 
@@ -179,6 +180,36 @@ void check_data_denied(Examiner *e, const ViewHost *h) {
                     SHORT(facts->data_directory.denied), refuses ? "would" : "may",
                     advise_text("Give that user read and write access"),
                     advise("If the owner is wrong, run", "dhetcd doctor --fix"));
+}
+
+/* A new node without a unit gets the one that the members have. */
+static const HostFacts *facts_with_unit(const View *v, const ViewHost *h) {
+        if (h->role != ROLE_JOINING || h->facts.unit.user)
+                return &h->facts;
+
+        FOREACH_VIEW_HOST (member, v)
+                if (member->role != ROLE_JOINING && member->facts.unit.user)
+                        return &member->facts;
+        return &h->facts;
+}
+
+void check_data_unreachable(Examiner *e, const ViewHost *h) {
+        _cleanup_free_ char *future = format(DH_ETCD_DATA_PARENT "/%s", e->view->job.vendor_cluster_id ?: "");
+        const char *data_dir = h->facts.data_directory.path, *wal_dir = h->facts.config.wal_dir;
+        _cleanup_free_ Error *obstacle = NULL;
+        bool certain;
+
+        /* The job replaces any config.yaml that a new node has. */
+        if (h->role == ROLE_JOINING) {
+                data_dir = future;
+                wal_dir = NULL;
+        } else if (h->role == ROLE_LEAVING || !view_member_at(e->view, h->address))
+                return;
+
+        obstacle =
+                data_access_obstacle(h->address, &h->facts, facts_with_unit(e->view, h), data_dir, wal_dir, &certain);
+        if (obstacle && certain == streq(e->check->severity, "error"))
+                finding_add(e, h->address, NULL, "%s", obstacle);
 }
 
 /* ---- the unit ---- */

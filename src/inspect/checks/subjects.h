@@ -77,8 +77,9 @@ Advice *room_hint(const HostFacts *facts);
 char *aside_to_text(const AsideFacts *folder); /* its path, size, job and date; caller frees */
 
 /* startup.c */
-HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_data_denied, check_unit_masked,
-        check_start_blocked, check_proxy, check_node_in_use, check_other_etcd, check_next_boot, check_port_in_use;
+HostCheck check_count_unequal, check_id_mismatch, check_data_owner, check_data_denied, check_data_unreachable,
+        check_unit_masked, check_start_blocked, check_proxy, check_node_in_use, check_other_etcd, check_next_boot,
+        check_port_in_use;
 MemberCheck check_learner_state, check_learner_data;
 
 /* survivor.c */

@@ -19,6 +19,7 @@
 #include "engine/steps/finish.h"
 #include "engine/steps/generate.h"
 #include "engine/steps/nodes.h"
+#include "inspect/data-access.h"
 #include "shared-settings.h"
 
 unsigned place_in_package(Work *w, const Host *node) {
@@ -48,6 +49,19 @@ static int unpack_on_host(Work *w, Host *h, const UnpackRequest *shared, Error *
         return host_unpack(h->client, w->job, step_unpack.name, &request, w->config->step_timeout_usec, reterr);
 }
 
+/* The preflight could not know a data-dir or wal-dir that the Deephaven scripts have chosen since. */
+static int check_data_access(Work *w, const Host *h, Error **reterr) {
+        const HostFacts *facts = &h->facts, *like = facts->unit.user ? facts : &(settings_source(w) ?: h)->facts;
+        _cleanup_free_ Error *obstacle = NULL;
+        bool certain;
+
+        obstacle = data_access_obstacle(h->address, facts, like, facts->data_directory.path, facts->config.wal_dir,
+                                        &certain);
+        if (obstacle && certain)
+                return fail(reterr, -EACCES, "%s: %s", h->address, obstacle);
+        return 0;
+}
+
 static int check_new(Work *w, Host *h, Error **reterr) {
         const HostFacts *facts = &h->facts;
         int r;
@@ -71,7 +85,7 @@ static int check_new(Work *w, Host *h, Error **reterr) {
             !streq(facts->cluster_id, w->roster.cluster_id))
                 return fail(reterr, -EUCLEAN, "%s: %s does not belong to cluster %s", h->address, DH_ETCD_LATEST,
                             w->roster.cluster_id);
-        return 0;
+        return check_data_access(w, h, reterr);
 }
 
 static int prepare_host(Work *w, Host *h, void *shared, Error **reterr) {

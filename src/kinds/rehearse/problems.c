@@ -31,6 +31,7 @@ static const struct {
         { "config-own", TRIAL_GENERATE },
         { "data-newer", TRIAL_UNPACK },
         { "node-in-use", TRIAL_UNPACK },
+        { "data-unreachable", TRIAL_UNPACK },
         { "port-in-use", TRIAL_START },
         { "unit-masked", TRIAL_START },
         { "node-unreachable", TRIAL_START },

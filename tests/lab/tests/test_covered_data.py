@@ -1,16 +1,18 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A file system that is not mounted yet would hide etcd's data after the next boot. Directories stand in for disks."""
+"""The disk with etcd's data is not mounted yet, is mounted late, or is closed to etcd. Directories stand in for
+disks."""
 
 import json
 import unittest
 
-from support import FOUND, REFUSED, STOP_DAEMON, SUCCEEDED, LabCase, address
+from support import FOUND, REFUSED, ROLLED_BACK, STOP_DAEMON, SUCCEEDED, LabCase, address
 
 from dhlab import by_hand
 
 UNITS = "/etc/systemd/system"
 MOUNT = "[Mount]\nWhat=/srv/disk\nWhere=/var/lib/etcd\nOptions=bind\n"
 AUTOMOUNT = "[Automount]\nWhere=/var/lib/etcd\n"
+DROP_INS = f"{UNITS}/dh-etcd.service.d"
 INSTALL = "[Install]\nWantedBy=multi-user.target\n"
 RESET = f"""{STOP_DAEMON}
 systemctl disable --now var-lib-etcd.automount || true
@@ -132,6 +134,62 @@ class AdditionAndDoctor(CoveredCase):
         self.assertEqual(self.findings(), [(address(1), "error")])
         self.fstab(host="dh1")
         self.assertEqual(self.findings(), [])
+
+
+class LateDisk(CoveredCase):
+    lab_options = {**CoveredCase.lab_options, "hosts": 3}
+
+    def mount(self, host, where="/var/lib/etcd", install="WantedBy=local-fs.target"):
+        unit = self.sh(f"systemd-escape --path --suffix=mount '{where}'", host).strip()
+        escaped = where.replace("%", "%%")
+        self.lab.write(host, f"{UNITS}/{unit}",
+                       f"[Mount]\nWhat=/srv/disk\nWhere={escaped}\nOptions=bind\n[Install]\n{install}\n")
+        self.sh(f"{STOP_DAEMON}; install -d /srv/disk; systemctl enable --now '{unit}'", host)
+        return unit
+
+    def waits_for(self, unit, host="dh2"):
+        return all(unit.replace("\\", "") in self.sh(f"systemctl show -p {name} dh-etcd", host).replace("\\", "")
+                   for name in ("Requires", "After"))
+
+    def findings(self):
+        found = json.loads(self.dhetcd("doctor", "--json=short").stdout)
+        return [(f["id"], f["host"]) for f in found if f["id"] in ("data-mount", "next-boot", "data-unreachable")]
+
+    def test_etcd_waits_for_its_disk(self):
+        unit = self.mount("dh2")
+        self.sh("chown 4242:4242 /var/lib/etcd; chmod 750 /var/lib/etcd")
+        self.add(address(2), expect=REFUSED)
+        advised = json.loads(self.dhetcd("show", "--json=short", self.newest_job()["job"]).stdout)["next"][0]
+        self.sh(advised["command"])
+
+        # The disk of the other node is behind a link, and its name needs escaping.
+        other = self.mount("dh3", "/srv/my 100% disk")
+        self.sh("rm -rf /var/lib/etcd; ln -s '/srv/my 100% disk' /var/lib/etcd", "dh3")
+
+        self.sh("sed -i '1a exit 1' /usr/illumon/latest/install/etcd/enable_dh_etcd_systemd.sh")
+        self.add(address(2), address(3), expect=ROLLED_BACK)
+        self.sh(f"test ! -e {DROP_INS} && sed -i 2d /usr/illumon/latest/install/etcd/enable_dh_etcd_systemd.sh")
+
+        self.add(address(2), address(3))
+        self.assertTrue(self.waits_for(unit))
+        self.assertTrue(self.waits_for(other, "dh3"))
+        self.sh(f"test ! -e {DROP_INS}", "dh1")
+        self.assertEqual(self.findings(), [])
+
+        # A mount that the boot requires needs no drop-in.
+        self.sh(f"rm -r {DROP_INS}; systemctl add-requires local-fs.target {unit}; systemctl daemon-reload")
+        self.assertEqual(self.findings(), [])
+
+        self.sh(f"rm {UNITS}/local-fs.target.requires/{unit}; systemctl daemon-reload")
+        self.assertEqual(self.findings(), [("data-mount", address(2))])
+        started = self.etcd_started("dh2")
+        self.dhetcd("doctor", "--fix")
+        self.assertEqual(self.findings(), [])
+        self.assertTrue(self.waits_for(unit))
+        self.assertEqual(self.etcd_started("dh2"), started)
+
+        self.sh(f"rm {UNITS}/{unit}; systemctl daemon-reload")
+        self.assertEqual(self.findings(), [("next-boot", address(2))])
 
 
 if __name__ == "__main__":
