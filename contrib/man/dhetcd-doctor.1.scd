@@ -19,9 +19,9 @@ To run the doctor every hour, see *dhetcd-monitor*(8).
 # OPTIONS
 
 *--fix*
-	Start a job that repairs *config-list*, *config-state*, *data-owner* and *lock-left*, and *client-left-over*
-	for a member that a job has removed. It also removes a *dead-learner* that has never started. No member is
-	restarted, and a failure rolls the job back.
+	Start a job that repairs *config-list*, *config-state*, *data-mount*, *data-owner* and *lock-left*, and
+	*client-left-over* for a member that a job has removed. It also removes a *dead-learner* that has never started.
+	No member is restarted, and a failure rolls the job back.
 
 *--test-notification*
 	As root, send a test notification instead of running the checks.

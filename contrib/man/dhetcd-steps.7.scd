@@ -44,7 +44,9 @@ The steps from *add-learner* to *promote* are repeated for each node, as *add-le
 	Adds the node as a member without a vote.
 
 *start*
-	Runs _enable_dh_etcd_systemd.sh_ on the node, and waits while it receives its data.
+	Runs _enable_dh_etcd_systemd.sh_ on the node, and waits while it receives its data. If the data or WAL
+	directory is on a mount of its own, the drop-in _dh-etcd.service.d/dhetcd-mounts.conf_ first makes etcd wait for
+	that mount at every start. The mount has to be in _/etc/fstab_ or have a unit file.
 
 *sync*
 	Waits until the learner has caught up. The job is rolled back unless the learner has the leader's revision,
