@@ -208,12 +208,14 @@ void account_add_warnings(JobView *view) {
 static void add_running(JobView *view) {
         const DeephavenNote *note = view->notes.deephaven;
         _cleanup_free_ char *warning = describe_services(view);
-        const char *work = view->record.revert ? "rollback" : "job";
+        const char *work = view->installer_ran ? "installer" : "job";
         /* Only a job with the installer asks every node of cluster.cnf. A later rollback asks only the job's hosts. */
         const char *scope = view->record.order.options.installer_dir && !view->record.revert && note->n_unchecked == 0
                                     ? ""
                                     : ", on the hosts that were checked";
 
+        if (view->record.revert)
+                work = "rollback";
         if (warning || note->n_needs_restart > 0)
                 return;
         if (note->recovered > 0) {

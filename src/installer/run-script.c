@@ -17,6 +17,7 @@
 #include "outcome.h"
 #include "state.h"
 #include "systemd/host-state.h"
+#include "installer/processes/conclude.h"
 
 /* One run of master_install.sh. */
 typedef struct ScriptRun {
@@ -270,6 +271,12 @@ static int await_site(Work *w, const Installer *i, MembersBefore *ret, Error **r
                 return logins;
         if (r < 0)
                 return fail_with(reterr, r, why);
+
+        if (job_starts_services(w) && NOTES(w, job_notes).installer_began_usec == 0) {
+                r = processes_renew_baseline(w, reterr);
+                if (r < 0)
+                        return r;
+        }
 
         /* A host that is not a member has stopped answering since its login was tested. */
         if (w->waited_in_vain && !had_given_up)

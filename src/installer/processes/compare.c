@@ -23,6 +23,23 @@ void processes_inherit(const DeephavenFacts *earlier, size_t n, DeephavenFacts *
         }
 }
 
+void processes_update(const DeephavenFacts *earlier, DeephavenFacts *facts) {
+        facts->outside = earlier->outside;
+
+        FOREACH_ITEM (process, facts, processes) {
+                const DeephavenProcess *then = deephaven_find_process(earlier, process->name);
+
+                if (!then)
+                        continue;
+                process->inherited = then->inherited && then->stopped;
+
+                /* monit would start this service by itself. The job may have caused its failure, so the summary must
+                 * not treat that failure as an old one. */
+                if (process_is_alive(then) && process->active && !process->stopped && !process_is_up(process))
+                        *process = *then;
+        }
+}
+
 /* ---- one service ---- */
 
 /* Returns one of SERVICE_STOPPED and its siblings; NULL if the service is OK, or is not wanted. A service that was

@@ -18,6 +18,9 @@ typedef struct Comparison {
 /* Marks the services of a host that were wanted before an unfinished installation, whose answers are `earlier`. */
 void processes_inherit(const DeephavenFacts *earlier, size_t n, DeephavenFacts *facts);
 
+/* Makes `facts`, a newer answer of the same host, fit to replace the answer from before the job. */
+void processes_update(const DeephavenFacts *earlier, DeephavenFacts *facts);
+
 /* Returns how long the services of a host, up to that rank, may need since the last progress; 0 if waiting is of no
  * use. */
 uint64_t processes_patience(const Comparison *c, size_t host, ProcessRank up_to);

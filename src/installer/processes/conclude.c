@@ -267,6 +267,29 @@ bool processes_start_early(Work *w) {
         return true;
 }
 
+int processes_renew_baseline(Work *w, Error **reterr) {
+        _cleanup_(service_watch_done) ServiceWatch s = {};
+        _cleanup_free_ DeephavenFacts *baseline = NULL;
+        int r;
+
+        r = service_watch_open(w, &s);
+        if (r < 0)
+                return r;
+
+        r = service_watch_ask_first(&s, /* skip_silent= */ false);
+        if (r < 0)
+                return r;
+
+        baseline = xcalloc(s.hosts.n + 1, sizeof(DeephavenFacts));
+        for (size_t i = 0; i < s.hosts.n; i++) {
+                DeephavenFacts *now = s.hosts.facts + i;
+
+                processes_update(s.answers.before + i, now);
+                baseline[i] = now->answered || now->monit_down ? *now : s.answers.before[i];
+        }
+        return NOTE_LIST(w, install_notes, deephaven_before, baseline, s.hosts.n, reterr);
+}
+
 int processes_note_now(Work *w) {
         _cleanup_(conclusion_done) Conclusion c = {};
         int r;

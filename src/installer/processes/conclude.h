@@ -16,5 +16,9 @@ int processes_conclude(Work *w, TxnState state, Error **reterr) _must_check_;
  * this job has nothing to start. */
 bool processes_start_early(Work *w);
 
+/* Queries the services again just before the job first starts the installer, because a person may have stopped some
+ * since the job started. A host that gives no answer keeps its earlier one. */
+int processes_renew_baseline(Work *w, Error **reterr) _must_check_;
+
 /* Notes what is down at this moment, while the installer is running. */
 int processes_note_now(Work *w) _must_check_;

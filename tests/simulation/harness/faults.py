@@ -101,6 +101,14 @@ def stop_service(network: Network, call: Call) -> Json:
     return reply
 
 
+def stop_service_early(network: Network, call: Call) -> Json:
+    """A person stops two services after the job has first queried monit, but before the installer starts."""
+    servers = network.site.deephaven.servers
+    for service in (servers[1].services["iris_controller"], servers[len(servers)].services["db_query_server"]):
+        service.started, service.ran_before = 0, False
+    return network.deliver(call)
+
+
 def ask_question(network: Network, call: Call) -> Json:
     """The script has lost a connection, and asks how to go on."""
     return network.site.installer.end("failed", 1, "client_loop: send disconnect: Broken pipe\n"
@@ -236,6 +244,7 @@ FAULTS = {
                              SIGKILL),
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
+    "person-stops-early": Fault("short", lambda site, call: call.method == "jar", stop_service_early),
     "window-ends": Fault("short", awaits_last_run, end_window),
     "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"),
                   lambda network, call: {"errno": errno.ETIME}),

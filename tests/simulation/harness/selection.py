@@ -27,6 +27,8 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow-once,generate/dh1/host.Generate/1:fail",
     # This leads to a start while the rollback waits for a host, and then to a stuck job.
     "grow-to-5,promote/dh2/host.Survey/1:dh2@forever",
+    # The job must not start what a person has stopped before the installer, wherever the installer fails.
+    "grow-once,prepare-installer/dh1/installer.jar/1:person-stops-early",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
@@ -61,6 +63,8 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
     each_service = (call.stage, call.service)
     scenario = base.partition(",")[0]
 
+    if base.endswith(":person-stops-early"):
+        return call.name if call.is_installer_phase() and fault in ("fail", "crash") else None
     if SCENARIOS[scenario].leaves:
         return group_of_leaving(scenario, call, fault)
     if base in ("1-to-3", "3-back-to-1") or fault not in FREQUENT_FAULTS or call.service == "installer":
