@@ -323,14 +323,14 @@ static void add_unchecked_hosts(JobView *view) {
 static void add_outage(JobView *view, const InstallerOutage *outage) {
         const char *run = streq(outage->step, "install") ? "first" : "last";
 
-        if (outage->not_repeated) {
-                job_view_add_line(view, "Installer",
-                                  "%sthe %s run failed during an outage (%s). It was not repeated, because %s",
+        if (outage->not_repeated)
+                job_view_add_line(view, "Installer", "%sthe %s run failed, and %s. It was not repeated, because %s",
                                   account_period(view), run, outage->evidence, outage->not_repeated);
-                return;
-        }
-        job_view_add_line(view, "Installer", "%sthe %s run failed during an outage (%s), and was repeated",
-                          account_period(view), run, outage->evidence);
+        else
+                job_view_add_line(view, "Installer", "%sthe %s run failed, and was repeated because %s",
+                                  account_period(view), run, outage->evidence);
+        if (outage->output)
+                job_view_add_line(view, /* label= */ NULL, "| %s", outage->output);
 }
 
 void account_add_installation(JobView *view) {

@@ -34,6 +34,16 @@ static void drop_restricted(Error *problem, Pool **pool) {
         problem->n_evidence = n;
 }
 
+static void drop_installer_output(JobView *view) {
+        InstallerOutage *outages = pool_calloc(&view->pool, view->notes.n_installer_outages, sizeof(InstallerOutage));
+
+        for (size_t i = 0; i < view->notes.n_installer_outages; i++) {
+                outages[i] = view->notes.installer_outages[i];
+                outages[i].output = NULL;
+        }
+        view->notes.installer_outages = outages;
+}
+
 /* Every failure offers at least one command. The text stays as it was stored. */
 static Error *add_journal_hint(const JobView *view, const Error *problem) {
         Error *extended =
@@ -170,6 +180,9 @@ static void add_causes(JobView *view) {
 int job_view_add_account(JobView *view, bool with_restricted) {
         bool has_own_hints = add_problem(view, with_restricted);
         int r;
+
+        if (!with_restricted)
+                drop_installer_output(view);
 
         /* A job that is being rolled back has the notes of its earlier end. */
         view->notes.installer_overdue = view->notes.installer_overdue && has_state(view, JOB_RUNNING);

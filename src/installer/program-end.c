@@ -15,6 +15,7 @@
 void program_end_done(ProgramEnd *end) {
         strv_free(TAKE_PTR(end->lines));
         free(TAKE_PTR(end->output));
+        free(TAKE_PTR(end->ssh_outage));
 }
 
 static bool is_unanswered_question(const char *line) {
@@ -22,8 +23,10 @@ static bool is_unanswered_question(const char *line) {
 }
 
 void program_end_add_line(ProgramEnd *end, const char *line) {
-        if (ssh_line_reports_outage(line))
-                end->ssh_outage = true;
+        if (ssh_line_reports_outage(line)) {
+                free(end->ssh_outage);
+                end->ssh_outage = xstrdup(line);
+        }
         if (is_unanswered_question(line))
                 end->has_asked = true;
 

@@ -16,7 +16,7 @@ typedef struct ProgramEnd {
         char **lines; /* the last ones that are not empty */
         char *output; /* of a query: all lines, as far as they fit */
         size_t output_size;
-        bool ssh_outage;  /* some line reports a failed or lost ssh connection */
+        char *ssh_outage; /* the last line that reports a failed or lost ssh connection, or NULL */
         bool has_asked;   /* some line is a prompt for which dhetcd.conf has no answer */
         bool crashed;     /* it ran out of memory, or died of a signal that people do not send */
         int status;       /* -1: it has not exited by itself */

@@ -24,14 +24,14 @@ typedef struct ScriptRun {
         const Installer *installer;
         bool expects; /* as for install_run_script() */
         MembersBefore members;
-        const char
-                *repeats; /* the evidence of the outage that has ended the previous run; NULL in a step's first run */
+        const struct ScriptRun *repeats; /* the failed run before this one; NULL in a step's first run */
 
         /* These are set when the script has ended. */
         ProgramEnd end;
         uint64_t duration;
         unsigned login_waits; /* Work.login_waits at that moment */
         bool etcd_missing;    /* as in OutageFacts */
+        const char *evidence; /* see installer_outage_evidence() */
 } ScriptRun;
 
 static void script_run_done(ScriptRun *run) {
@@ -181,18 +181,17 @@ const char *install_find_run_obstacle(Work *w) {
         return find_run_obstacle(w, /* is_repetition= */ false);
 }
 
-/* Writes to the journal and the summary that an outage has ended a run. `obstacle` is NULL if the run is repeated. */
-static void report_outage(Work *w, const char *evidence, const char *obstacle) {
-        const InstallerOutage outage = { w->step->name, evidence, obstacle };
+/* Writes the evidence of an outage to the journal and the summary. `obstacle` is NULL if the run is repeated. */
+static void report_outage(Work *w, const ScriptRun *run, const char *obstacle) {
+        const InstallerOutage outage = { w->step->name, run->evidence, obstacle, run->end.ssh_outage };
 
         if (obstacle)
                 work_event(w, EVENT_INSTALLER_OUTAGE, LOG_WARNING, NULL,
-                           "The installer failed during an outage: %s. The run is not repeated, because %s", evidence,
+                           "The installer failed, and %s. The run is not repeated, because %s", run->evidence,
                            obstacle);
         else
                 work_event(w, EVENT_INSTALLER_OUTAGE, LOG_WARNING, NULL,
-                           "The installer failed during an outage: %s. The site answers again, so the run is repeated",
-                           evidence);
+                           "The installer failed, and %s. The site answers now, so the run is repeated", run->evidence);
         (void) (NOTE_APPEND(w, job_notes, installer_outages, &outage, /* error= */ NULL, NULL) < 0);
 }
 
@@ -299,8 +298,8 @@ static const char *find_repeat_obstacle(Work *w, const ScriptRun *failed, bool s
 
 /* Decides whether a run is repeated, and waits for the site if it may be. If the result is true, `next` is ready to be
  * run. `result` is what run_script() has returned for the run. */
-static bool prepare_repetition(Work *w, const ScriptRun *run, int result, ScriptRun *next) {
-        const char *obstacle, *evidence;
+static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *next) {
+        const char *obstacle;
         bool site_is_back;
 
         if (!may_have_met_outage(w, run))
@@ -317,20 +316,20 @@ static bool prepare_repetition(Work *w, const ScriptRun *run, int result, Script
                 obstacle = find_repeat_obstacle(w, run, site_is_back);
         }
 
-        evidence = installer_outage_evidence(&(OutageFacts){
+        run->evidence = installer_outage_evidence(&(OutageFacts){
                 .ssh_status = run->end.status == PROGRAM_SSH_FAILED,
                 .ssh_message = run->end.ssh_outage,
                 .node_missing = w->login_waits > run->login_waits,
                 .etcd_missing = run->etcd_missing,
         });
-        if (!evidence)
+        if (!run->evidence)
                 return false;
         if (obstacle) {
-                report_outage(w, evidence, obstacle);
+                report_outage(w, run, obstacle);
                 return false;
         }
 
-        next->repeats = evidence;
+        next->repeats = run;
         return true;
 }
 

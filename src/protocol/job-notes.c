@@ -79,7 +79,8 @@ DEFINE_RECORD(UnfinishedInstallation, unfinished_installation,
 DEFINE_RECORD(InstallerOutage, installer_outage,
         FIELD(step, .required = true),
         FIELD(evidence, .required = true),
-        FIELD(not_repeated));
+        FIELD(not_repeated),
+        FIELD(output, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(EstimateNote, estimate_note,
         FIELD(usec),

@@ -138,11 +138,12 @@ typedef struct UnfinishedInstallation {
 } UnfinishedInstallation;
 DECLARE_RECORD_PART(UnfinishedInstallation, unfinished_installation);
 
-/* A run of the installer that an outage has ended. The texts are clauses. */
+/* A failed run of the installer with evidence of an outage. The texts are clauses. */
 typedef struct InstallerOutage {
         const char *step;
         const char *evidence;
         const char *not_repeated; /* why the run was not repeated; NULL if it was */
+        const char *output; /* the line of the installer that is the evidence, or NULL; restricted like a Quotation */
 } InstallerOutage;
 DECLARE_RECORD_PART(InstallerOutage, installer_outage);
 

@@ -671,13 +671,14 @@ static void test_downtime_does_not_grow_when_a_lost_host_returns(void **state) {
 }
 
 static void test_outage_of_the_installer(void **state) {
-        const InstallerOutage outages[] = { { "install", "ssh failed" },
+        const InstallerOutage outages[] = { { "install", "ssh failed", .output = "lost connection" },
                                             { "install-again", "etcd was down", "the job was canceled" } };
         _cleanup_(job_view_done) JobView view = { .notes.installer_outages = outages, .notes.n_installer_outages = 2 };
         _cleanup_free_ char *text = account_of_view(&view, "");
 
-        assert_string_equal(text, "Installer: the first run failed during an outage (ssh failed), and was repeated\n"
-                                  "Installer: the last run failed during an outage (etcd was down). It was not "
+        assert_string_equal(text, "Installer: the first run failed, and was repeated because ssh failed\n"
+                                  "  | lost connection\n"
+                                  "Installer: the last run failed, and etcd was down. It was not "
                                   "repeated, because the job was canceled\n");
 }
 
