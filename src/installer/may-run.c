@@ -42,6 +42,8 @@ const char *installer_repeat_obstacle(const RepeatFacts *facts) {
         run.awaited = false;
         if (installer_run_obstacle(&run))
                 return installer_run_obstacle(&run);
+        if (facts->leftover)
+                return facts->leftover;
         if (facts->time_left < facts->duration)
                 return "the rest of the maintenance window is shorter than the failed run";
         if (!facts->site_is_back)

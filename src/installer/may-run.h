@@ -29,11 +29,12 @@ typedef struct OutageFacts {
 const char *installer_outage_evidence(const OutageFacts *facts);
 
 typedef struct RepeatFacts {
-        bool turned_off;    /* by RepeatAfterOutage=no */
-        bool site_is_back;  /* every node and every member has answered again in time */
-        RunFacts run;       /* `awaited` is ignored */
-        uint64_t duration;  /* of the failed run */
-        uint64_t time_left; /* in the maintenance window; UINT64_MAX if the job has none */
+        bool turned_off;      /* by RepeatAfterOutage=no */
+        bool site_is_back;    /* every node and every member has answered again in time */
+        const char *leftover; /* describes a command of the failed run that is still running, or is NULL */
+        RunFacts run;         /* `awaited` is ignored */
+        uint64_t duration;    /* of the failed run */
+        uint64_t time_left;   /* in the maintenance window; UINT64_MAX if the job has none */
 } RepeatFacts;
 
 /* Returns why a run that an outage has ended is not repeated, as a clause that follows "because", or NULL. */

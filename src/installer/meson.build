@@ -10,6 +10,7 @@ installer_sources = files(
   'hooks.c',
   'install-steps.c',
   'installer-ssh.c',
+  'leftovers.c',
   'may-run.c',
   'member-query.c',
   'members.c',

@@ -2,6 +2,8 @@
 
 #include "node-replies.h"
 
+#include <limits.h>
+
 #include "basic/advice.h"
 #include "basic/string-util.h"
 
@@ -103,4 +105,26 @@ int address_reply_parse(const char *output, char ***ret) {
 
         *ret = TAKE_PTR(addresses);
         return 0;
+}
+
+int commands_reply_find(const char *output, uint64_t min_age, uint64_t max_age) {
+        _cleanup_free_ char *reply = unfold_reply(output);
+
+        for (char *rest = reply; rest;) {
+                char *age = strsep(&rest, " ");
+                const char *pid = strsep(&age, ":");
+
+                if (streq(pid, "end"))
+                        return 0;
+                if (!age)
+                        break;
+
+                long id = strtol(pid, NULL, 10);
+                long long seconds = strtoll(age, NULL, 10);
+
+                if (id > 0 && id <= INT_MAX && seconds >= 0 && (uint64_t) seconds >= min_age &&
+                    (uint64_t) seconds <= max_age)
+                        return (int) id;
+        }
+        return -EBADMSG;
 }

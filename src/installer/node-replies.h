@@ -15,9 +15,27 @@
 #define CLUSTER_QUERY REPLY_OF("sudo -n dhetcd cluster --no-pager --json=short")
 #define ADDRESS_QUERY REPLY_OF("hostname -I")
 
+/* Lists "PID:AGE" for the commands that still run for other logins of this user from this client, and then "end".
+ * sshd gives each command a session, whose leader keeps SSH_CONNECTION in its environment even if it is sudo. Only root
+ * can read that. A daemon has left the session, or no longer writes to sshd. An interactive shell and dhetcd's own
+ * connection are skipped, and so is this query, whose command line contains the name of the bridge too. */
+#define LIST_COMMANDS                                                                                                  \
+        "c=$1 u=$2 t=$(getconf CLK_TCK) now=$(cut -d\" \" -f22 /proc/self/stat); "                                     \
+        "for p in /proc/[0-9]*; do read -r l <$p/stat || continue; set -- ${l##*\") \"}; "                             \
+        "test $p = /proc/$4 && grep -qz \"^SSH_CONNECTION=$c \" $p/environ && grep -qzxF \"LOGNAME=$u\" $p/environ "   \
+        "&& ! grep -q stdio-bridge $p/cmdline && { test $5 = 0 || test \"$(head -c1 $p/cmdline)\" != -; } "            \
+        "&& readlink $p/fd/1 $p/fd/2 | grep -qE \"^(pipe:|socket:|/dev/pts/)\" "                                       \
+        "&& printf \"%s \" $4:$(((now - ${20}) / t)); done 2>/dev/null; echo end"
+#define COMMANDS_QUERY                                                                                                 \
+        "set -- sh -c '" LIST_COMMANDS "' sh \"${SSH_CONNECTION%% *}\" \"$LOGNAME\"; "                                 \
+        "test \"$(id -u)\" = 0 || set -- sudo -n \"$@\"; " REPLY_OF("test -n \"$SSH_CONNECTION\" && \"$@\"")
+
 /* Succeeds only if a quorum has confirmed the member list, or if the node reports that the quorum is lost; `lost` tells
  * which. Each member then has a distinct, valid address that matches its peer URL. All other strings are unchecked. */
 int cluster_reply_parse(const char *output, ClusterStatus *ret, Error **reterr) _must_check_;
 
 /* Lists the valid addresses in the reply. Returns -EBADMSG if there is none. */
 int address_reply_parse(const char *output, char ***ret) _must_check_;
+
+/* Returns the process ID of a command whose age in seconds is in the range, 0 if there is none, or -EBADMSG. */
+int commands_reply_find(const char *output, uint64_t min_age, uint64_t max_age) _must_check_;

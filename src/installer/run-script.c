@@ -18,6 +18,7 @@
 #include "state.h"
 #include "systemd/host-state.h"
 #include "installer/processes/conclude.h"
+#include "leftovers.h"
 
 /* One run of master_install.sh. */
 typedef struct ScriptRun {
@@ -28,15 +29,17 @@ typedef struct ScriptRun {
 
         /* These are set when the script has ended. */
         ProgramEnd end;
-        uint64_t duration;
-        unsigned login_waits; /* Work.login_waits at that moment */
-        bool etcd_missing;    /* as in OutageFacts */
-        const char *evidence; /* see installer_outage_evidence() */
+        uint64_t began, ended; /* CLOCK_BOOTTIME */
+        unsigned login_waits;  /* Work.login_waits at that moment */
+        bool etcd_missing;     /* as in OutageFacts */
+        const char *evidence;  /* see installer_outage_evidence() */
+        char *leftover;        /* see leftovers_await() */
 } ScriptRun;
 
 static void script_run_done(ScriptRun *run) {
         members_before_done(&run->members);
         program_end_done(&run->end);
+        free(run->leftover);
 }
 
 /* ---- one run ---- */
@@ -69,15 +72,15 @@ void install_note_script_ended(Work *w) {
 /* Returns 1 if the installation is complete. */
 static int run_and_judge_script(Work *w, ScriptRun *run, Error **reterr) {
         const Installer *i = run->installer;
-        const uint64_t began = now_boot();
         const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL },
-                                 began + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
+                                 now_boot() + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
         _cleanup_free_ Error *failure = NULL;
         const ProgramEnd *end = &run->end;
         int r;
 
+        run->began = now_boot();
         r = program_run(w, &script, &run->end, &failure);
-        run->duration = now_boot() - began;
+        run->ended = now_boot();
         run->login_waits = w->login_waits;
         if (was_ended_by_person(end, r))
                 services_forbid_start(w, "the installer was canceled or killed");
@@ -288,8 +291,9 @@ static const char *find_repeat_obstacle(Work *w, const ScriptRun *failed, bool s
         const RepeatFacts facts = {
                 .turned_off = !w->config->install_repeats,
                 .site_is_back = site_is_back,
+                .leftover = failed->leftover,
                 .run = gather_run_facts(w),
-                .duration = failed->duration,
+                .duration = failed->ended - failed->began,
                 .time_left = w->request->options.deadline > 0 ? window_left(w) : UINT64_MAX,
         };
 
@@ -324,6 +328,11 @@ static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *n
         });
         if (!run->evidence)
                 return false;
+
+        if (!obstacle) {
+                run->leftover = leftovers_await(w, &(FailedRun){ run->began, run->ended, .site_is_back = true });
+                obstacle = find_repeat_obstacle(w, run, /* site_is_back= */ work_patience(w) > 0);
+        }
         if (obstacle) {
                 report_outage(w, run, obstacle);
                 return false;

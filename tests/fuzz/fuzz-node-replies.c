@@ -22,5 +22,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         if (address_reply_parse(text, &addresses) >= 0)
                 STRV_FOREACH (address, addresses)
                         MUST(address_check(*address) >= 0);
+
+        MUST(commands_reply_find(text, 1, 0) <= 0);
         return 0;
 }

@@ -118,12 +118,18 @@ static void test_addresses(void **state) {
         assert_int_equal(address_reply_parse("sh: hostname: not found\n" REPLY(""), &none), -EBADMSG);
 }
 
+static void test_commands(void **state) {
+        assert_int_equal(commands_reply_find(REPLY("end"), 0, 100), 0);
+        assert_int_equal(commands_reply_find("11:50\r\n" REPLY("12:9 13:101 14:-1 end\r"), 10, 100), 0);
+        assert_int_equal(commands_reply_find(REPLY("12:9 13:10 end"), 10, 100), 13);
+        assert_int_equal(commands_reply_find(REPLY("12:9 "), 10, 100), -EBADMSG);
+        assert_int_equal(commands_reply_find("sudo: a password is required\n" REPLY(""), 0, 100), -EBADMSG);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_accepted),
-                cmocka_unit_test(test_rejected),
-                cmocka_unit_test(test_query),
-                cmocka_unit_test(test_addresses),
+                cmocka_unit_test(test_accepted),  cmocka_unit_test(test_rejected), cmocka_unit_test(test_query),
+                cmocka_unit_test(test_addresses), cmocka_unit_test(test_commands),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

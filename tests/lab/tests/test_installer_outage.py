@@ -60,6 +60,18 @@ class RunIsRepeated(OutageCase):
         self.assert_site_has_grown(job, runs=2)
         self.assert_outages(job, ("install-again", True))
 
+    def test_command_of_the_failed_run_is_awaited(self):
+        """The daemons outlive the job, and must not delay it. A second command would fail on the lock."""
+        self.lab.make_ready()
+        node = address(4)
+        daemons = "setsid sleep 900 </dev/null >/dev/null 2>&1 & sudo setsid -f sleep 900 >/dev/null 2>&1"
+        self.insert("half_done", f"! mkdir /tmp/failed || {{ ssh -n {node} '{daemons}'; "
+                    f"timeout 3 ssh -n {node} sudo flock /run/unpack.lock sleep 25 || exit 255; }}; "
+                    f"on_node {node} 'flock -n /run/unpack.lock true'")
+        job = self.grow()
+        self.assert_site_has_grown(job, runs=2)
+        self.assert_outages(job, ("install-again", True))
+
     def test_first_run_that_has_prepared_the_nodes_is_not_repeated(self):
         self.insert("half_done", f"[ $run = last ] || {LOST_CONNECTION}")
         job = self.grow()

@@ -83,6 +83,16 @@ def break_connection(network: Network, call: Call) -> Json:
     return network.site.installer.end_in_outage(1, "client_loop: send disconnect: Broken pipe")
 
 
+def leave_command(duration: int) -> Callable[[Network, Call], Json]:
+    """A connection breaks, and its command goes on working on the last server."""
+    def inject(network: Network, call: Call) -> Json:
+        servers = network.site.deephaven.servers
+        servers[len(servers)].command = (network.etcd.now, network.etcd.now + duration)
+        return break_connection(network, call)
+
+    return inject
+
+
 def forget_start(network: Network, call: Call) -> Json:
     """monit on dh1 is reloaded just as the installer tells it to start everything."""
     network.site.installer.forgets_start = 1
@@ -238,6 +248,8 @@ FAULTS = {
                        lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
     "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
     "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
+    "command-lingers": Fault("short", lambda site, call: call.is_installer_phase(), leave_command(280 * SECOND)),
+    "command-hangs": Fault("error", lambda site, call: call.is_installer_phase(), leave_command(FOREVER)),
     "question": Fault("error", lambda site, call: call.is_installer_phase(), ask_question),
     "monit-forgets": Fault("short", lambda site, call: call.method == "start", forget_start),
     "crash-for-hours": Fault("signal", lambda site, call: site.scenario.bare and call.is_installer_phase(), stay_off,

@@ -19,7 +19,7 @@ DURATION_MAX = 1200 * SECOND
 
 # These only serve the job's report, so an error must not end the job.
 REPORTING = ("DescribeDeephaven", "ScriptOutput", "log-note-relayed", "log-note-voter-history", "monit-status", "ports",
-             "endpoints")
+             "endpoints", "commands")
 # A rollback or a recovery depends on these, so the job must not continue after an error.
 ESSENTIAL = (*CHANGING, "Lock", "Snapshot", "Deliver", "log-intent", "log-snapshot", "log-done",
              "log-revert", "edit-cnf", "jar")

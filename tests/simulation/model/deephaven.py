@@ -36,6 +36,7 @@ class Server:
     has_etcd: bool = True
     monit_runs: bool = True
     monit_stops: bool = False  # The installer stops monit together with the services.
+    command: tuple[int, int] = (0, 0)  # when a command of a failed installer run has started, and when it ends
     endpoints: tuple[int, ...] = ()  # only for a server outside the cluster, whose client files the installer writes
 
     def describe(self, now: int) -> Json:

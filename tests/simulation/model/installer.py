@@ -120,6 +120,8 @@ class Installer:
         require(not self.etcd.defects, f"the installer was run for a job that cannot succeed: {self.etcd.defects}")
         require(not any(host.lock_holder() for host in hosts), "the installer was run while a host was locked")
         require(not self.deephaven.started_by_job(), "the installer was run after the job had started services")
+        require(all(self.etcd.now >= server.command[1] for server in self.deephaven.servers.values()),
+                "the installer was run while a command of a failed run was still working")
         require("terminated" not in self.runs, "the installer was run after a terminated run")
 
         is_last_step = all(host.number in self.etcd.voters() for host in self.hosts if not host.original.enabled)

@@ -4,7 +4,7 @@
 import re
 import shlex
 
-from . import Json, Violation, address_of, client_url, number_of
+from . import SECOND, Json, Violation, address_of, client_url, number_of
 from .deephaven import Deephaven
 
 
@@ -42,8 +42,15 @@ def list_endpoints(deephaven: Deephaven, number: int, command: str) -> list[str]
     return [" ".join(["client-directory=reader/", *map(client_url, deephaven.servers[number].endpoints)]), "client-end"]
 
 
+def list_commands(deephaven: Deephaven, number: int, command: str) -> list[str]:
+    began, until = deephaven.servers[number].command
+    now = deephaven.etcd.now
+    return [f"dhetcd-reply=4711:{(now - began) // SECOND} end" if now < until else "dhetcd-reply=end"]
+
+
 # Each method has a pattern that identifies its command, and a function that returns the lines of its output.
 METHODS = {
+    "commands": ("SSH_CONNECTION", list_commands),
     "monit-status": ("m status", monit_status),
     "monit-start": ("m start |m monitor ", monit_start),
     "ports": ("port-test", try_ports),
