@@ -87,38 +87,66 @@ static const HostFacts *find_member_facts(const MembersBefore *before) {
 }
 
 /* These are the conditions of the preflight that follows the run; see view_node_lacks(). */
-static bool node_is_prepared(const Work *w, HostClient *node, const HostFacts *member) {
+static Fact node_is_prepared(const Work *w, HostClient *node, const HostFacts *member) {
         const SurveyRequest request = { .peers = &(SurveyPeer){},
                                         .etcd = host_facts_etcd(member),
                                         .account = member->unit.user };
         _cleanup_(survey_answer_done) SurveyAnswer installed = {};
         _cleanup_(host_facts_done) HostFacts facts = {};
 
-        if (host_describe(node, CALL_TIMEOUT, &facts, NULL) < 0 || !host_has_deephaven(&facts))
-                return false;
+        if (host_describe(node, CALL_TIMEOUT, &facts, NULL) < 0)
+                return FACT_UNKNOWN;
+        if (!host_has_deephaven(&facts))
+                return FACT_NO;
         if (!installer_state(w)->may_upgrade && facts.deephaven_version && member->deephaven_version &&
             !streq(facts.deephaven_version, member->deephaven_version))
-                return false;
+                return FACT_NO;
         if (host_survey(node, /* job= */ NULL, &request, &installed, NULL) < 0)
-                return false;
-        return !installed.etcd.no_program && !installed.etcd.no_account;
+                return FACT_UNKNOWN;
+        return fact_of(!installed.etcd.no_program && !installed.etcd.no_account);
 }
 
-bool installer_has_prepared_nodes(const Work *w, const MembersBefore *before) {
+Fact installer_has_prepared_nodes(const Work *w, const MembersBefore *before) {
         for (size_t i = 0; i < before->hosts.n; i++) {
                 const ProcessHost *host = before->hosts.items + i;
+                Fact prepared;
 
-                if (strv_contains(w->request->nodes, host->address) &&
-                    !node_is_prepared(w, host->client, find_member_facts(before)))
-                        return false;
+                if (!strv_contains(w->request->nodes, host->address))
+                        continue;
+
+                prepared = node_is_prepared(w, host->client, find_member_facts(before));
+                if (prepared != FACT_YES)
+                        return prepared;
         }
-        return true;
+        return FACT_YES;
 }
 
 /* ---- a failure ---- */
 
 static Advice *advise_output(const Work *w) {
         return advise("To read the installer's output, run", "journalctl -e DHETCD_JOB=%s", w->job);
+}
+
+static Advice *advise_other_wording(const Work *w, Fact prepared) {
+        if (!w->request->kind->adds)
+                return advise_text("If this is how your installer reports that the new nodes are not members yet, "
+                                   "continue with the addition");
+        if (prepared != FACT_YES)
+                return NULL;
+        return advise_text(
+                "The new nodes now have Deephaven and etcd, so the next job needs no first installer run. If "
+                "this is how your installer reports that they are not members yet, nothing has to be fixed");
+}
+
+int installer_fail_unexpectedly(const Work *w, const ProgramEnd *end, Fact prepared, Error **reterr) {
+        int r;
+
+        r = fail(reterr, -EREMOTEIO,
+                 INSTALLER_SCRIPT " failed (exit status %d), but not in " INSTALLER_EXPECTED
+                                  ", the only failure that the Deephaven procedure allows",
+                 end->status, advise_other_wording(w, prepared), advise_output(w));
+        error_attach(reterr, &(Quotation){ .source = INSTALLER_SCRIPT, .lines = end->lines, .restricted = true });
+        return r;
 }
 
 int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) {

@@ -5,6 +5,8 @@
 
 #include "members.h"
 #include "run-installer.h"
+#include "engine/history/verdicts.h"
+#include "program-end.h"
 
 #define INSTALLER_EXPECTED "etcd_configure.sh.setup_check"
 
@@ -12,6 +14,9 @@
  * etcd, as the vendor's page says. Returns 1 if the installation is complete, and 0 if it has got that far. */
 int installer_judge(Work *w, const Installer *i, const Error *failure, bool expects, Error **reterr) _must_check_;
 
-/* Returns whether the job's new nodes are known to have what a first run provides: Deephaven, etcd and the etcd user.
+/* Fails for a first run that has copied Deephaven to the new nodes, but has not reached the check of etcd. */
+int installer_fail_unexpectedly(const Work *w, const ProgramEnd *end, Fact prepared, Error **reterr) _must_check_;
+
+/* Returns whether the job's new nodes have what a first run provides: Deephaven, etcd and the etcd user.
  * `before` has the facts of the members, and the connections to the nodes. */
-bool installer_has_prepared_nodes(const Work *w, const MembersBefore *before);
+Fact installer_has_prepared_nodes(const Work *w, const MembersBefore *before);

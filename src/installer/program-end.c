@@ -27,6 +27,8 @@ void program_end_add_line(ProgramEnd *end, const char *line) {
                 free(end->ssh_outage);
                 end->ssh_outage = xstrdup(line);
         }
+        if (strstr(line, "setup_check"))
+                end->names_check = true;
         if (is_unanswered_question(line))
                 end->has_asked = true;
 

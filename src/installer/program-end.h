@@ -17,6 +17,7 @@ typedef struct ProgramEnd {
         char *output; /* of a query: all lines, as far as they fit */
         size_t output_size;
         char *ssh_outage; /* the last line that reports a failed or lost ssh connection, or NULL */
+        bool names_check; /* some line contains "setup_check", as the expected failure of a first run does */
         bool has_asked;   /* some line is a prompt for which dhetcd.conf has no answer */
         bool crashed;     /* it ran out of memory, or died of a signal that people do not send */
         int status;       /* -1: it has not exited by itself */

@@ -19,6 +19,7 @@
 #include "systemd/host-state.h"
 #include "installer/processes/conclude.h"
 #include "leftovers.h"
+#include "installer/processes/start-facts.h"
 
 /* One run of master_install.sh. */
 typedef struct ScriptRun {
@@ -300,22 +301,26 @@ static const char *find_repeat_obstacle(Work *w, const ScriptRun *failed, bool s
         return installer_repeat_obstacle(&facts);
 }
 
+/* `result` is what run_script() has returned for the run. */
+static bool has_failed_elsewhere(const Work *w, const ScriptRun *run, int result) {
+        return result == 0 && !NOTES(w, install_notes).complete && run->end.status != 0 && !run->end.names_check;
+}
+
 /* Decides whether a run is repeated, and waits for the site if it may be. If the result is true, `next` is ready to be
- * run. `result` is what run_script() has returned for the run. */
+ * run. `next` is NULL if the run was a repetition. */
 static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *next) {
+        const bool may_go_on = has_failed_elsewhere(w, run, result);
         const char *obstacle;
-        bool site_is_back;
+        bool site_is_back = true;
 
         if (!may_have_met_outage(w, run))
                 return false;
-
-        /* A first run has served its purpose once the new nodes are prepared, wherever it has failed. */
-        if (result == 0 && installer_has_prepared_nodes(w, &run->members))
+        if (result == 0 && !may_go_on && installer_has_prepared_nodes(w, &run->members) == FACT_YES)
                 return false;
 
         /* The wait prolongs the downtime, so it is left out if the run could not be repeated anyway. */
-        obstacle = find_repeat_obstacle(w, run, /* site_is_back= */ true);
-        if (!obstacle) {
+        obstacle = find_repeat_obstacle(w, run, site_is_back);
+        if (next && !obstacle) {
                 site_is_back = await_site(w, run->installer, &next->members, NULL) >= 0 && work_patience(w) > 0;
                 obstacle = find_repeat_obstacle(w, run, site_is_back);
         }
@@ -329,10 +334,13 @@ static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *n
         if (!run->evidence)
                 return false;
 
-        if (!obstacle) {
-                run->leftover = leftovers_await(w, &(FailedRun){ run->began, run->ended, .site_is_back = true });
-                obstacle = find_repeat_obstacle(w, run, /* site_is_back= */ work_patience(w) > 0);
+        /* The next run must not overlap this one, whether that is a repetition or the last run. */
+        if ((next && !obstacle) || may_go_on) {
+                run->leftover = leftovers_await(w, &(FailedRun){ run->began, run->ended, site_is_back });
+                obstacle = find_repeat_obstacle(w, run, site_is_back && work_patience(w) > 0);
         }
+        if (!next)
+                return false;
         if (obstacle) {
                 report_outage(w, run, obstacle);
                 return false;
@@ -342,12 +350,42 @@ static bool prepare_repetition(Work *w, ScriptRun *run, int result, ScriptRun *n
         return true;
 }
 
+/* The Deephaven procedure allows a first run to fail only in its check of etcd. Returns 0 if the job goes on anyway. */
+static int judge_other_failure(Work *w, const ScriptRun *run, Error **reterr) {
+        if (run->leftover)
+                return fail(reterr, -EBUSY, INSTALLER_SCRIPT " failed (exit status %d), and %s", run->end.status,
+                            run->leftover, advise_text("Wait for that command to finish, or end it"));
+
+        if (!run->evidence) {
+                Fact prepared = installer_has_prepared_nodes(w, &run->members);
+
+                if (prepared == FACT_NO) /* The preflight reports what the node lacks, and quotes the installer. */
+                        return 0;
+                if (!w->request->kind->adds || services_could_be_started(w))
+                        return installer_fail_unexpectedly(w, &run->end, prepared, reterr);
+        }
+
+        work_event(w, EVENT_CHECK_WARNING, LOG_WARNING, NULL,
+                   "The first installer run failed (exit status %d), but not in " INSTALLER_EXPECTED ". The job "
+                   "continues, because %s",
+                   run->end.status,
+                   run->evidence ? "an outage may have caused that" : "it could not start Deephaven if it stopped now");
+        return 0;
+}
+
 /* Returns what the step is to return for its last run. */
 static int finish_run(Work *w, ScriptRun *run, int result, const Error *why, Error **reterr) {
         if (result < 0)
                 return fail_with(reterr, result, why);
         if (NOTES(w, install_notes).complete)
                 return 0;
+
+        if (has_failed_elsewhere(w, run, result)) {
+                int r = judge_other_failure(w, run, reterr);
+
+                if (r < 0)
+                        return r;
+        }
 
         /* The preflight may still find that the run has not prepared a node. */
         strv_free(installer_state(w)->installer_output);
@@ -374,6 +412,8 @@ static int run_and_repeat(Work *w, ScriptRun *first, Error **reterr) {
         if (again == STEP_RESULT_SKIPPED)
                 return finish_run(w, first, r, why, reterr);
 
+        if (has_failed_elsewhere(w, &second, again))
+                (void) prepare_repetition(w, &second, again, /* next= */ NULL);
         return finish_run(w, &second, again, why_again, reterr);
 }
 

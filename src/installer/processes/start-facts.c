@@ -17,6 +17,7 @@
 #include "installer/run-installer.h"
 #include "systemd/host-state.h"
 #include "installer/state.h"
+#include "watch.h"
 
 static bool members_are_same(const EtcdMembers *before, const EtcdMembers *now) {
         for (const EtcdMember *m = before->items; m < before->items + before->n; m++)
@@ -51,7 +52,8 @@ static bool install_await_end(Work *w) {
         return true;
 }
 
-void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
+/* With `foresees`, the step has yet to fail, and the installer may have yet to be ended. */
+static void gather(Work *w, TxnState state, bool foresees, StartFacts *ret) {
         const Retry retry = { .timeout = ROLLBACK_VERIFY_TIMEOUT, .interval = VERIFY_INTERVAL };
         _cleanup_(etcd_members_freep) EtcdMembers *members = NULL;
         const EtcdMembers *before = installer_state(w)->members_before;
@@ -62,7 +64,7 @@ void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
                 .forbidden = services_start_is_forbidden(w),
                 .interrupted = work_is_interrupted(w),
                 .was_stuck = txn_stuck_since(w->transaction) > 0,
-                .undecided = !txn_is_decided(w->transaction),
+                .undecided = !foresees && !txn_is_decided(w->transaction),
                 .keeps_version = fact_of(cluster_id != 0),
                 .is_recovery = !before || w->stop_fd < 0,
                 .rolled_back = state == TXN_ROLLED_BACK,
@@ -71,7 +73,7 @@ void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
         if (start_facts_find_veto(ret))
                 return;
 
-        ret->installer_ended = install_await_end(w);
+        ret->installer_ended = foresees || install_await_end(w);
         if (!ret->installer_ended)
                 return;
 
@@ -87,4 +89,24 @@ void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
         ret->interrupted = work_is_interrupted(w);
         ret->quorum = fact_of(members->cluster_id == (before ? before->cluster_id : cluster_id));
         ret->same_members = fact_of(before && members_are_same(before, members));
+}
+
+void start_facts_gather(Work *w, TxnState state, StartFacts *ret) {
+        gather(w, state, /* foresees= */ false, ret);
+}
+
+bool services_could_be_started(Work *w) {
+        _cleanup_(service_watch_done) ServiceWatch s = {};
+        _cleanup_free_ char *why = NULL;
+        StartFacts facts;
+
+        if (!job_starts_services(w))
+                return false;
+
+        gather(w, TXN_FAILED, /* foresees= */ true, &facts);
+        if (start_facts_find_veto(&facts))
+                return false;
+        if (service_watch_open(w, &s) < 0 || service_watch_ask_first(&s, /* skip_silent= */ false) < 0)
+                return false;
+        return processes_may_start(&facts, &s.answers, &why);
 }

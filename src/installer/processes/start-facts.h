@@ -6,3 +6,6 @@
 
 /* Gathers the input of processes_may_start(). */
 void start_facts_gather(Work *w, TxnState state, StartFacts *ret);
+
+/* Returns whether the job would be allowed to start Deephaven's services if its installer step failed now. */
+bool services_could_be_started(Work *w);

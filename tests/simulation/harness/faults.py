@@ -83,6 +83,15 @@ def break_connection(network: Network, call: Call) -> Json:
     return network.site.installer.end_in_outage(1, "client_loop: send disconnect: Broken pipe")
 
 
+def warn_of_connection(network: Network, call: Call) -> Json:
+    """The script prints a message of ssh, which does not affect its check of etcd."""
+    reply = network.deliver(call)
+    if reply.get("status"):
+        network.site.installer.met_outage = True
+        reply["text"] = f"lost connection\n{reply['text']}"
+    return reply
+
+
 def leave_command(duration: int) -> Callable[[Network, Call], Json]:
     """A connection breaks, and its command goes on working on the last server."""
     def inject(network: Network, call: Call) -> Json:
@@ -248,6 +257,7 @@ FAULTS = {
                        lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
     "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
     "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
+    "ssh-warns": Fault("short", lambda site, call: call.method == "check", warn_of_connection),
     "command-lingers": Fault("short", lambda site, call: call.is_installer_phase(), leave_command(280 * SECOND)),
     "command-hangs": Fault("error", lambda site, call: call.is_installer_phase(), leave_command(FOREVER)),
     "question": Fault("error", lambda site, call: call.is_installer_phase(), ask_question),

@@ -133,6 +133,17 @@ def check_cancellation(job: Job) -> None:
                     "the installer was started although the job was canceled")
 
 
+def check_first_run(job: Job) -> None:
+    """Only the expected failure lets the job go on, unless it could not have started Deephaven."""
+    site = job.site
+    if len(job.hits) == 1 and job.hits[0].call.stage == "install" and site.installer.disk_was_full:
+        went_on = any(call.method == "Lock" for call in job.calls)
+        if site.scenario.upgrade:
+            require(went_on or not all(host.server.has_etcd for host in site.hosts), "the upgrade was given up")
+        elif not site.deephaven.upgraded():
+            require(not went_on, "the job went on after an unexpected failure of the first run")
+
+
 def check_dead_member(job: Job) -> None:
     """While Deephaven is down, the dead member is probed once in the preflight, and once before its removal. After a
     fault, the etcd client may also try it as one of its endpoints."""
@@ -145,6 +156,7 @@ def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exception that the outcome needs, if any."""
     check_cancellation(job)
     check_dead_member(job)
+    check_first_run(job)
     runs = job.site.installer.runs
     require(outcome != "refused" or not runs, "the job was refused after the installer had run")
     if outcome == "succeeded" and job.site.scenario.installs:

@@ -43,6 +43,7 @@ class Installer:
         self.terminated_at = 0
         self.forgets_start = 0  # the server whose monit forgets the order to start everything
         self.met_outage = False  # The job may take an outage for the reason why the last run has ended.
+        self.disk_was_full = False
         self.runs_of_step: list[bool] = []  # for each run, whether the new nodes were members
 
     def create_directory(self) -> None:
@@ -135,7 +136,7 @@ class Installer:
         require(not earlier or self.met_outage, "the installer was run again although no outage had ended its run")
         if not is_last_step:
             unprepared = not all(host.server.has_etcd for host in self.hosts)
-            require(unprepared or (self.version != VERSION and not earlier),
+            require(unprepared or self.runs[-1:] == ["failed"] or (self.version != VERSION and not earlier),
                     "the installer was run needlessly before the nodes were members")
         self.met_outage = False
         self.runs_of_step.append(is_last_step)
@@ -164,6 +165,7 @@ class Installer:
                 return self.end_in_outage(1, f"[dh{number}] {message}")
             self.change_server(phase, number)
         if len(numbers) < len(all_nodes(CNF.read_text())):
+            self.disk_was_full = True
             return self.end("failed", 1, "No space left on device")
 
         if phase == "check" and self.hosts[0].files.initial_cluster != initial_cluster(etcd_nodes(CNF.read_text())):
