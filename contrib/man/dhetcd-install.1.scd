@@ -58,7 +58,7 @@ _guarantees.md_ describes what a job does if the installer fails, or leaves serv
 
 *--expect=etcd-setup-check*
 	With *install*, expect the failure of a first run, which occurs because the new nodes are not members
-	yet. The job succeeds if the new nodes then have Deephaven and etcd.
+	yet. The job succeeds if the output contains "setup_check", and the new nodes then have Deephaven and etcd.
 
 *--expect=success*
 	With *install*, run the installer although the etcd nodes in _cluster.cnf_ do not appear to be the
@@ -130,6 +130,16 @@ after a crash or if someone else has changed the file.
 After the last run, the job checks the members and clients again. A problem becomes a next step, and does not
 change the job's state. Only the job's host knows the result of that run, so other hosts list the job as "added".
 
+## If the first run fails for another reason
+
+The first run may fail only in _etcd_configure.sh.setup_check_. If its output lacks "setup_check", the job quotes
+that output, starts the services and fails. If the new nodes are ready, it continues with a warning in two cases:
+there is evidence of an outage but the run may not be repeated, or the job could not start the services, as in an
+upgrade.
+
+If your installer words its expected failure differently, repeat the command. The new nodes are ready by then, so
+the next job needs no first run.
+
 ## If the installer does not finish
 
 If the installer is still running when the window closes, the job sends a notification that lists the services
@@ -156,7 +166,8 @@ servers run, and any remaining trouble is confined to one host, one service, or 
 A job with the installer reaches the other nodes of _cluster.cnf_ through the installer's own ssh login. There,
 sudo has to allow *dh_monit* as the admin user, with *status*, *summary*, *start* and *monitor*. On a host without
 the root client, *install* also runs "sudo -n dhetcd cluster --no-pager --json=short" on an etcd node. If a
-query fails, the job warns about what it could not check.
+query fails, the job warns about what it could not check. Before it repeats a failed run, the job uses "sudo -n sh"
+on every node to list the commands that the run has left working.
 
 ## Starting services
 

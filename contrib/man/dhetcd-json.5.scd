@@ -137,7 +137,8 @@ For a job of another host, only the fields that this host knows are present.
 	Booleans. The last means that the installer is running after the end of the window.
 
 *installer_outages*[]?
-	The runs that an outage has ended: *step*, *evidence*, and why the run was *not_repeated*?.
+	The failed runs with evidence of an outage: *step*, *evidence*, why the run was *not_repeated*?, and the
+	installer's line of *output*? about ssh, which only root and operators get.
 
 *unfinished_installation*?
 	*text*, and the commands *finish* and *give_up*? to run on *host*?. They end before a step on another host.
