@@ -143,7 +143,12 @@ the next job needs no first run.
 ## If the installer does not finish
 
 If the installer is still running when the window closes, the job sends a notification that lists the services
-that are down. The installer is terminated by *dhetcd cancel*, or after *TimeoutSec=*.
+that are down. After 15 minutes without output, it sends one with the installer's last lines.
+
+The job terminates an installer that has been silent for that long if the window has closed or a node of
+_cluster.cnf_ has not answered for 60 s, but only if it may then start the services. That rules out *install*, an
+upgrade, and an etcd without quorum. With *--no-ssh-check*, only the window counts. Otherwise the installer is
+terminated by *dhetcd cancel*, or after *TimeoutSec=*.
 
 After a failed or terminated run, the installation is _unfinished_. The summary and the doctor offer commands
 that finish it, and others that drop the new nodes. Both run the installer, and so complete any upgrade.

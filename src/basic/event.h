@@ -81,6 +81,7 @@
         X(INSTALLATION_UNFINISHED, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad2")                                                 \
         X(LEFT_TO_DO, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0a60")                                                              \
         X(INSTALLER_OVERDUE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad3")                                                       \
+        X(INSTALLER_SILENT, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af7")                                                        \
         X(INSTALLER_OUTAGE, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af0")                                                        \
         X(JOB_CONTINUES, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad4")                                                           \
         X(SERVICES_DOWN, "b1c40ed2fd7a4b0d9a2c6dbb3f3f0ad5")                                                           \

@@ -142,3 +142,9 @@ bool failpoint_loses(const char *call) {
 
         return hit(name);
 }
+
+bool failpoint_hurries(const char *program) {
+        _cleanup_free_ char *name = format("silence.%s", program);
+
+        return find_lines(FILE_WANTED, name, NULL) > 0;
+}

@@ -14,7 +14,7 @@
  * Actions: kill (SIGKILL to oneself), wait (at most 60 s), enospc and eio (every write and fsync of a regular file by
  * this process fails with that errno, from now until 3 s after the first that did, or until the first of these files is
  * removed). "reply.CALL lose", with a call that changes etcd's members: etcd did it, and its answer is lost; these are
- * not listed. */
+ * not listed. Nor is "silence.PROGRAM", with which a program of the installer counts as silent after 20 s. */
 
 #include <stdbool.h>
 
@@ -24,12 +24,15 @@ void failpoint_recovering(void);
 /* `step` may be NULL. */
 void failpoint(const char *phase, const char *step, const char *point);
 bool failpoint_loses(const char *call);
+bool failpoint_hurries(const char *program);
 
 #define FAILPOINT_RECOVERING() failpoint_recovering()
 #define FAILPOINT(phase, step, point) failpoint(phase, step, point)
 #define FAILPOINT_LOSES(call) failpoint_loses(call)
+#define FAILPOINT_HURRIES(program) failpoint_hurries(program)
 #else
 #define FAILPOINT_RECOVERING() ((void) 0)
 #define FAILPOINT(phase, step, point) ((void) 0)
 #define FAILPOINT_LOSES(call) false
+#define FAILPOINT_HURRIES(program) false
 #endif

@@ -89,9 +89,9 @@ static char *describe_outage(const JobView *view) {
         _cleanup_free_ char *services = describe_services(view);
         const EtcdTrouble *etcd = view->notes.etcd_trouble;
 
-        if (view->notes.installer_overdue)
-                return format("%s installer is still running after the window",
-                              services ? PURPOSE("%s, and the", services) : "Deephaven's");
+        if (view->notes.installer_overdue || view->notes.installer_silence)
+                return format("%s installer %s", services ? PURPOSE("%s, and the", services) : "Deephaven's",
+                              view->notes.installer_overdue ? "is still running after the window" : "may be hanging");
         if (!etcd || streq(etcd->state, ETCD_UNKNOWN))
                 return TAKE_PTR(services);
 
@@ -172,6 +172,24 @@ static void add_doubt(JobView *view) {
                           list, reason_once(view, hosts.items));
 }
 
+static void add_running_installer(JobView *view) {
+        const InstallerSilence *silence = view->notes.installer_silence;
+        const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
+
+        job_view_add_command(view, "Installer", cancel,
+                             "the job waits for it, and will report again. If you cancel it, you have to start "
+                             "Deephaven yourself: %s",
+                             cancel);
+        if (!silence)
+                return;
+
+        _cleanup_free_ char *since = time_of_day_to_string(silence->since_usec);
+
+        job_view_add_line(view, "Last output", "at %s", since);
+        STRV_FOREACH (line, silence->lines)
+                job_view_add_line(view, /* label= */ NULL, "| %s", *line);
+}
+
 void account_add_warnings(JobView *view) {
         const EtcdTrouble *etcd = view->notes.etcd_trouble ?: &(EtcdTrouble){};
 
@@ -193,14 +211,8 @@ void account_add_warnings(JobView *view) {
         if (deephaven_was_already_down(view->notes.deephaven))
                 job_view_add_line(view, "Deephaven",
                                   "may be down; since before the job, monit reports no configuration_server as OK");
-
-        const char *cancel = PURPOSE("dhetcd cancel %s", view->record.order.job);
-
-        if (view->notes.installer_overdue)
-                job_view_add_command(view, "Installer", cancel,
-                                     "the job waits for it, and will report again. If you cancel it, you "
-                                     "have to start Deephaven yourself: %s",
-                                     cancel);
+        if (view->notes.installer_overdue || view->notes.installer_silence)
+                add_running_installer(view);
 }
 
 /* ---- the rest ---- */

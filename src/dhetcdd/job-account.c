@@ -42,6 +42,13 @@ static void drop_installer_output(JobView *view) {
                 outages[i].output = NULL;
         }
         view->notes.installer_outages = outages;
+
+        if (view->notes.installer_silence) {
+                InstallerSilence *silence = pool_calloc(&view->pool, 1, sizeof(InstallerSilence));
+
+                silence->since_usec = view->notes.installer_silence->since_usec;
+                view->notes.installer_silence = silence;
+        }
 }
 
 /* Every failure offers at least one command. The text stays as it was stored. */
@@ -185,11 +192,14 @@ int job_view_add_account(JobView *view, bool with_restricted) {
                 drop_installer_output(view);
 
         /* A job that is being rolled back has the notes of its earlier end. */
-        view->notes.installer_overdue = view->notes.installer_overdue && has_state(view, JOB_RUNNING);
         if (has_state(view, JOB_RUNNING)) {
-                view->notes.deephaven = view->notes.installer_overdue ? view->notes.deephaven : NULL;
+                if (!view->notes.installer_overdue && !view->notes.installer_silence)
+                        view->notes.deephaven = NULL;
                 view->notes.etcd_trouble = NULL;
                 view->notes.unfinished_installation = NULL;
+        } else {
+                view->notes.installer_overdue = false;
+                view->notes.installer_silence = NULL;
         }
 
         /* The verification measures the tolerance, but a rollback or the installer may have changed it since. */

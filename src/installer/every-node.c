@@ -7,13 +7,11 @@
 #include "disk/own-address.h"
 #include "installer/cnf-status.h"
 #include "installer/processes/ask.h"
-#include "installer/processes/conclude.h"
 #include "examination.h"
 #include "folder.h"
 #include "install.h"
 #include "old-node.h"
 #include "state.h"
-#include "systemd/unit-run.h"
 
 #define DEFAULT_ADMIN_USER "irisadmin"
 
@@ -116,21 +114,4 @@ int install_examine_nodes(Work *w, Error **reterr) {
                                    host->error);
 
         return obstacles_check(w, hosts.facts, hosts.n, reterr);
-}
-
-void install_report_overdue(Work *w) {
-        _cleanup_free_ char *unit = format("dhetcd-notify@%s.service", w->job);
-        _cleanup_(sd_bus_flush_close_unrefp) sd_bus *bus = NULL;
-        int r;
-
-        r = processes_note_now(w);
-        RET_GATHER(r, NOTE(w, job_notes, installer_overdue, true, NULL));
-        RET_GATHER(r, sd_bus_open_system(&bus));
-        if (bus)
-                RET_GATHER(r, sd_bus_call_method(bus, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER, "StartUnit", NULL,
-                                                 NULL, "ss", unit, "replace"));
-
-        work_event(w, EVENT_INSTALLER_OVERDUE, LOG_WARNING, NULL,
-                   "The installer was still running when the window ended%s",
-                   r < 0 ? "; the notification of that may be missing or incomplete" : "");
 }

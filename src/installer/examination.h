@@ -41,6 +41,3 @@ int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **rete
 /* Notes what monit monitors on every node before the job changes anything. "dhetcd install" has no earlier step, so for
  * that job this also calls obstacles_check(). */
 int install_note_processes(Work *w, Error **reterr) _must_check_;
-
-/* For Program.on_overdue: notes what is down, and has the job's notification sent at once. */
-void install_report_overdue(Work *w);

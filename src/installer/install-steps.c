@@ -18,7 +18,7 @@
 #include "folder.h"
 #include "inspect/installation.h"
 #include "old-node.h"
-#include "run-installer.h"
+#include "program-watch.h"
 #include "run-script.h"
 #include "state.h"
 
@@ -35,7 +35,7 @@ static int run_in_folder(Work *w, const Program *p, Installer *i, Error **reterr
 
         digest_bytes(i->cnf->text, strlen(i->cnf->text), before);
 
-        r = program_run(w, p, &end, &why);
+        r = program_run_watched(w, p, &end, &why);
         if (r < 0) {
                 error_attach(&why, &(Quotation){ .source = p->argv[0], .lines = end.lines, .restricted = true });
                 if (end.status > 0 && program_ended_at_question(&end))
@@ -258,6 +258,7 @@ static int abandon(void *world, Error **reterr) {
 
         (void) (installer_run_renew(w->job, NULL) < 0);
         install_note_script_ended(w);
+        program_watch_forget(w);
         return 0;
 }
 

@@ -13,10 +13,12 @@
 #include "old-node.h"
 #include "remote/ssh-failure.h"
 #include "state.h"
+#include "systemd/host-state.h"
 
 #define LOGIN_TIMEOUT (60 * USEC_PER_SEC) /* with the owner's login shell */
 #define INVALID_LOGIN "cluster.cnf has no valid host name for it, or DH_SSH_USER is not a valid user name"
 #define FAILURES_MAX 3U
+#define PROBE_INTERVAL (5 * USEC_PER_SEC)
 
 typedef struct Login {
         Work *work;
@@ -302,10 +304,30 @@ static void await_login(void *item) {
                 awaited->result = explain_hanging_login(l, "true", CAUSE(why, r), &awaited->why);
 }
 
+/* Calls the function for all nodes at once, because Deephaven may be down and a wait must not grow with their number. It
+ * is unknown whether the installer logs in to its own host, so that one is left out. Returns the number of logins. */
+static size_t for_each_login(Work *w, const Installer *i, const CnfNodes *nodes, void (*function)(void *item),
+                             AwaitedLogin **ret) {
+        AwaitedLogin *logins = xcalloc(nodes->n + 1, sizeof(AwaitedLogin));
+        size_t n = 0;
+
+        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
+                if (cnf_node_is_this_host(node) || !find_login(w, i, node, &logins[n].login))
+                        continue;
+
+                /* Only a Program with is_query may run in a thread. Any other one reads the worker's signals. */
+                logins[n++].login.is_query = true;
+        }
+
+        run_in_parallel(function, logins, n, sizeof(AwaitedLogin));
+        *ret = logins;
+        return n;
+}
+
 int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
         _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
         _cleanup_free_ AwaitedLogin *logins = NULL;
-        size_t n = 0;
+        size_t n;
         int r;
 
         if (w->request->options.no_ssh_check || work_patience(w) == 0)
@@ -315,19 +337,7 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
         if (r < 0)
                 return r;
 
-        logins = xcalloc(nodes->n + 1, sizeof(AwaitedLogin));
-
-        /* It is unknown whether the installer logs in to its own host, so that login is not waited for. */
-        for (const CnfNode *node = nodes->items; node < nodes->items + nodes->n; node++) {
-                if (cnf_node_is_this_host(node) || !find_login(w, i, node, &logins[n].login))
-                        continue;
-
-                /* Only a Program with is_query may run in a thread. Any other one reads the worker's signals. */
-                logins[n++].login.is_query = true;
-        }
-
-        /* Deephaven may be down, so the wait must not grow with the number of nodes. */
-        run_in_parallel(await_login, logins, n, sizeof(AwaitedLogin));
+        n = for_each_login(w, i, nodes, await_login, &logins);
 
         r = 0;
         for (AwaitedLogin *awaited = logins; awaited < logins + n; awaited++) {
@@ -335,6 +345,41 @@ int installer_ssh_await(Work *w, const Installer *i, Error **reterr) {
                 free(awaited->why);
         }
         return r;
+}
+
+/* This bypasses the job's Reconnector, which does not wait any more once it has given up on a host. */
+static void probe_login(void *item) {
+        const uint64_t deadline = now_boot() + FAULT_PATIENCE;
+        _cleanup_(program_end_done) ProgramEnd end = {};
+        AwaitedLogin *awaited = item;
+
+        do {
+                LoginFault fault;
+                int r;
+
+                r = attempt_ssh(&(SshAttempt){ &awaited->login, "true", &end }, &fault, /* reterr= */ NULL);
+                if (r != -ETIME && fault != LOGIN_FAULT_UNAVAILABLE)
+                        return;
+                if (now_boot() >= deadline) {
+                        awaited->result = -EHOSTUNREACH;
+                        return;
+                }
+        } while (sleep_or_cancel(awaited->login.work->stop_fd, PROBE_INTERVAL) >= 0);
+}
+
+char *installer_ssh_find_lost(Work *w, const Installer *i) {
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_free_ AwaitedLogin *logins = NULL;
+        size_t n;
+
+        if (w->request->options.no_ssh_check || cluster_cnf_nodes(i->cnf, &cnf_system_resolver, &nodes) < 0)
+                return NULL;
+
+        n = for_each_login(w, i, nodes, probe_login, &logins);
+        for (const AwaitedLogin *awaited = logins; awaited < logins + n; awaited++)
+                if (awaited->result < 0)
+                        return xstrdup(awaited->login.host);
+        return NULL;
 }
 
 int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path, Error **reterr) {

@@ -14,6 +14,10 @@ int installer_ssh_check(Work *w, const Installer *i, const CnfNodes *nodes, Erro
  * nodes at once. */
 int installer_ssh_await(Work *w, const Installer *i, Error **reterr) _must_check_;
 
+/* Returns the name of a node that does not answer the installer's login for FAULT_PATIENCE, or NULL. A node that denies
+ * the login has answered. Caller frees. */
+char *installer_ssh_find_lost(Work *w, const Installer *i);
+
 /* Returns 1 if the path exists on the node, 0 if not, and an error if that cannot be found out. */
 int installer_ssh_finds(Work *w, const Installer *i, const CnfNode *node, const char *path,
                         Error **reterr) _must_check_;

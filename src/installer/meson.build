@@ -20,6 +20,7 @@ installer_sources = files(
   'old-node.c',
   'outcome.c',
   'program-end.c',
+  'program-watch.c',
   'run-installer.c',
   'run-script.c',
   'runs.c',

@@ -47,6 +47,8 @@ struct Run {
         ProgramEnd *end;
         bool is_check;
         bool canceled;
+        bool hangs;           /* Program.on_tick has ended it */
+        uint64_t last_output; /* CLOCK_BOOTTIME */
 };
 
 static void run_done(Run *r) {
@@ -124,6 +126,8 @@ static bool read_some(Stream *s) {
         char data[16384];
         ssize_t n = read(s->fd, data, sizeof(data));
 
+        if (n > 0)
+                s->run->last_output = now_boot();
         for (ssize_t i = 0; i < n; i++) {
                 if (data[i] != '\n')
                         s->line[s->used++] = data[i];
@@ -149,41 +153,61 @@ static int on_output(sd_event_source *source, int fd, uint32_t events, void *use
 
 /* ---- canceling ---- */
 
-static int on_cancel(sd_event_source *source, int fd, uint32_t events, void *userdata) {
-        Run *r = userdata;
-
-        /* A check changes nothing, so any cancellation terminates it while the job can still be rolled back. */
-        if (!work_is_stopped(r->w) && !(r->is_check && r->w->cancel_fd >= 0 && work_is_canceled(r->w)))
-                return 0;
-        r->canceled = true;
-        (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
+static void stop_unit(const Run *r) {
         (void) sd_bus_call_method_async(bus_current(r->bus), NULL, SYSTEMD_SERVICE, SYSTEMD_PATH, SYSTEMD_MANAGER,
                                         "StopUnit", NULL, NULL, "ss", r->unit, "replace");
+}
+
+/* Consumes pending signals, and returns whether the program has been canceled. */
+static bool heed_cancellation(Run *r) {
+        if (r->canceled)
+                return true;
+
+        /* A check changes nothing, so any cancellation terminates it while the job can still be rolled back. */
+        r->canceled = work_is_stopped(r->w) || (r->is_check && r->w->cancel_fd >= 0 && work_is_canceled(r->w));
+        if (r->canceled)
+                stop_unit(r);
+        return r->canceled;
+}
+
+static int on_signal(sd_event_source *source, int fd, uint32_t events, void *userdata) {
+        if (heed_cancellation(userdata))
+                (void) sd_event_source_set_enabled(source, SD_EVENT_OFF);
         return 0;
 }
 
-/* on_cancel() has consumed the signal of the window's timer by now, which would cancel the calls to the hosts. */
-static int on_end_of_window(sd_event_source *source, uint64_t usec, void *userdata) {
+static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         Run *r = userdata;
 
-        if (!r->canceled)
-                r->program->on_overdue(r->w);
-        return 0;
+        /* A pending signal of the window's timer would cancel the callback's calls to the hosts. */
+        if (heed_cancellation(r))
+                return 0;
+
+        r->hangs = r->program->on_tick(r->program->userdata, r->end, now_boot() - r->last_output);
+        if (r->hangs) {
+                stop_unit(r);
+                return 0;
+        }
+
+        /* The callback may have consumed a signal. */
+        if (heed_cancellation(r))
+                return 0;
+
+        (void) sd_event_source_set_time(source, now_boot() + PROGRAM_TICK);
+        return sd_event_source_set_enabled(source, SD_EVENT_ONESHOT);
 }
 
 static int watch_job(Run *r, sd_event *event) {
-        uint64_t end = r->w->request->options.deadline, now = now_real();
         int k;
 
         if (r->w->stop_fd < 0 || r->program->is_query)
                 return 0;
 
-        k = sd_event_add_io(event, NULL, r->w->stop_fd, EPOLLIN, on_cancel, r);
-        if (k < 0 || !r->program->on_overdue || end == 0)
+        k = sd_event_add_io(event, NULL, r->w->stop_fd, EPOLLIN, on_signal, r);
+        if (k < 0 || !r->program->on_tick)
                 return k;
 
-        return sd_event_add_time(event, NULL, CLOCK_REALTIME, (end > now ? end : now) + USEC_PER_SEC, 0,
-                                 on_end_of_window, r);
+        return sd_event_add_time(event, NULL, CLOCK_BOOTTIME, now_boot() + PROGRAM_TICK, 0, on_timer, r);
 }
 
 /* ---- the unit ---- */
@@ -306,7 +330,8 @@ static void release_leftovers(const Run *r) {
         _cleanup_free_ Error *why = NULL;
         int k;
 
-        if (r->is_check || r->canceled || read_end(r, &state, NULL) < 0 || state.exec_main_code != CLD_EXITED)
+        if (r->is_check || r->canceled || r->hangs || read_end(r, &state, NULL) < 0 ||
+            state.exec_main_code != CLD_EXITED)
                 return;
 
         k = unit_release_leftovers(r->bus, r->unit, &why);
@@ -329,6 +354,10 @@ static int judge_program(const Run *r, const Program *p, int job, Error **reterr
         k = read_end(r, &state, reterr);
         if (k < 0)
                 return k;
+
+        /* The script may have turned the signal into any exit status. */
+        if (r->hangs && !r->canceled)
+                return fail(reterr, -ETIME, "\"%s\" was stopped", p->argv[0]);
 
         r->end->not_started = unit_failed_in_setup(&state);
         r->end->crashed = !r->canceled && has_crashed(&state);
@@ -357,7 +386,8 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                                         .pipe = { .run = &run, .fd = -EBADF },
                                         .program = p,
                                         .end = ret,
-                                        .is_check = !p->name };
+                                        .is_check = !p->name,
+                                        .last_output = now };
         int r, k;
 
         *ret = (ProgramEnd){ .status = -1, .not_started = true };
@@ -370,7 +400,8 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
                                  p->installer->dir, p->installer->user,
                                  program_ssh_agent(w, p->installer) ? ", with the caller's ssh agent" : "");
         r = start_installer_unit(&run, p, bus_event(bus), &result, &why);
-        run.canceled = run.canceled || r == -ECANCELED; /* an operator has run "systemctl stop" */
+        if (r == -ECANCELED && !run.hangs) /* an operator has run "systemctl stop" */
+                run.canceled = true;
         if (r >= 0)
                 release_leftovers(&run);
 

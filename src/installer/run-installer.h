@@ -17,9 +17,13 @@ typedef struct Program {
         /* For a check that has to answer also after a cancellation, and in a recovery. All of its output is kept. */
         bool is_query;
 
-        /* Called once while the program runs, as soon as the job's window has ended. May be NULL. */
-        void (*on_overdue)(Work *w);
+        /* Called every PROGRAM_TICK with the output so far, and with the time since the last of it. If it returns true,
+         * the program is ended as if it had timed out. May be NULL. */
+        bool (*on_tick)(void *userdata, const ProgramEnd *end, uint64_t silence);
+        void *userdata;
 } Program;
+
+#define PROGRAM_TICK (5 * USEC_PER_SEC)
 
 #define PROGRAM_CNF "cluster-cnf"
 #define PROGRAM_JAR "installer-jar"

@@ -15,6 +15,7 @@
 #include "may-run.h"
 #include "members.h"
 #include "outcome.h"
+#include "program-watch.h"
 #include "state.h"
 #include "systemd/host-state.h"
 #include "installer/processes/conclude.h"
@@ -66,21 +67,19 @@ static bool is_left_to_next_step(Work *w, int error) {
 void install_note_script_ended(Work *w) {
         if (NOTES(w, job_notes).installer_running)
                 (void) (NOTE(w, job_notes, installer_running, false, NULL) < 0);
-        if (NOTES(w, job_notes).installer_overdue)
-                (void) (NOTE(w, job_notes, installer_overdue, false, NULL) < 0);
 }
 
 /* Returns 1 if the installation is complete. */
 static int run_and_judge_script(Work *w, ScriptRun *run, Error **reterr) {
         const Installer *i = run->installer;
         const Program script = { PROGRAM_SCRIPT, i, (const char *const[]){ i->script, NULL },
-                                 now_boot() + w->config->install_timeout_usec, .on_overdue = install_report_overdue };
+                                 now_boot() + w->config->install_timeout_usec };
         _cleanup_free_ Error *failure = NULL;
         const ProgramEnd *end = &run->end;
         int r;
 
         run->began = now_boot();
-        r = program_run(w, &script, &run->end, &failure);
+        r = program_run_watched(w, &script, &run->end, &failure);
         run->ended = now_boot();
         run->login_waits = w->login_waits;
         if (was_ended_by_person(end, r))

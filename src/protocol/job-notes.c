@@ -82,6 +82,10 @@ DEFINE_RECORD(InstallerOutage, installer_outage,
         FIELD(not_repeated),
         FIELD(output, .empty = EMPTY_OMIT));
 
+DEFINE_RECORD(InstallerSilence, installer_silence,
+        FIELD(since_usec),
+        FIELD(lines, .empty = EMPTY_OMIT));
+
 DEFINE_RECORD(EstimateNote, estimate_note,
         FIELD(usec),
         FIELD(pause_usec),
@@ -126,6 +130,7 @@ DEFINE_RECORD(JobNotes, job_notes,
         FIELD(installer_running, .key = "installer-running"),
         FIELD(installer_overdue, .key = "installer-overdue"),
         FIELD_RECORD(unfinished_installation, unfinished_installation, .key = "unfinished-installation"),
+        FIELD_RECORD(installer_silence, installer_silence, .key = "installer-silence"),
         FIELD_LIST(installer_outages, installer_outage, .key = "installer-outages"),
         FIELD(crash, .key = NOTE_CRASH),
         FIELD(ended_by, .key = "ended-by"),

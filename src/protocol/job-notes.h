@@ -147,6 +147,13 @@ typedef struct InstallerOutage {
 } InstallerOutage;
 DECLARE_RECORD_PART(InstallerOutage, installer_outage);
 
+/* A program of the installer that is still running, but has printed nothing for long. */
+typedef struct InstallerSilence {
+        uint64_t since_usec; /* CLOCK_REALTIME */
+        char *const *lines;  /* its last ones; restricted like a Quotation */
+} InstallerSilence;
+DECLARE_RECORD_PART(InstallerSilence, installer_silence);
+
 /* What a successful rehearsal expects of the addition. */
 typedef struct EstimateNote {
         uint64_t usec;       /* without the installer */
@@ -205,6 +212,7 @@ typedef struct JobNotes {
         uint64_t installer_began_usec; /* CLOCK_REALTIME: when the job first started master_install.sh */
         const char *undone_step;       /* one of JobKind.lasting_steps that the job has undone after all */
         const UnfinishedInstallation *unfinished_installation;
+        const InstallerSilence *installer_silence;
         const InstallerOutage *installer_outages;
         size_t n_installer_outages;
         char *const *members;   /* their addresses after the job */

@@ -4,7 +4,8 @@
 import time
 import unittest
 
-from support import CONF, REFUSED, address
+from support import CONF, FAILPOINTS, REFUSED, address
+from dhlab import by_hand, night
 from test_short_faults import FaultCase
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT
@@ -90,6 +91,35 @@ class FirstRunFailsElsewhere(OutageCase):
         self.assert_voters(1)
         self.assertEqual(self.lab.missing_processes(), [])
         self.assert_site_has_grown(self.grow(), runs=2)
+
+
+class SilentInstaller(OutageCase):
+    seconds = 300
+    lab_options = {**SiteCase.lab_options, "meson_options": ["-Dfailpoints=true"]}
+
+    def test_reported_and_ended_once_a_node_is_lost(self):
+        """The script turns the signal into an ordinary exit status."""
+        self.lab.make_ready()
+        self.lab.write("dh1", FAILPOINTS, "silence.master-install\n", 0o600)
+        self.insert("half_done", "trap 'exit 0' TERM; echo Unpacking on dh4; sleep 2000 & wait")
+        self.start()
+        self.wait("the mail", lambda: "Current state of the cluster" in by_hand.mail(self.lab, "dh1"), 300)
+        mail, job = by_hand.mail(self.lab, "dh1"), self.newest_job()["job"]
+        self.assertRegex(night.subject_of(mail), "^Deephaven is down: .*, and the installer may be hanging")
+        self.assertIn("| Unpacking on dh4", mail)
+        for_others = self.as_user("nobody", "dhetcd", "show", "--json=short", job).stdout
+        self.assertIn("Last output", for_others)
+        self.assertNotIn("Unpacking", for_others)
+
+        wanted = {one for one in night.daemons(self.lab) if one.host != "dh4"}
+        self.lab.cut_power("dh4")
+        job = self.ended()
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("failed", 1))
+        self.assertIn("has not answered for a minute", job["text"])
+        self.assertEqual((night.not_up(self.lab, wanted, 0), self.pids("^sleep 2000")), (set(), []))
+        self.assertEqual(job["deephaven"]["extent"], "part")
+        self.assertIn("resumed_usec", job["deephaven"]["downtime"])
+        self.assertIn(("check-services", address(4)), [(step["id"], step.get("host")) for step in job["next_steps"]])
 
 
 class LongRunIsRepeated(OutageCase):

@@ -16,6 +16,7 @@ from .network import Network, error_reply, failed_login
 
 DELAY = 5 * SECOND  # of a late request, and until a stopped member runs again
 DURATIONS = {"10": 10 * SECOND, "30": 30 * SECOND, "forever": FOREVER}
+HOUR = 3600 * SECOND
 STARTS_ETCD = ("Enable", "ManageUnit")
 
 # outcomes.py derives the promised outcome from the kind of a fault.
@@ -102,6 +103,21 @@ def leave_command(duration: int) -> Callable[[Network, Call], Json]:
     return inject
 
 
+def hang(network: Network, call: Call) -> Json:
+    return {"silent_until": network.etcd.now + FOREVER}
+
+
+def hang_at_lost_server(network: Network, call: Call) -> Json:
+    """The last server is lost, and the installer's connection to it has no timeout."""
+    network.etcd.outage = Outage(len(network.site.deephaven.servers), network.etcd.now, network.etcd.now + FOREVER)
+    return hang(network, call)
+
+
+def work_silently(network: Network, call: Call) -> Json:
+    network.site.installer.busy += HOUR
+    return {"silent_until": network.etcd.now + HOUR}
+
+
 def forget_start(network: Network, call: Call) -> Json:
     """monit on dh1 is reloaded just as the installer tells it to start everything."""
     network.site.installer.forgets_start = 1
@@ -110,7 +126,7 @@ def forget_start(network: Network, call: Call) -> Json:
 
 def stay_off(network: Network, call: Call) -> Json:
     reply = network.deliver(call)
-    network.pass_time(4 * 3600 * SECOND)
+    network.pass_time(4 * HOUR)
     return reply
 
 
@@ -268,8 +284,10 @@ FAULTS = {
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
     "person-stops-early": Fault("short", lambda site, call: call.method == "jar", stop_service_early),
     "window-ends": Fault("short", awaits_last_run, end_window),
-    "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"),
-                  lambda network, call: {"errno": errno.ETIME}),
+    "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"), hang),
+    "hang-at-lost-server": Fault("error", lambda site, call: call.is_installer_phase() and not site.etcd.outage.since,
+                                 hang_at_lost_server),
+    "silent-hour": Fault("short", lambda site, call: call.is_installer_phase(), work_silently),
 
     **{f"{victim}@{length}": outage(host, duration)
        for victim, host in VICTIMS.items() for length, duration in DURATIONS.items()},

@@ -21,6 +21,7 @@ from .worker import Worker
 CALLS_MAX = 20_000
 RECOVERIES_MAX = 3  # ExecStopPost=, and then both commands of a second unit
 EXIT_STATUSES = (0, 1, 10, 11)
+INSTALLER_SILENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af7"  # the message ID
 INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
 
 
@@ -33,6 +34,7 @@ class Hit(NamedTuple):
     position: int  # in Job.calls
     committed: bool  # The job was past its point of no return after this call.
     installer_time: int  # what the installer's runs had taken by then
+    time: int
 
 
 class Job:
@@ -45,6 +47,8 @@ class Job:
         self.recoveries = 0
         self.killed = False
         self.installer_canceled = False  # A cancellation has made the worker stop master_install.sh.
+        self.silence_reports = 0
+        self.window_end = 0
         self.stage = ""
         self.calls: list[Call] = []
         self.hits: list[Hit] = []
@@ -98,7 +102,8 @@ class Job:
         if self.site.scenario.dead and self.site.scenario.installs:
             options["all-roles"] = True
         if self.site.scenario.scheduled:
-            options |= {"scheduled-for": "Sat 02:00", "window": WINDOW, "deadline": self.site.etcd.now + WINDOW}
+            self.window_end = self.site.etcd.now + WINDOW
+            options |= {"scheduled-for": "Sat 02:00", "window": WINDOW, "deadline": self.window_end}
         return options
 
     def follow(self, worker: Worker) -> None:
@@ -125,6 +130,7 @@ class Job:
 
     def read_journal(self, entry: dict[str, str]) -> None:
         self.trace(f"    # {entry['MESSAGE']}")
+        self.silence_reports += entry.get("MESSAGE_ID") == INSTALLER_SILENT
         phase = entry.get("DHETCD_PHASE")
         if phase == "intent":
             self.stage = entry["DHETCD_STEP"]
@@ -175,7 +181,8 @@ class Job:
             kind = "short" if (name, call.service) == ("fail", "etcd") else fault.kind  # etcd reports "unavailable".
             if kind == "short" and call.stage in INSTALLER_STEPS and not self.site.installer.is_running():
                 self.site.installer.met_outage = True  # The worker cannot tell that this has not ended the last run.
-            self.hits.append(Hit(name, kind, call, len(self.calls) - 1, self.site.nodes_vote(), busy))
+            position = len(self.calls) - 1
+            self.hits.append(Hit(name, kind, call, position, self.site.nodes_vote(), busy, self.site.etcd.now))
         if fault.signal in (signal.SIGTERM, signal.SIGINT):
             local.cancel_job(spare_installer=fault.signal == signal.SIGINT)
 

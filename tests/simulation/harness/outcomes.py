@@ -117,7 +117,7 @@ def find_exception(job: Job, outcome: str | None) -> str | None:
 def check_duration(job: Job, outcome: str) -> None:
     """An outage must end the job in time. An operator who names an unreachable host must not be kept waiting."""
     etcd, scenario = job.site.etcd, job.site.scenario
-    if not etcd.outage.since or any(hit.fault in ("window-ends", "hang") for hit in job.hits):
+    if not etcd.outage.since or any(hit.fault.startswith(("window-ends", "hang")) for hit in job.hits):
         return
     call = job.hits[0].call
     at_once = outcome == "refused" and not scenario.scheduled and is_opening(job, call) and call.logs_in()

@@ -29,6 +29,8 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow-to-5,promote/dh2/host.Survey/1:dh2@forever",
     # The job must not start what a person has stopped before the installer, wherever the installer fails.
     "grow-once,prepare-installer/dh1/installer.jar/1:person-stops-early",
+    # A short fault must not make the job end a silent installer.
+    "grow-once,install-again/dh1/installer.copy/1:silent-hour",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
@@ -65,6 +67,9 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
 
     if base.endswith(":person-stops-early"):
         return call.name if call.is_installer_phase() and fault in ("fail", "crash") else None
+    if base.endswith(":silent-hour"):
+        is_short = FAULTS[fault].kind == "short" and call.service == "ssh" and call.stage == "install-again"
+        return each_method if is_short else None
     if SCENARIOS[scenario].leaves:
         return group_of_leaving(scenario, call, fault)
     if base in ("1-to-3", "3-back-to-1") or fault not in FREQUENT_FAULTS or call.service == "installer":

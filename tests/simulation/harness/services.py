@@ -6,11 +6,15 @@ Each exception is named after its entry in guarantees.md, and must not apply mor
 
 from model import SECOND, address_of, local, require
 from model.deephaven import START_ORDER
+from model.site import WINDOW
 
-from .job import Job
+from .job import Hit, Job
 
 LEFTOVER_TIME = 60 * SECOND  # for which the commands of a terminated installer may still be running on the nodes
 DELAY_MAX = 180 * SECOND  # by which a host that is lost before the point of no return may delay the start
+DOWNTIME_MAX = 600 * SECOND  # that the job may add to the installer's working time, for each fault
+SILENCE = 900 * SECOND  # after which a hanging installer may be ended
+INSTALLER_TIMEOUT = 3 * 3600 * SECOND  # the default of TimeoutSec=
 
 
 def has_prevented_last_run(job: Job) -> bool:
@@ -103,9 +107,43 @@ def check_starts(job: Job, outcome: str | None) -> None:
         require(delay <= DELAY_MAX, f"a lost host has kept Deephaven down for {delay // SECOND} s")
 
 
+def unavoidable_delay(job: Job, hit: Hit) -> int:
+    """Returns how long the fault may keep Deephaven down, in addition to DOWNTIME_MAX."""
+    scenario = job.site.scenario
+    if hit.fault == "window-ends":
+        return WINDOW
+    if not hit.fault.startswith("hang") or not (hit.call.is_installer_phase() or hit.call.method == "jar"):
+        return 0
+    if scenario.upgrade or scenario.stops_etcd:
+        return INSTALLER_TIMEOUT
+    if hit.fault == "hang-at-lost-server":
+        return SILENCE
+    return WINDOW if scenario.scheduled else INSTALLER_TIMEOUT
+
+
+def check_downtime(job: Job) -> None:
+    if downtime := job.site.deephaven.downtime():
+        delays = sum(DOWNTIME_MAX + unavoidable_delay(job, hit) for hit in job.hits)
+        require(downtime <= job.site.installer.busy + (delays or DELAY_MAX), "Deephaven was down for too long")
+
+
+def check_silence(job: Job) -> None:
+    """A silent installer is reported once. It is left alone until the window closes, unless a node is lost."""
+    hit = job.hits[0] if len(job.hits) == 1 else None
+    if not hit or not hit.call.is_installer_phase():
+        return
+    is_silent = hit.fault.startswith(("hang", "silent"))
+    require(job.silence_reports == is_silent, f"a silent installer was reported {job.silence_reports} times")
+    if hit.fault.startswith("hang"):
+        earliest = job.window_end if hit.fault == "hang" else 0
+        require(job.site.installer.terminated_at >= max(earliest, hit.time + SILENCE), "the installer was ended early")
+
+
 def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exceptions that the stopped services need."""
     check_starts(job, outcome)
+    check_downtime(job)
+    check_silence(job)
 
     exceptions = set()
     for number, name in sorted(job.site.deephaven.missing()):

@@ -59,6 +59,7 @@ class Deephaven:
         self.servers = {number: Server() for number in range(1, servers + 1)}
         self.bare: set[int] = set()  # the hosts that had no Deephaven before the job
         self.first_start = 0  # when the job first started a service
+        self.first_stop = 0  # when the installer first stopped the configuration server
         self.out_of_order = ""
 
     def run_services(self) -> None:
@@ -82,6 +83,11 @@ class Deephaven:
     def missing(self) -> set[tuple[int, str]]:
         return {key for key, service in self.services().items()
                 if service.ran_before and not service.started and not service.stopped_again}
+
+    def downtime(self) -> int | None:
+        """Returns the time from the first stop of the configuration server to its last start, if it runs again."""
+        started = self.first_stop and self.servers[1].services[START_ORDER[0]].started
+        return started - self.first_stop if started else None
 
     def started_by_job(self) -> set[tuple[int, str]]:
         return {key for key, service in self.services().items() if service.started_by_job}

@@ -187,6 +187,8 @@ class Installer:
 
     def stop_server(self, number: int) -> None:
         server = self.deephaven.servers[number]
+        if number == 1:
+            self.deephaven.first_stop = self.deephaven.first_stop or self.etcd.now
         for service in server.services.values():
             service.started = 0
         if server.monit_stops:

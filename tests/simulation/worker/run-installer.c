@@ -31,17 +31,21 @@ static json_t *run_phase(const Program *p) {
                 json_pack("{ss so sI}", "service", "program", "argv", argv, "deadline", (json_int_t) p->deadline));
 }
 
-static int time_out(Work *w, const Program *p, Error **reterr) {
-        uint64_t window = w->request->options.deadline;
+/* Lets time pass without any output. Returns whether the program is to be ended. */
+static bool stay_silent(const Program *p, const ProgramEnd *end, uint64_t until) {
+        const uint64_t since = model_now();
 
-        if (p->on_overdue && window > model_now() && window < p->deadline) {
-                model_advance(window - model_now());
-                p->on_overdue(w);
+        while (model_now() < until && model_now() < p->deadline) {
+                model_advance(p->on_tick ? PROGRAM_TICK : p->deadline - model_now());
+                if (p->on_tick && p->on_tick(p->userdata, end, model_now() - since))
+                        return true;
         }
-        if (p->deadline > model_now())
-                model_advance(p->deadline - model_now());
+        return model_now() >= p->deadline;
+}
 
-        REQUIRE(program_stop_all(w, NULL) >= 0);
+static int time_out(Work *w, const Program *p, Error **reterr) {
+        if (p->name)
+                REQUIRE(program_stop_all(w, NULL) >= 0);
         return fail(reterr, -ETIME, "\"%s\" timed out, and was stopped", p->argv[0]);
 }
 
@@ -68,8 +72,9 @@ int program_run(Work *w, const Program *p, ProgramEnd *ret, Error **reterr) {
 
         while (!is_terminated_by_signal(w, p)) {
                 _cleanup_json_ json_t *reply = run_phase(p);
+                uint64_t silent_until = (uint64_t) json_get_integer(reply, "silent_until", 0);
 
-                if (json_object_get(reply, "errno"))
+                if (silent_until > 0 && stay_silent(p, ret, silent_until))
                         return time_out(w, p, reterr);
                 if (json_object_get(reply, "status"))
                         return read_exit(p, reply, ret, reterr);
