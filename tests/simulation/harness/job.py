@@ -21,7 +21,7 @@ from .worker import Worker
 CALLS_MAX = 20_000
 RECOVERIES_MAX = 3  # ExecStopPost=, and then both commands of a second unit
 EXIT_STATUSES = (0, 1, 10, 11)
-INSTALLER_SILENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af7"  # the message ID
+FILE_CHANGED, INSTALLER_SILENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0b01", "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af7"  # message IDs
 INSTALLER_STEPS = ("prepare-installer", "install", "install-again")
 
 
@@ -131,7 +131,7 @@ class Job:
     def read_journal(self, entry: dict[str, str]) -> None:
         self.trace(f"    # {entry['MESSAGE']}")
         self.silence_reports += entry.get("MESSAGE_ID") == INSTALLER_SILENT
-        phase = entry.get("DHETCD_PHASE")
+        phase = None if entry.get("MESSAGE_ID") == FILE_CHANGED else entry.get("DHETCD_PHASE")
         if phase == "intent":
             self.stage = entry["DHETCD_STEP"]
         elif phase == "undo":
