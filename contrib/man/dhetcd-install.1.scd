@@ -190,9 +190,11 @@ node of _cluster.cnf_, and takes that role from _OLD_. No other role moves to _N
 that. The job's kind is "replace-install".
 
 An unreachable _OLD_ has to leave the file entirely, because the installer logs in to every node. If it has other
-roles, the job is refused unless you pass *--all-roles*. *The site then loses those roles.* The job is also
-refused if _OLD_ has the role INFRA, or has the address of a _NEW_ that is not ready. _runbook.md_ has the
-procedures for those cases.
+roles, the job is refused unless you pass *--all-roles*. *The site then loses those roles*, unless _OLD_ is back
+before the installer starts. The summary names them, with the command that gives them back.
+
+The job is also refused if _OLD_ has the role INFRA, or has the address of a _NEW_ that is not ready. _runbook.md_
+has the procedures for those cases.
 
 # CLUSTER.CNF
 

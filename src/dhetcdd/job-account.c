@@ -218,6 +218,8 @@ int job_view_add_account(JobView *view, bool with_restricted) {
         add_pauses(view);
         account_add_tolerance(view);
         r = account_add_client_servers(view);
+        if (view->notes.lost_roles)
+                add_task(view, "Lost roles", view->notes.lost_roles);
         FOREACH_ITEM (task, &view->notes, remains)
                 add_task(view, "Left behind", task);
         if (went_wrong(&view->record))

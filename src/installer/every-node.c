@@ -94,6 +94,23 @@ int install_note_processes(Work *w, Error **reterr) {
         return processes_note_before(&hosts, reterr);
 }
 
+int install_note_processes_of(Work *w, const char *node, Error **reterr) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        _cleanup_(process_hosts_done) ProcessHosts hosts = {};
+        const char *admin = NULL;
+        int r;
+
+        FOREACH_ITEM (host, &notes, deephaven_before)
+                if (address_is_local(host->host) > 0)
+                        admin = host->admin;
+
+        r = process_hosts_ask_first(w, (char *[]){ (char *) node, NULL }, /* n_own= */ 0, admin, &hosts);
+        if (r < 0)
+                return r;
+
+        return NOTE_APPEND(w, install_notes, deephaven_before, hosts.facts, /* error= */ NULL, reterr);
+}
+
 int install_examine_nodes(Work *w, Error **reterr) {
         bool is_real = w->transaction && !w->request->kind->rehearses;
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};

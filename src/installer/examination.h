@@ -41,3 +41,6 @@ int obstacles_check(Work *w, const DeephavenFacts *nodes, size_t n, Error **rete
 /* Notes what monit monitors on every node before the job changes anything. "dhetcd install" has no earlier step, so for
  * that job this also calls obstacles_check(). */
 int install_note_processes(Work *w, Error **reterr) _must_check_;
+
+/* Adds one more node to those answers. It is queried through the installer's login. */
+int install_note_processes_of(Work *w, const char *node, Error **reterr) _must_check_;

@@ -220,6 +220,48 @@ static int prepare_and_note(Work *w, uint64_t deadline, Installer *i, Error **re
         return install_note_preparation(w, reterr);
 }
 
+/* The restored cluster.cnf has the node of the replaced member again. From now on, it loses only the role ETCD. */
+static int keep_old_node(Work *w, bool is_alive, Error **reterr) {
+        int r;
+
+        r = NOTE(w, install_notes, lost_roles, NULL, reterr);
+        if (r < 0)
+                return r;
+
+        /* A live member has to stay an etcd node during the first run. */
+        r = NOTE(w, install_notes, old_is_alive, is_alive, reterr);
+        if (r < 0)
+                return r;
+
+        work_event(w, EVENT_JOB_NOTE, LOG_NOTICE, NULL, "%s answers again, and keeps its other roles in " CNF_FILE,
+                   w->request->old);
+        return install_note_processes_of(w, NOTES(w, install_notes).old_node, reterr);
+}
+
+/* The host of a replaced member may have returned since the job deleted it from cluster.cnf. This is checked last,
+ * because the jar takes time. */
+static int prepare_run(Work *w, uint64_t deadline, Installer *i, Error **reterr) {
+        bool is_alive;
+        int r;
+
+        r = prepare_and_note(w, deadline, i, reterr);
+        if (r < 0)
+                return r;
+
+        r = old_node_has_returned(w, &is_alive);
+        if (r <= 0)
+                return r;
+
+        if (install_restore_cnf(w)) {
+                r = keep_old_node(w, is_alive, reterr);
+                if (r < 0)
+                        return r;
+        }
+
+        installer_done(i);
+        return prepare_and_note(w, deadline, i, reterr);
+}
+
 /* Returns whether this error comes from a cancellation that has terminated no program. */
 static bool is_canceled_cleanly(Work *w, int error) {
         return error == -ECANCELED && work_is_canceled(w) && !work_is_stopped(w);
@@ -231,7 +273,7 @@ static int run_all(Work *w, bool expects, Error **reterr) {
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = prepare_and_note(w, now_boot() + w->config->install_timeout_usec, &i, &why);
+        r = prepare_run(w, now_boot() + w->config->install_timeout_usec, &i, &why);
         if (is_canceled_cleanly(w, r)) {
                 skip_step(reterr, "the job was canceled");
                 return STEP_RESULT_SKIPPED;

@@ -39,6 +39,9 @@ int install_note_reinstallation(Work *w, uint64_t cluster_id, Error **reterr) _m
 /* For Plan.after_rollback and Plan.missing_after_takeover. */
 void install_undo_cnf(Work *w);
 
+/* Restores cluster.cnf and the generated scripts to their state before the job. Logs a warning if it cannot. */
+bool install_restore_cnf(Work *w);
+
 /* Logs the change of cluster.cnf if its content in `i` no longer has the digest `before`. */
 void install_log_cnf_change(const Work *w, const Installer *i, const char *before, bool undo);
 Error *install_again_missing(Work *w);

@@ -6,6 +6,7 @@
 #include "engine/hosts.h"
 #include "guidance/job-command.h"
 #include "inspect/cnf-match.h"
+#include "installer-ssh.h"
 #include "state.h"
 
 static const CnfNode *find_old_node(const Work *w, const CnfNodes *nodes) {
@@ -77,6 +78,11 @@ static int decide_on_other_roles(Work *w, const CnfNode *node, Error **reterr) {
 
         work_event(w, EVENT_JOB_NOTE, LOG_WARNING, NULL,
                    "%s will be deleted from " CNF_FILE ", and the site loses its other roles (%s)", old, roles);
+
+        r = NOTE(w, install_notes, old_name, node->name, reterr);
+        if (r < 0)
+                return r;
+
         return NOTE(w, install_notes, lost_roles, node->other_roles, reterr);
 }
 
@@ -141,6 +147,55 @@ int old_node_find_edit(const Work *w, const Installer *i, bool for_last_run, Old
         if (node && (node->etcd || edit.all_roles))
                 *ret = edit;
         return 0;
+}
+
+int old_node_has_returned(Work *w, bool *ret_is_alive) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+        int r;
+
+        if (!NOTES(w, install_notes).lost_roles || NOTES(w, job_notes).installer_began_usec > 0)
+                return 0;
+
+        r = describe_address(w, w->request->old, &facts);
+        *ret_is_alive = r > 0 && streq(facts.unit.active_state, "active");
+        return r;
+}
+
+/* "dhetcd cnf add" always gives the role ETCD, which a former member must not keep. */
+static char *command_to_restore_roles(const Work *w, bool is_member) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        const char *old = w->request->old;
+        _cleanup_free_ char *roles = strv_join(notes.lost_roles, ","),
+                            *host = notes.old_name ? format("%s=%s", notes.old_name, old) : xstrdup(old), *add = NULL;
+
+        add = format("dhetcd cnf add --installer-dir=%s --role=%s %s", SHELL_QUOTED(installer_dir(w)),
+                     SHELL_QUOTED(roles), SHELL_QUOTED(host));
+        if (is_member)
+                return TAKE_PTR(add);
+        return format("%s && dhetcd cnf remove --installer-dir=%s %s", add, SHELL_QUOTED(installer_dir(w)), old);
+}
+
+int old_node_note_lost_roles(Work *w, char *const *members) {
+        const InstallNotes notes = NOTES(w, install_notes);
+        _cleanup_(cnf_nodes_freep) CnfNodes *nodes = NULL;
+        _cleanup_free_ char *roles = NULL, *text = NULL, *command = NULL;
+
+        if (!notes.lost_roles || !NOTES(w, job_notes).edited_cnf)
+                return 0;
+
+        /* The job may have restored the file. */
+        if (install_list_nodes(w, &nodes, /* reterr= */ NULL) >= 0 && cnf_nodes_find(nodes, notes.old_node))
+                return 0;
+
+        roles = strv_join(notes.lost_roles, ", ");
+        text = format("%s was deleted from " CNF_FILE " with its other roles (%s). To give them back once the host is "
+                      "up, run this and then the installer",
+                      w->request->old, roles);
+        command = command_to_restore_roles(w, strv_contains(members, w->request->old));
+
+        const Hint hint = { .text = text, .command = command, .id = "lost-roles" };
+
+        return NOTE(w, job_notes, lost_roles, &hint, /* reterr= */ NULL);
 }
 
 bool old_node_is_dead(const Work *w, const CnfNode *node) {

@@ -26,6 +26,13 @@ Advice *old_node_advise_all_roles(const Work *w, const CnfNode *node) _must_chec
 /* Finds the edit that the file still needs for the next installer run or, with `for_last_run`, for the last one. */
 int old_node_find_edit(const Work *w, const Installer *i, bool for_last_run, OldNodeEdit *ret) _must_check_;
 
+/* Returns 1 if the job was to delete the node with its other roles, but the host answers again and the installer has
+ * not started yet. `ret_is_alive` tells whether it runs etcd again. */
+int old_node_has_returned(Work *w, bool *ret_is_alive) _must_check_;
+
+/* For the summary: notes the roles that cluster.cnf has lost with the node. `members` are those after the job. */
+int old_node_note_lost_roles(Work *w, char *const *members) _must_check_;
+
 /* Returns whether this is the node of the replaced member, and that member was dead or gone when the job
  * started. */
 bool old_node_is_dead(const Work *w, const CnfNode *node);

@@ -48,6 +48,7 @@ typedef struct InstallNotes {
         bool first_run_left_out;               /* the installer is to run only after the addition */
         const char *installs;                  /* as in PlanAnswer, like the next one */
         char *const *lost_roles;
+        const char *old_name; /* the NAME of the node that is deleted with those roles */
 
         const DeephavenFacts *deephaven_before; /* of each host; processes/ask.h */
         size_t n_deephaven_before;

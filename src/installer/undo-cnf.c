@@ -68,20 +68,21 @@ static int undo_edit(Work *w, const InstallNotes *notes, Error **reterr) {
         return 0;
 }
 
-static void undo_and_report(Work *w, const InstallNotes *notes) {
+bool install_restore_cnf(Work *w) {
+        const InstallNotes notes = NOTES(w, install_notes);
         _cleanup_free_ Error *why = NULL;
         int r;
 
-        r = undo_edit(w, notes, &why);
+        r = undo_edit(w, &notes, &why);
         if (r < 0) {
                 work_event(w, EVENT_CALL_FAILED, LOG_WARNING, NULL,
                            "The job's edit of %s/" CNF_FILE " could not be undone: %s", installer_dir(w),
                            CAUSE(why, r));
-                return;
+                return false;
         }
 
         work_progress(w, "restored %s/" CNF_FILE " to its content before the job", installer_dir(w));
-        (void) (NOTE(w, job_notes, undone_step, step_prepare_installer.name, NULL) < 0);
+        return true;
 }
 
 void install_undo_cnf(Work *w) {
@@ -99,7 +100,8 @@ void install_undo_cnf(Work *w) {
         if (NOTES(w, engine_notes).given_up || host_goes_down())
                 return;
 
-        undo_and_report(w, &notes);
+        if (install_restore_cnf(w))
+                (void) (NOTE(w, job_notes, undone_step, step_prepare_installer.name, NULL) < 0);
 
         /* A file that is newer than the record would look like a run of the installer that a person has begun. */
         (void) (installer_run_renew(w->job, NULL) < 0);

@@ -215,6 +215,7 @@ typedef struct JobNotes {
         const InstallerSilence *installer_silence;
         const InstallerOutage *installer_outages;
         size_t n_installer_outages;
+        const Hint *lost_roles; /* names the roles of a replaced host that cluster.cnf has lost */
         char *const *members;   /* their addresses after the job */
         const StepsNote *steps; /* never set up to release 1.7.0 */
         const Hint *remains;    /* what stays behind on the hosts */

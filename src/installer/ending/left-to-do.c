@@ -13,6 +13,7 @@
 #include "engine/ending/former-access.h"
 #include "guidance/job-outcome.h"
 #include "guidance/next-steps-text.h"
+#include "installer/old-node.h"
 #include "job-site.h"
 
 /* ---- the input ---- */
@@ -149,7 +150,11 @@ static int find_and_note(Work *w, TxnState state, const Error *why, bool complet
         if (r < 0 || state == TXN_STUCK) /* dhetcdd finds the steps of a stuck job, since they change with each retry */
                 return r;
 
-        return note_steps(w, &steps);
+        r = note_steps(w, &steps);
+        if (r < 0)
+                return r;
+
+        return old_node_note_lost_roles(w, site.facts.members);
 }
 
 void left_to_do_report(Work *w, TxnState state, const Error *why, bool complete) {

@@ -7,7 +7,7 @@ from signal import SIGINT, SIGKILL, SIGTERM
 from typing import Literal, NamedTuple
 
 from model import FOREVER, SECOND, Json, address_of
-from model.deephaven import NEXT_VERSION
+from model.deephaven import NEXT_VERSION, Service
 from model.etcd import MEMBERSHIP_CHANGES, Outage
 from model.site import SCENARIOS, WINDOW, Site
 
@@ -142,6 +142,19 @@ def stop_service_early(network: Network, call: Call) -> Json:
     for service in (servers[1].services["iris_controller"], servers[len(servers)].services["db_query_server"]):
         service.started, service.ran_before = 0, False
     return network.deliver(call)
+
+
+def boot_old_host(network: Network, call: Call) -> Json:
+    """The host of the dead member is back with its query server, but its etcd stays down."""
+    site = network.site
+    site.deephaven.servers[site.etcd.gone].services["db_query_server"] = Service(site.etcd.now, not site.installer.runs)
+    site.etcd.gone = 0
+    return network.deliver(call)
+
+
+def may_boot_old_host(site: Site, call: Call) -> bool:
+    methods = ("jar", "copy", "Generate", "MemberPromote")
+    return bool(site.etcd.gone) and site.scenario.installs and call.method in methods
 
 
 def ask_question(network: Network, call: Call) -> Json:
@@ -283,6 +296,7 @@ FAULTS = {
     "person-stops": Fault("short", lambda site, call: site.deephaven.controller(), stop_service),
     "crash-person-stops": Fault("signal", lambda site, call: site.deephaven.controller(), stop_service, SIGKILL),
     "person-stops-early": Fault("short", lambda site, call: call.method == "jar", stop_service_early),
+    "old-returns": Fault("short", may_boot_old_host, boot_old_host),
     "window-ends": Fault("short", awaits_last_run, end_window),
     "hang": Fault("error", lambda site, call: call.service in ("installer", "ssh"), hang),
     "hang-at-lost-server": Fault("error", lambda site, call: call.is_installer_phase() and not site.etcd.outage.since,

@@ -51,6 +51,8 @@ def left_out(job: Job) -> set[int]:
     """A removal continues without a host that does not answer its opening checks. One dropped login is not enough."""
     hosts = {hit.call.host if hit.kind == "error" else job.site.etcd.outage.host for hit in job.hits
              if hit.call.stage == "remove-probe"}
+    if any(hit.fault == "old-returns" for hit in job.hits):
+        hosts.add(job.site.scenario.leaves)
     return {host.number for host in job.site.hosts if host.number in hosts and not host.knows_plan}
 
 
@@ -148,7 +150,8 @@ def check_dead_member(job: Job) -> None:
     """While Deephaven is down, the dead member is probed once in the preflight, and once before its removal. After a
     fault, the etcd client may also try it as one of its endpoints."""
     if job.site.scenario.installs and not job.hits:
-        stages = [call.stage for call in job.calls if job.site.etcd.is_gone(call.host) and call.stage != "examine"]
+        first_run = next(n for n, call in enumerate(job.calls) if call.is_installer_phase())
+        stages = [call.stage for call in job.calls[first_run:] if job.site.etcd.is_gone(call.host)]
         require(stages in ([], ["preflight", "remove-dead"]), f"the job has waited for the dead member in {stages}")
 
 

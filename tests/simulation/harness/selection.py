@@ -45,6 +45,8 @@ FREQUENT_FAULTS = ("fail", "lost", "crash", "cancel", "stop", "learner-dies", "w
 
 def group_of_leaving(scenario: str, call: Call, fault: str) -> Hashable:
     """The additions cover the steps that a removal or a replacement shares with them."""
+    if fault == "old-returns":
+        return call.name
     if call.method in ("MemberRemove", "edit-cnf", "jar") or (scenario == "remove" and fault == "login-dropped"):
         return call.name
     if not SCENARIOS[scenario].installs:

@@ -103,6 +103,11 @@ def check_replacement_steps(job: Job, outcome: str) -> None:
         require(verbs & {"replace", "grow", "add"} == {"grow"}, f"the next steps are {verbs} instead of grow")
 
 
+def check_lost_roles(job: Job) -> None:
+    is_deleted = job.site.scenario.leaves not in installer.all_nodes(installer.CNF.read_text())
+    require(bool(local.logged_note("lost-roles-hint")) == is_deleted, "the summary is wrong about lost roles")
+
+
 def check(job: Job, outcome: str) -> None:
     if any(hit.fault == "fail" and hit.call.method.startswith("log-note") and hit.call.stage == "conclude"
            for hit in job.hits):
@@ -114,6 +119,8 @@ def check(job: Job, outcome: str) -> None:
         check_installation(job, outcome)
     if job.site.scenario.kind == "replace-install":
         check_replacement_steps(job, outcome)
+    if job.site.scenario.kind == "replace-install" and outcome != "stuck":
+        check_lost_roles(job)
     if job.site.installer.runs:
         note = local.logged_note("deephaven")
         require(note, "the summary says nothing about Deephaven")

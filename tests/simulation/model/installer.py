@@ -35,6 +35,7 @@ class Installer:
         self.hosts = hosts
         self.version = version
         self.leaves = leaves  # the member that the job replaces, or 0
+        self.old_was_dead = False
         self.original = ""  # cluster.cnf before the job, without its generated part
         self.phase = 0  # the next one
         self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
@@ -93,7 +94,7 @@ class Installer:
     def remove_node(self, number: int, all_roles: bool) -> None:
         """Every member has another role, so only --all-roles deletes its node."""
         require(number == self.leaves, f"dh{number} was removed from cluster.cnf")
-        require(self.etcd.is_gone(number) or not (all_roles or number in self.etcd.members),
+        require(self.old_was_dead or not (all_roles or number in self.etcd.members),
                 f"the live member dh{number} was removed from cluster.cnf")
         text = CNF.read_text().partition(GENERATED)[0]
         index = int(re.findall(rf'DH_NODE_(\d+)_HOST="{address_of(number)}"', text)[0])
@@ -126,10 +127,12 @@ class Installer:
         require("terminated" not in self.runs, "the installer was run after a terminated run")
 
         is_last_step = all(host.number in self.etcd.voters() for host in self.hosts if not host.original.enabled)
-        has_left = self.leaves if is_last_step or self.etcd.gone else 0
+        has_left = self.leaves if is_last_step or self.old_was_dead else 0
         require(GENERATED in cnf and etcd_nodes(cnf) == [host.number for host in self.hosts if host.number != has_left],
                 "the installer was not prepared")
         require(self.etcd.gone not in all_nodes(cnf), "the installer was run while cluster.cnf listed the dead host")
+        require(not self.leaves or self.runs or self.etcd.gone or self.leaves in all_nodes(cnf),
+                "a host that was back before the installer has lost its roles")
 
         earlier = self.runs_of_step.count(is_last_step)
         require(earlier < 2, "the installer was run a third time in one step")

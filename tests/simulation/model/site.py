@@ -84,6 +84,7 @@ class Site:
             self.installer.create_directory()
         if scenario.dead:
             self.etcd.gone = self.etcd.found_dead = scenario.leaves
+            self.installer.old_was_dead = True
             self.etcd.die(scenario.leaves)
             self.deephaven.servers[scenario.leaves].services.clear()
         elif scenario.leaves:
