@@ -84,6 +84,13 @@ def break_connection(network: Network, call: Call) -> Json:
     return network.site.installer.end_in_outage(1, "client_loop: send disconnect: Broken pipe")
 
 
+def break_connection_late(network: Network, call: Call) -> Json:
+    """The run has taken so long that the rest of the window is too short for another one."""
+    network.pass_time(WINDOW // 2)
+    network.site.installer.busy += WINDOW // 2
+    return break_connection(network, call)
+
+
 def warn_of_connection(network: Network, call: Call) -> Json:
     """The script prints a message of ssh, which does not affect its check of etcd."""
     reply = network.deliver(call)
@@ -286,6 +293,8 @@ FAULTS = {
                        lambda network, call: network.site.installer.end("failed", 127, "rsync: command not found")),
     "ssh-fails": Fault("short", lambda site, call: call.is_installer_phase(), fail_ssh_silently),
     "ssh-breaks": Fault("short", lambda site, call: call.is_installer_phase(), break_connection),
+    "ssh-breaks-late": Fault("error", lambda site, call: site.scenario.scheduled and call.method == "copy",
+                             break_connection_late),
     "ssh-warns": Fault("short", lambda site, call: call.method == "check", warn_of_connection),
     "command-lingers": Fault("short", lambda site, call: call.is_installer_phase(), leave_command(280 * SECOND)),
     "command-hangs": Fault("error", lambda site, call: call.is_installer_phase(), leave_command(FOREVER)),

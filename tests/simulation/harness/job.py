@@ -153,7 +153,7 @@ class Job:
         if any(call.stage == self.stage and call.is_installer_phase() for call in self.calls[:-1]):
             decided = max(n for n, call in enumerate(self.calls) if call.method == "log-note-installer-running")
             for hit in self.hits:
-                require(hit.fault not in ("cancel", "stop", "window-ends") or hit.position > decided,
+                require(hit.fault not in ("cancel", "stop", "window-ends", "ssh-breaks-late") or hit.position > decided,
                         f"the installer was run again in spite of the fault {hit.fault}")
 
     def answer(self, worker: Worker, call: Call) -> None:

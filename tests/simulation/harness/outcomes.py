@@ -135,6 +135,13 @@ def check_cancellation(job: Job) -> None:
                     "the installer was started although the job was canceled")
 
 
+def check_lost_node(job: Job) -> None:
+    """Deephaven must not be stopped for an installer that is bound to fail."""
+    hit = job.hits[0] if len(job.hits) == 1 else None
+    if hit and hit.kind == "lasting" and (hit.call.stage, hit.call.method) == ("install", "log-intent"):
+        require(not job.site.installer.runs, "the installer was started although a node had just been lost")
+
+
 def check_first_run(job: Job) -> None:
     """Only the expected failure lets the job go on, unless it could not have started Deephaven."""
     site = job.site
@@ -159,6 +166,7 @@ def check(job: Job, outcome: str | None) -> set[str]:
     """Returns the exception that the outcome needs, if any."""
     check_cancellation(job)
     check_dead_member(job)
+    check_lost_node(job)
     check_first_run(job)
     runs = job.site.installer.runs
     require(outcome != "refused" or not runs, "the job was refused after the installer had run")

@@ -31,6 +31,8 @@ SECOND_FAULTS = [f"{scenario},{fault}" for scenario in ("1-to-3", "3-to-5") for 
     "grow-once,prepare-installer/dh1/installer.jar/1:person-stops-early",
     # A short fault must not make the job end a silent installer.
     "grow-once,install-again/dh1/installer.copy/1:silent-hour",
+    # A recovery must remember that a person has killed the installer.
+    "grow-once,install-again/dh1/installer.copy/1:killed",
     # This leads to a repeated installer run.
     "grow,install-again/dh1/installer.copy/1:dh4@30",
 ]
@@ -69,6 +71,8 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
 
     if base.endswith(":person-stops-early"):
         return call.name if call.is_installer_phase() and fault in ("fail", "crash") else None
+    if base.endswith(":killed"):
+        return each_method if fault == "crash" else None
     if base.endswith(":silent-hour"):
         is_short = FAULTS[fault].kind == "short" and call.service == "ssh" and call.stage == "install-again"
         return each_method if is_short else None
