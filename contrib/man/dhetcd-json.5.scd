@@ -194,6 +194,7 @@ and *partial*?. *recover --all* prints an array of jobs, *cancel* the ID as *job
 	Unless the job would be refused: the duration without the installer, an upper bound for the write pause, and the steps.
 	Each has *index*, *step*, *title*, *node*, *hosts*[], *seconds*, *outage_seconds*, *restarts*[], *why*, its *rollback*, and
 	the booleans *changes*, *skipped*, *point_of_no_return* and *perhaps*, which means that *why* is a condition of the restarts.
+	With *runs_installer*?, the duration is unknown and Deephaven may be down.
 
 # CLUSTER STATUS
 

@@ -150,6 +150,7 @@ static void describe_step(Work *w, const Step *s, const StepForecast *f, Pool **
                 .why = f->why,
                 .seconds = seconds_of(w, s, f),
                 .point_of_no_return = s->point_of_no_return,
+                .runs_installer = f->runs_installer,
         };
         FOREACH_HOST (h, w, HOSTS_ALL) {
                 if (work_concerns(s, s->changes | s->asks, h))

@@ -305,7 +305,7 @@ static int abandon(void *world, Error **reterr) {
 }
 
 #define INSTALLER_IS_NOT_COUNTED                                                                                       \
-        "the installer's duration is unknown and not counted; a rollback does not undo its changes"
+        "Deephaven may be down for an unknown time, and a rollback does not undo the installer's changes"
 #define NOT_BY_TIMER "a timer does not run the installer for nodes that are already members"
 #define RUNS_NEXT "cluster.cnf is edited in the next step"
 
@@ -424,11 +424,13 @@ static int install_apply(void *world, Error **reterr) {
 
 static void install_again_foresee(void *world, StepForecast *f) {
         f->skipped = ((Work *) world)->needless;
+        f->runs_installer = !f->skipped;
         f->why = f->skipped ? "the installation is complete by then" : INSTALLER_IS_NOT_COUNTED;
 }
 
 static void install_foresee(void *world, StepForecast *f) {
         f->skipped = NOTES(world, install_notes).complete;
+        f->runs_installer = !f->skipped;
         f->why = f->skipped ? "the installation is complete" : INSTALLER_IS_NOT_COUNTED;
         if (first_run_is_left_out(world))
                 *f = (StepForecast){ .skipped = true, .why = explain_single_run(world) };

@@ -17,7 +17,8 @@ DEFINE_RECORD(ForecastStep, forecast_step,
         FIELD(seconds),
         FIELD(outage_seconds),
         FIELD(rollback, .empty = EMPTY_NULL),
-        FIELD(point_of_no_return));
+        FIELD(point_of_no_return),
+        FIELD(runs_installer, .empty = EMPTY_OMIT));
 
 DEFINE_RECORD(Forecast, forecast,
         FIELD_LIST(steps, forecast_step),

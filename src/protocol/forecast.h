@@ -17,6 +17,7 @@ typedef struct ForecastStep {
         unsigned seconds, outage_seconds;
         const char *rollback; /* NULL: the step is not undone */
         bool point_of_no_return;
+        bool runs_installer; /* `seconds` and `outage_seconds` leave out the installer */
 } ForecastStep;
 DECLARE_RECORD_PART(ForecastStep, forecast_step);
 

@@ -18,6 +18,7 @@ typedef struct StepForecast {
         unsigned stops;          /* on which hosts it is stopped, for a later step to start it */
         bool removes_dead;       /* after this step a dead member no longer counts towards the quorum */
         unsigned seconds;        /* 0: about one */
+        bool runs_installer;     /* the duration is unknown, and Deephaven may be down meanwhile */
         unsigned outage_seconds; /* in which the cluster takes no writes; 0: as long as its restarts cause */
         const char *why;         /* a sentence without a full stop, static; NULL: nothing to say */
 } StepForecast;

@@ -41,6 +41,8 @@ static size_t count_hosts(const Forecast *forecast) {
 static json_t *restarts_to_cell(const ForecastStep *s) {
         size_t n = strv_length(s->restarts);
 
+        if (s->runs_installer)
+                return json_string("unknown");
         if (n == 0)
                 return json_string("none");
         if (s->perhaps)
@@ -49,18 +51,25 @@ static json_t *restarts_to_cell(const ForecastStep *s) {
 }
 
 static json_t *outage_to_cell(const ForecastStep *s) {
+        if (s->runs_installer)
+                return json_string("Deephaven");
         if (s->outage_seconds == 0)
                 return json_string("none");
         return json_sprintf("%s%us", s->perhaps ? "0.." : "", s->outage_seconds);
 }
 
+static json_t *time_to_cell(const ForecastStep *s) {
+        if (s->skipped)
+                return json_string("skipped");
+        return s->runs_installer ? json_string("unknown") : json_sprintf("%us", s->seconds);
+}
+
 static json_t *step_to_row(const ForecastStep *s, size_t n_hosts) {
-        json_t *time = s->skipped ? json_string("skipped") : json_sprintf("%us", s->seconds);
         json_t *hosts = strv_length(s->hosts) == n_hosts ? json_string("all") : json_from_strv(s->hosts);
 
-        return json_pack("{sI ss? so so so so ss?}", "index", (json_int_t) s->index, "step", s->step, "time", time,
-                         "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts, "title",
-                         s->title);
+        return json_pack("{sI ss? so so so so ss?}", "index", (json_int_t) s->index, "step", s->step, "time",
+                         time_to_cell(s), "outage", outage_to_cell(s), "restarts", restarts_to_cell(s), "hosts", hosts,
+                         "title", s->title);
 }
 
 /* A reason that several steps share is printed for the first of them. */
