@@ -84,7 +84,7 @@ or a relative setting such as *OnBootSec=* are exempt, so a boot or an edit can 
 
 *dhetcd schedule* stores nodes and options, and sets the timer of the first node. The schedule survives a reboot.
 It is removed when its job starts, unless you pass *--retry*. It runs the installer only if it was created with
-*--installer-dir=*, and only if the installer still has the Deephaven version that it showed, or the installed one.
+*--installer-dir=*, and only with the settings that it showed; see "Pending changes" in *dhetcd-install*(1).
 
 With *--until=*, a late job runs while the window is open. Without it, a job starts at most one minute late.
 During the first 5 minutes after a boot, the job waits for its checks to pass.

@@ -95,6 +95,17 @@ A job is refused unless:
 
 dhetcd does not check the TLS certificates that Deephaven requires for every machine.
 
+## Pending changes
+
+The installer deploys every setting in which its _cluster.cnf_ differs from the installed one. *plan*, *rehearse*
+and *schedule* show these changes, a job logs them, and its summary names those that are not about the etcd nodes.
+Comments, order and the generated section do not count. Values that look like secrets are masked.
+
+A schedule remembers the settings. If they change, the doctor reports _schedule-refused_, and the run is refused
+unless Deephaven is down and waiting for it. Adding or removing etcd nodes does not count. To accept an edit,
+remove the schedule and create it again. A job that you start yourself, or with your own timer, is never refused
+for its pending changes.
+
 ## Known obstacles
 
 These conditions would make a job fail after Deephaven has been stopped. They refuse the job, unless you pass

@@ -133,6 +133,9 @@ For a job of another host, only the fields that this host knows are present.
 
 ## The installer and Deephaven
 
+*cnf_changes*[]?
+	The names of the pending changes in _cluster.cnf_ that are not about the etcd nodes.
+
 *cnf_edited*?, *cnf_restored*?, *installer_ran*?, *older_installer*?, *installer_overdue*?
 	Booleans. The last means that the installer is running after the end of the window.
 
@@ -186,6 +189,10 @@ and *partial*?. *recover --all* prints an array of jobs, *cancel* the ID as *job
 *hazards*[], *remarks*[], *hazard_commands*[]?, *cuts_off*?
 	The warnings and notes, those that need no action, the commands in them, and the one about processes that a renewal may
 	cut off.
+
+*pending_changes*[]?
+	Each has *setting*, and *node*, *from* and *to*, which may be null. *membership* is true if the change only
+	adds or removes an etcd node.
 
 *installs*?, *lost_roles*[]?, *without_etcd*[]?
 	The installer's Deephaven version, the roles that a replacement deletes, and the nodes that lack only etcd.

@@ -105,6 +105,9 @@ _/var/lib/dhetcd/host/JOB/snapshots/STEP/files_
 _/var/lib/dhetcd/displaced/JOB_
 	Files that a rollback removed or replaced, until *dhetcd prune-data* deletes them.
 
+_/var/lib/dhetcd/schedule.key_
+	The key of the digests with which schedules remember _cluster.cnf_.
+
 Records and snapshots expire according to *KeepJobs=* and *KeepDays=*.
 
 # EXAMPLES

@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -34,6 +35,14 @@ void digest_bytes(const void *data, size_t size, char ret_hex[static DIGEST_HEX_
         uint8_t hash[DIGEST_SIZE];
 
         check_hashing(EVP_Digest(data, size, hash, NULL, EVP_sha256(), NULL));
+        hex_encode(hash, sizeof(hash), ret_hex);
+}
+
+void digest_keyed(const void *key, size_t key_size, const char *text, char ret_hex[static DIGEST_HEX_SIZE]) {
+        uint8_t hash[DIGEST_SIZE];
+
+        check_hashing(HMAC(EVP_sha256(), key, (int) key_size, (const uint8_t *) text, strlen(text), hash, NULL) !=
+                      NULL);
         hex_encode(hash, sizeof(hash), ret_hex);
 }
 

@@ -13,6 +13,8 @@
 
 /* SHA-256 as lowercase hexadecimal, NUL-terminated. 0 or a negative errno. */
 void digest_bytes(const void *data, size_t size, char ret_hex[static DIGEST_HEX_SIZE]);
+/* HMAC-SHA-256 of a text, in the same form. */
+void digest_keyed(const void *key, size_t key_size, const char *text, char ret_hex[static DIGEST_HEX_SIZE]);
 /* Hashes the next `size` bytes, or fewer if the file ends. Returns the number of bytes hashed, or a negative errno. */
 ssize_t digest_next(int fd, size_t size, char ret_hex[static DIGEST_HEX_SIZE]) _must_check_;
 /* Hashes a file from its offset to its end; -EFBIG after more than `max` bytes, as a file may grow while it is read. */

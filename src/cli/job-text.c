@@ -64,7 +64,8 @@ static char *options_to_string(const json_t *options) {
         json_object_foreach ((json_t *) options, name, value) {
                 _cleanup_free_ char *text = option_to_string(name, value), *one = format("%s: %s", name, text);
 
-                if (json_is_false(value) || streq(text, "") || streq(name, OPTION_REQUEST_REASON))
+                if (json_is_false(value) || streq(text, "") || streq(name, OPTION_REQUEST_REASON) ||
+                    streq(name, OPTION_SCHEDULED_CNF))
                         continue;
                 strv_append(&all, one);
         }

@@ -9,7 +9,7 @@ deephaven = declare_dependency(
     'clients/endpoints.c', 'clients/membership.c', 'clients/package-update.c',
     'tls/client-dates.c', 'tls/losses.c',
     'tls/member-tls.c', 'tls/package-tls.c', 'tls/planted.c', 'tls/trust.c',
-    'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-nodes.c', 'cnf/cnf-undo.c',
+    'cnf/cluster-cnf-edit.c', 'cnf/cluster-cnf.c', 'cnf/cnf-changes.c', 'cnf/cnf-nodes.c', 'cnf/cnf-undo.c',
     'yaml/config-settings.c',
     'yaml/config-yaml-document.c', 'yaml/config-yaml-edit.c', 'yaml/config-yaml-scalar.c', 'yaml/config-yaml.c',
     include_directories : src_inc,

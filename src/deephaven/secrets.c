@@ -77,19 +77,21 @@ void secrets_add_host(Secrets *s) {
         secrets_add_package(s, DH_PACKAGE);
 }
 
+bool secret_is_suggested(const char *name) {
+        static const char *const words[] = { "pass", "secret", "credential", "token", "key", "_pw" };
+
+        for (size_t i = 0; i < ELEMENTSOF(words); i++)
+                if (strcasestr(name, words[i]))
+                        return true;
+        return false;
+}
+
 /* Adds the value if the first `size` bytes of its name or prompt suggest a password. A path is not a password. */
 static void add_if_password(Secrets *s, const char *name, size_t size, const char *value) {
-        static const char *const words[] = { "pass", "secret", "credential" };
+        _cleanup_free_ char *prefix = xstrndup(name, size);
 
-        if (strlen(value) < GUESSED_SIZE_MIN || *value == '/')
-                return;
-
-        for (size_t i = 0; i < ELEMENTSOF(words); i++) {
-                const char *found = strcasestr(name, words[i]);
-
-                if (found && found < name + size)
-                        secrets_add(s, value);
-        }
+        if (strlen(value) >= GUESSED_SIZE_MIN && *value != '/' && secret_is_suggested(prefix))
+                secrets_add(s, value);
 }
 
 void secrets_add_settings(Secrets *s, const Config *config) {

@@ -30,6 +30,9 @@ void secrets_add(Secrets *s, const char *text);
 void secrets_add_package(Secrets *s, const char *path);
 void secrets_add_host(Secrets *s);
 
+/* Returns whether the name of a setting, or a prompt, has a word such as "password" or "token". */
+bool secret_is_suggested(const char *name);
+
 /* These add what the scripts and the installer are given: every answer that Answer= takes from a file, and those other
  * answers, variables of Environment= and settings of cluster.cnf whose prompt or name suggests a password. */
 void secrets_add_settings(Secrets *s, const Config *config);

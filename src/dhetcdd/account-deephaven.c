@@ -4,6 +4,7 @@
 
 #include "basic/names.h"
 #include "basic/string-util.h"
+#include "deephaven/cnf/cnf-changes.h"
 #include "basic/time-of-day.h"
 #include "protocol/deephaven-facts.h"
 
@@ -352,6 +353,20 @@ void account_add_installation(JobView *view) {
                                   view->notes.first_backup);
 }
 
+static void add_cnf_changes(JobView *view) {
+        _cleanup_free_ char *names = NULL;
+
+        if (strv_length(view->notes.cnf_changes) == 0)
+                return;
+
+        names = cnf_change_names_join(view->notes.cnf_changes);
+        if (view->notes.installer_began_usec > 0)
+                job_view_add_line(view, CNF_FILE, "the installer also got changes that this job did not make: %s",
+                                  names);
+        else
+                job_view_add_line(view, CNF_FILE, "has pending changes that this job did not make: %s", names);
+}
+
 void account_add_deephaven(JobView *view) {
         if (view->notes.deephaven) {
                 add_running(view);
@@ -361,6 +376,7 @@ void account_add_deephaven(JobView *view) {
                 add_downtime(view);
                 add_unchecked_hosts(view);
         }
+        add_cnf_changes(view);
         FOREACH_ITEM (outage, &view->notes, installer_outages)
                 add_outage(view, outage);
 }

@@ -13,7 +13,7 @@
 #include "basic/string-util.h"
 
 #define ON_SIZE_MAX 256U
-#define DROPIN_SIZE_MAX (64U * 1024U)
+#define DROPIN_SIZE_MAX (1024U * 1024U) /* systemd reads no longer line. */
 #define PREFIX "dhetcd-add@"
 #define SUFFIX ".timer.d"
 #define ON_CALENDAR "\nOnCalendar=\nOnCalendar="

@@ -3,6 +3,7 @@
 #include "probe.h"
 
 #include "basic/error.h"
+#include "deephaven/cnf/cnf-changes.h"
 #include "engine/backup/holders.h"
 #include "engine/history/view-history.h"
 #include "engine/steps/steps.h"
@@ -289,6 +290,18 @@ static int answer_resolve(Work *w, const ProbeRequest *request, json_t **ret, Er
         return *ret ? 0 : -EILSEQ;
 }
 
+static int answer_cnf_record(const char *dir, json_t **ret, Error **reterr) {
+        _cleanup_free_ char *record = NULL;
+        int r;
+
+        r = cnf_record_directory(dir, &record, reterr);
+        if (r < 0)
+                return r;
+
+        *ret = cnf_record_answer_write(&(CnfRecordAnswer){ .record = record });
+        return *ret ? 0 : -EILSEQ;
+}
+
 static int answer_request(const char *text, PlanLookup lookup, const char *dir, int cancel_fd, json_t **ret,
                           Error **reterr) {
         _cleanup_json_ json_t *json = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
@@ -300,6 +313,9 @@ static int answer_request(const char *text, PlanLookup lookup, const char *dir, 
         r = probe_request_read(json, &request, reterr);
         if (r < 0)
                 return r;
+
+        if (request.record_cnf)
+                return answer_cnf_record(request.record_cnf, ret, reterr);
 
         order = (JobOrder){ .kind = request.kind, .nodes = request.nodes, .options = request.options, .uid = -1 };
         r = work_new_probe(&order, lookup, dir, cancel_fd, &w, reterr);

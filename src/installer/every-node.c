@@ -11,6 +11,9 @@
 #include "folder.h"
 #include "install.h"
 #include "old-node.h"
+#include "inspect/installation.h"
+#include "may-run.h"
+#include "pending.h"
 #include "state.h"
 
 #define DEFAULT_ADMIN_USER "irisadmin"
@@ -111,6 +114,20 @@ int install_note_processes_of(Work *w, const char *node, Error **reterr) {
         return NOTE_APPEND(w, install_notes, deephaven_before, hosts.facts, /* error= */ NULL, reterr);
 }
 
+/* `facts` is NULL if the nodes were not queried. A run that a stopped Deephaven is waiting for is never refused. */
+static int check_approval_and_obstacles(Work *w, const DeephavenFacts *facts, size_t n, Error **reterr) {
+        _cleanup_(installer_run_done) InstallerRun earlier = {};
+        int r;
+
+        if (!facts || !deephaven_awaits_last_run(/* first_run_started= */ false, installation_is_unfinished(&earlier),
+                                                 facts, n)) {
+                r = pending_changes_check_approval(w, reterr);
+                if (r < 0)
+                        return r;
+        }
+        return obstacles_check(w, facts, n, reterr);
+}
+
 int install_examine_nodes(Work *w, Error **reterr) {
         bool is_real = w->transaction && !w->request->kind->rehearses;
         _cleanup_(process_hosts_done) ProcessHosts hosts = {};
@@ -118,7 +135,7 @@ int install_examine_nodes(Work *w, Error **reterr) {
 
         /* The doctor examines schedules without the installer's login. */
         if (!w->transaction && !w->shows_plan)
-                return obstacles_check(w, /* nodes= */ NULL, 0, reterr);
+                return check_approval_and_obstacles(w, /* facts= */ NULL, 0, reterr);
 
         r = ask_every_node(w, /* with_further= */ is_real || !w->request->options.no_ssh_check, &hosts, reterr);
         if (r < 0)
@@ -130,5 +147,5 @@ int install_examine_nodes(Work *w, Error **reterr) {
                                    "The job can neither check nor start Deephaven's processes on %s: %s", host->host,
                                    host->error);
 
-        return obstacles_check(w, hosts.facts, hosts.n, reterr);
+        return check_approval_and_obstacles(w, hosts.facts, hosts.n, reterr);
 }

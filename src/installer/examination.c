@@ -13,6 +13,8 @@
 #include "installer-ssh.h"
 #include "old-node.h"
 #include "outcome.h"
+#include "pending.h"
+#include "run-script.h"
 #include "state.h"
 
 #define JAVA_TIMEOUT (60 * USEC_PER_SEC)
@@ -115,6 +117,17 @@ static int list_future_nodes(const Work *w, const Installer *i, char *const *mis
         return cluster_cnf_nodes(future, &cnf_system_resolver, ret);
 }
 
+static int report_pending_changes(Work *w, const Installer *i, char *const *missing, Error **reterr) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *future = NULL;
+        int r;
+
+        r = future_cnf(w, i, missing, /* for_last_run= */ true, &future, reterr);
+        if (r < 0)
+                return r;
+
+        return pending_changes_report(w, future, reterr);
+}
+
 static int find_jar(Work *w, Installer *i, Error **reterr) {
         if (i->jar)
                 return 0;
@@ -205,6 +218,10 @@ int install_examine(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
+        r = report_pending_changes(w, &i, missing, reterr);
+        if (r < 0)
+                return r;
+
         warn_of_dropped_nodes(w, &i, nodes);
         warn_of_unresolved_names(w, nodes);
         if (w->request->options.no_ssh_check)
@@ -289,7 +306,11 @@ int install_examine_again(Work *w, Error **reterr) {
         if (r < 0)
                 return r;
 
-        return install_examine(w, reterr);
+        r = install_examine(w, reterr);
+        if (r < 0 || install_last_run_is_awaited(w))
+                return r;
+
+        return pending_changes_check_approval(w, reterr);
 }
 
 static bool installation_is_complete(Work *w) {

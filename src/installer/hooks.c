@@ -51,6 +51,8 @@ static int note_baseline(Work *w, Error **reterr) {
 
 static void describe_plan(const Work *w, PlanAnswer *answer) {
         answer->installs = NOTES(w, install_notes).installs;
+        answer->pending_changes = installer_state(w)->pending_changes.items;
+        answer->n_pending_changes = installer_state(w)->pending_changes.n_items;
         answer->lost_roles = NOTES(w, install_notes).lost_roles;
 }
 

@@ -19,6 +19,7 @@
 #include "inspect/installation.h"
 #include "old-node.h"
 #include "program-watch.h"
+#include "pending.h"
 #include "run-script.h"
 #include "state.h"
 
@@ -284,6 +285,10 @@ static int run_all(Work *w, bool expects, Error **reterr) {
         }
         if (r < 0)
                 return fail_with(reterr, r, why);
+
+        r = pending_changes_report(w, i.cnf, reterr);
+        if (r < 0)
+                return r;
 
         return install_run_script(w, &i, expects, reterr);
 }

@@ -19,6 +19,7 @@ installer_sources = files(
   'obstacles.c',
   'old-node.c',
   'outcome.c',
+  'pending.c',
   'program-end.c',
   'program-watch.c',
   'run-installer.c',

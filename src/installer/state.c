@@ -39,5 +39,7 @@ void installer_state_free(void *p) {
         strv_free(state->installer_output);
         pool_free(state->cnf_pool);
         json_decref(state->host_addresses);
+        cnf_changes_done(&state->pending_changes);
+        strv_free(state->logged_changes);
         free(state);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: LGPL-2.1-or-later */
 #pragma once
 
+#include "deephaven/cnf/cnf-changes.h"
 #include "engine/notes.h"
 #include "protocol/deephaven-facts.h"
 
@@ -19,6 +20,9 @@ typedef struct InstallerState {
 
         Pool *cnf_pool;         /* has the results of work_match_cnf() */
         json_t *host_addresses; /* the answers that it has asked for; see CnfEvidence */
+
+        CnfChanges pending_changes; /* see pending.h */
+        char **logged_changes;
 } InstallerState;
 
 void *installer_state_new(void);

@@ -206,6 +206,7 @@ typedef struct JobNotes {
         char *const *untested;         /* what a rehearsal could not test */
         bool partial;                  /* a rehearsal leaves a new node untried */
         bool edited_cnf;               /* the job has changed the installer's cluster.cnf */
+        char *const *cnf_changes;      /* the names of the other settings there that differ from the installed file */
         bool older_installer;          /* the installer is older than the installed version */
         bool installer_running;        /* master_install.sh is running; never set up to release 1.7.0 */
         bool installer_overdue;        /* it is running, although the job's window has ended */

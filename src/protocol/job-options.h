@@ -37,6 +37,7 @@ typedef struct JobOptions {
         /* The installer */
         const char *installer_dir, *ssh_agent, *expect;
         const char *announced_version; /* the only other version that the installer may install; NULL: any */
+        const char *scheduled_cnf;     /* the settings that a scheduled run may deploy; see cnf_record_settings() */
         const json_t *downgrade;       /* true or false; NULL if the kind of request decides */
         bool no_ssh_check;
         bool all_roles; /* the replaced host may leave cluster.cnf together with its other roles */
@@ -60,6 +61,7 @@ typedef struct JobOptions {
 DECLARE_RECORD_PART(JobOptions, job_options);
 
 #define OPTION_REQUEST_REASON "request-reason"
+#define OPTION_SCHEDULED_CNF "scheduled-cnf"
 
 /* The result borrows `json`, which may be NULL. */
 JobOptions job_options_parse(const json_t *json);

@@ -19,6 +19,8 @@ typedef struct ProbeRequest {
         const char *resolve; /* the name of a node */
         bool member;         /* it may be a member's name */
 
+        const char *record_cnf; /* an installer directory; the answer is a CnfRecordAnswer */
+
         const char *kind; /* of the job whose plan is wanted */
         char *const *nodes;
         JobOptions options;
@@ -41,6 +43,22 @@ typedef struct ResolveAnswer {
         const char *address;
 } ResolveAnswer;
 DECLARE_RECORD(ResolveAnswer, resolve_answer);
+
+typedef struct CnfRecordAnswer {
+        Pool *pool;
+        const char *record; /* see cnf_record_directory() */
+} CnfRecordAnswer;
+DECLARE_RECORD(CnfRecordAnswer, cnf_record_answer);
+
+/* A setting in which two versions of cluster.cnf differ. */
+typedef struct CnfChange {
+        const char *node;      /* its name; NULL for a general setting */
+        const char *setting;   /* without the prefix DH_NODE_n_ */
+        const char *from, *to; /* NULL if that version lacks the setting */
+        bool membership;       /* the change only makes a node an etcd node, or undoes that */
+        bool drops_etcd_node;  /* no field: an etcd node is deleted, with any other roles that it has */
+} CnfChange;
+DECLARE_RECORD_PART(CnfChange, cnf_change);
 
 typedef struct ClusterAnswer {
         Pool *pool;
@@ -105,5 +123,8 @@ typedef struct PlanAnswer {
         const char *installs;         /* the version of Deephaven that the job's installer brings, or NULL */
         const char *cuts_off;         /* the hazard that lists the processes which a renewal may cut off, or NULL */
         char *const *lost_roles;      /* the roles in cluster.cnf that the site loses with a replaced host */
+        const CnfChange
+                *pending_changes; /* between the installed cluster.cnf and the one that the installer will get */
+        size_t n_pending_changes;
 } PlanAnswer;
 DECLARE_RECORD(PlanAnswer, plan_answer);

@@ -13,6 +13,7 @@ else
     'client-folder' : [[], survey],
     'client-servers' : [['../../src/dhetcdd/account-clients.c'], installer],
     'cluster-cnf' : [[], disk],
+    'cnf-changes' : [[], disk],
     'cnf-match' : [[], inspect],
     'config' : [[], basic],
     'config-settings' : [[], disk],

@@ -138,6 +138,27 @@ static int print_planned_steps(const PlanAnswer *v) {
         return k;
 }
 
+void print_pending_changes(const CnfChange *changes, size_t n) {
+        static const Column change_columns[] = {
+                { "NODE", "node" },
+                { "SETTING", "setting" },
+                { "INSTALLED", "from" },
+                { "NEW", "to" },
+        };
+        _cleanup_json_ json_t *rows = json_array();
+
+        if (n == 0)
+                return;
+
+        for (size_t i = 0; i < n; i++)
+                (void) json_array_append_new(rows, record_write(cnf_change_type(), changes + i));
+
+        puts("The installer will deploy these changes of cluster.cnf:");
+        table_print(change_columns, ELEMENTSOF(change_columns), rows, stdout, STDOUT_FILENO, /* width= */ 0,
+                    args.legend);
+        putchar('\n');
+}
+
 static void print_hazards(const PlanAnswer *v) {
         FieldLayout layout = field_layout(stdout, 0);
 
@@ -172,6 +193,7 @@ static int print_plan(const char *kind, const PlanAnswer *v, const char *running
         if (cluster)
                 k = cluster_print(cluster);
         putchar('\n');
+        print_pending_changes(v->pending_changes, v->n_pending_changes);
         if (k == EXIT_DONE && !v->refused)
                 k = print_planned_steps(v);
         print_hazards(v);
@@ -245,8 +267,10 @@ static int request_plan(const char *kind, char **nodes, uint64_t window, PlanUse
                 request_set("announced-version", json_string(plan.installs ?: ""));
 
         /* A schedule shows no plan, so the installer's warnings would be seen only at night. */
-        if (args.installer_dir && args.json == JSON_OFF && !args.quiet)
+        if (args.installer_dir && args.json == JSON_OFF && !args.quiet) {
+                print_pending_changes(plan.pending_changes, plan.n_pending_changes);
                 print_hazards(&plan);
+        }
         return EXIT_DONE;
 }
 

@@ -3,6 +3,8 @@
 
 #include <stdint.h>
 
+#include "protocol/probe.h"
+
 typedef enum PlanUse {
         PLAN_SHOW,
         PLAN_ASK,     /* a question follows it */
@@ -11,6 +13,9 @@ typedef enum PlanUse {
 
 /* Asks what a job of this kind would do, and prints it. `window` is as of client_append_request(). An exit code. */
 int plan_job(const char *kind, char **nodes, uint64_t window, PlanUse use);
+
+/* Prints a table of the changes of cluster.cnf, if there are any. */
+void print_pending_changes(const CnfChange *changes, size_t n);
 
 /* On a terminal, shows the plan and then `what`, and asks for confirmation. Returns an exit code. */
 int plan_and_confirm(const char *kind, char **nodes, const char *what);

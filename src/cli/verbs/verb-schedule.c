@@ -18,6 +18,7 @@
 #include "cli/rehearsal.h"
 #include "cli/table.h"
 #include "cli/unit-error.h"
+#include "deephaven/cnf/cnf-changes.h"
 #include "deephaven/downgrade.h"
 #include "deephaven/installer.h"
 #include "disk/add-timer.h"
@@ -169,7 +170,18 @@ static int request_installer_dir(void) {
         return args.installer_dir ? request_path("installer-dir", args.installer_dir) : EXIT_DONE;
 }
 
-/* For --no-check; otherwise plan_job() announces the version that the installer brings. */
+static void announce_changes(const ClusterCnf *cnf) {
+        _cleanup_(cluster_cnf_freep) ClusterCnf *installed = NULL;
+        _cleanup_(cnf_changes_done) CnfChanges changes = {};
+
+        if (!cnf || cluster_cnf_read(CNF_INSTALLED, &installed, NULL) < 0)
+                return;
+
+        changes = cnf_changes_between(installed, cnf);
+        print_pending_changes(changes.items, changes.n_items);
+}
+
+/* For --no-check; otherwise plan_job() announces the version and the changes that the installer brings. */
 static void announce_version(void) {
         _cleanup_free_ char *path = format("%s/" CNF_FILE, args.installer_dir);
         _cleanup_(installer_done) Installer i = {};
@@ -181,6 +193,8 @@ static void announce_version(void) {
         request_set("announced-version", json_string(version ?: ""));
         if (args.json != JSON_OFF || args.quiet)
                 return;
+
+        announce_changes(i.cnf);
         if (version)
                 printf("The installer will install Deephaven %s.\n", version);
         else

@@ -20,6 +20,7 @@ struct Probe {
         Probes *all; /* weak */
         Probe *next;
         sd_bus_message *message; /* the call that waits */
+        ProbeHandler handler;
         char id[JOB_ID_DIGITS + 1];
         char *unit;
         sd_bus_slot *end_slot;
@@ -54,13 +55,15 @@ void probes_done(Probes *all) {
 static void finish_probe(Probe *probe, const char *answer, const Error *why) {
         _cleanup_(sd_bus_error_free) sd_bus_error error = SD_BUS_ERROR_NULL;
         Probes *all = probe->all;
+        int r;
 
-        if (why) {
-                (void) manager_fail(&error, -EIO, "%s", why,
-                                    advise("For details, run", "journalctl -u dhetcd-probe-%s", probe->id));
-                (void) sd_bus_reply_method_error(probe->message, &error);
-        } else
-                (void) sd_bus_reply_method_return(probe->message, "s", answer);
+        if (why)
+                r = manager_fail(&error, -EIO, "%s", why,
+                                 advise("For details, run", "journalctl -u dhetcd-probe-%s", probe->id));
+        else
+                r = probe->handler(probe->message, answer, &error);
+        if (r < 0)
+                (void) sd_bus_reply_method_errno(probe->message, r, &error);
         if (sd_bus_is_open(all->bus) > 0)
                 unit_release(all->bus, probe->unit);
         for (Probe **p = &all->first; *p; p = &(*p)->next)
@@ -143,7 +146,16 @@ static int start_probe_unit(Probe *probe, const char *request, Error **reterr) {
         return unit_call(all->bus, call, "the check could not be started", START_USEC, NULL, reterr);
 }
 
+static int pass_answer_on(sd_bus_message *message, const char *answer, sd_bus_error *error) {
+        return sd_bus_reply_method_return(message, "s", answer);
+}
+
 int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *request, sd_bus_error *error) {
+        return probe_begin_with(all, message, request, pass_answer_on, error);
+}
+
+int probe_begin_with(Probes *all, sd_bus_message *message, const ProbeRequest *request, ProbeHandler handler,
+                     sd_bus_error *error) {
         _cleanup_json_ json_t *json = probe_request_write(request);
         _cleanup_free_ char *text = json_dumps(json, JSON_COMPACT);
         _cleanup_free_ Error *why = NULL;
@@ -156,7 +168,9 @@ int probe_begin(Probes *all, sd_bus_message *message, const ProbeRequest *reques
         if (n >= PROBES_MAX)
                 return sd_bus_error_set(error, DHETCD_ERROR_BUSY,
                                         "Too many checks of the cluster are running; try again");
-        *probe = (Probe){ .all = all, .message = sd_bus_message_ref(message), .output = UNIT_IO_NONE };
+        *probe = (Probe){
+                .all = all, .message = sd_bus_message_ref(message), .handler = handler, .output = UNIT_IO_NONE
+        };
         if (!text)
                 return -EILSEQ;
         r = job_random_id(probe->id);

@@ -2,11 +2,15 @@
 
 #include "schedule-methods.h"
 
+#include <sys/random.h>
+
+#include "basic/fs.h"
 #include "basic/names.h"
 #include "basic/advice.h"
 #include "basic/record-array.h"
 #include "basic/time-of-day.h"
 #include "caller.h"
+#include "deephaven/cnf/cnf-changes.h"
 #include "deephaven/installation-host.h"
 #include "disk/add-timer.h"
 #include "kinds/kinds.h"
@@ -114,10 +118,54 @@ static int read_schedule_request(sd_bus_message *message, JobRequest *q, const c
         return 0;
 }
 
-int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+/* Stores the schedule that an authorized message requests. `cnf_record` is NULL for a job without the installer. */
+static int store_schedule(sd_bus_message *message, const char *cnf_record, sd_bus_error *error) {
         _cleanup_(job_request_done) JobRequest q = {};
         _cleanup_(caller_done) Caller caller = {};
-        Schedule schedule;
+        Schedule schedule = { .made_usec = now_real() };
+        int r;
+
+        r = read_schedule_request(message, &q, &schedule.on, &schedule.until, error);
+        if (r < 0)
+                return r;
+        if (cnf_record && job_options_set(&q.options, OPTION_SCHEDULED_CNF, json_string(cnf_record)) < 0)
+                return -EILSEQ;
+
+        r = caller_identify(message, &caller);
+        if (r < 0)
+                return r;
+
+        caller.requester.reason = q.options.request_reason;
+        schedule.nodes = q.nodes;
+        schedule.options = q.options;
+        schedule.uid = caller.uid;
+        schedule.requested_by = &caller.requester;
+        return schedule_set_timer(sd_bus_message_get_bus(message), message, q.nodes[0], &schedule, NULL);
+}
+
+static int on_cnf_recorded(sd_bus_message *message, const char *text, sd_bus_error *error) {
+        _cleanup_json_ json_t *json = json_loads(text, 0, NULL);
+        _cleanup_free_ Error *why = probe_failure_error(json);
+        _cleanup_(cnf_record_answer_done) CnfRecordAnswer answer = {};
+
+        if (why || cnf_record_answer_read(json, &answer, &why) < 0)
+                return manager_fail(error, -EIO, "Nothing was scheduled: %s", why);
+        return store_schedule(message, answer.record, error);
+}
+
+static int create_cnf_record_key(void) {
+        _cleanup_free_ char *existing = NULL;
+        char key[CNF_RECORD_KEY_SIZE];
+
+        if (cnf_record_key_read(&existing, NULL) >= 0)
+                return 0;
+        if (getrandom(key, sizeof(key), 0) < 0)
+                return -errno;
+        return write_file_durable(CNF_RECORD_KEY, key, sizeof(key), 0600, (uid_t) -1, (gid_t) -1);
+}
+
+int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_error *error) {
+        _cleanup_(job_request_done) JobRequest q = {};
         const char *on, *until;
         Manager *m = userdata;
         int r;
@@ -135,22 +183,21 @@ int manager_method_schedule(sd_bus_message *message, void *userdata, sd_bus_erro
                 return manager_fail(error, -EINVAL, "This host has no etcd root client, so it cannot add nodes",
                                     advise_text("Schedule the job on an etcd member"), advise_separate_installer());
 
-        schedule = (Schedule){ .nodes = q.nodes, .options = q.options, .on = on, .until = until };
-        if (q.options.installer_dir) {
-                r = ask_for_job(m, message, &schedule, manager_method_schedule, error);
-                if (r != 0)
-                        return r;
-        }
+        if (!q.options.installer_dir)
+                return store_schedule(message, /* cnf_record= */ NULL, error);
 
-        r = caller_identify(message, &caller);
-        if (r < 0)
+        r = ask_for_job(m, message, &(Schedule){ .nodes = q.nodes, .options = q.options }, manager_method_schedule,
+                        error);
+        if (r != 0)
                 return r;
 
-        caller.requester.reason = q.options.request_reason;
-        schedule.uid = caller.uid;
-        schedule.requested_by = &caller.requester;
-        schedule.made_usec = now_real();
-        return schedule_set_timer(m->store.bus, message, q.nodes[0], &schedule, NULL);
+        r = create_cnf_record_key();
+        if (r < 0)
+                return manager_fail(error, r, CNF_RECORD_KEY " cannot be written: %s", strerror(-r));
+
+        /* A worker reads cluster.cnf, because the sandbox of this daemon hides /home and /tmp. */
+        return probe_begin_with(&m->probes, message, &(ProbeRequest){ .record_cnf = q.options.installer_dir },
+                                on_cnf_recorded, error);
 }
 
 /* Finds the schedule of the node that the message names. The result points into `all`. */

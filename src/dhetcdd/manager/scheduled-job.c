@@ -38,6 +38,10 @@ static int make_job(const Schedule *schedule, const DueDate *due, Job **ret, Err
         if ((*schedule->until && job_options_set(&options, "until", json_string(schedule->until)) < 0))
                 return -EILSEQ;
 
+        /* Without a date, a person has started the job, and may have edited cluster.cnf for it. */
+        if (!due)
+                job_options_remove(&options, OPTION_SCHEDULED_CNF);
+
         r = job_request_window(&options, reterr);
         if (r < 0)
                 return r;

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: LGPL-2.1-or-later */
+#pragma once
+
+/* The pending changes are the settings in which the cluster.cnf that the installer gets differs from the installed one. */
+
+#include "deephaven/cnf/cnf-changes.h"
+#include "engine/work.h"
+
+/* Keeps the pending changes for the plan. A job also logs them, and notes for its summary those that are not its own
+ * edit. `cnf` is the file as the installer will get it. */
+int pending_changes_report(Work *w, const ClusterCnf *cnf, Error **reterr) _must_check_;
+
+/* Refuses a scheduled run if the settings in cluster.cnf are no longer those that were scheduled. */
+int pending_changes_check_approval(Work *w, Error **reterr) _must_check_;

@@ -1,0 +1,81 @@
+# SPDX-License-Identifier: LGPL-2.1-or-later
+"""A plan shows what the installer will deploy, and a scheduled run deploys that or nothing."""
+
+import json
+import unittest
+
+from support import address
+from dhlab.vendor_site import CNF
+from test_schedule import clock
+from test_vendor_night import NEW, SiteCase
+from test_whole_night import AT
+
+PASSWORD = "hunter2hunter2"
+
+
+class Approval(SiteCase):
+    seconds = 70
+
+    def setUp(self):
+        super().setUp()
+        self.lab.make_ready()
+
+    def prepend(self, line):
+        self.typed(f"sed -i '1i {line}' {CNF}")
+
+    def refusals(self):
+        return str([f["evidence"] for f in self.findings() if f["id"] == "schedule-refused"])
+
+    def run_at_its_time(self, edit):
+        jobs = len(self.job_files("dh1"))
+        self.said("schedule", AT, "--no-check", "--on", clock(12), *NEW)
+        edit()
+        self.wait("the date has a job", lambda: len(self.job_files("dh1")) > jobs, 60)
+        return self.ended()
+
+    def test_schedule(self):
+        self.prepend(f"DH_LDAP_PASSWORD={PASSWORD}")
+        plan = json.loads(self.said("plan", AT, "--json=short", *NEW))
+        self.assertEqual([c for c in plan["pending_changes"] if not c["membership"]],
+                         [{"node": None, "setting": "DH_LDAP_PASSWORD", "from": None, "to": "[masked]",
+                           "membership": False}])
+        self.assertRegex(self.said("plan", AT, *NEW), r"install-again +unknown +Deephaven")
+        self.assertRegex(self.said("schedule", AT, "--on=2098-01-01", *NEW), r"DH_LDAP_PASSWORD +- +\[masked\]")
+
+        self.prepend("# CHG-7")
+        self.said("cnf", "add", AT, *NEW)
+        self.assertEqual(self.refusals(), "[]")
+
+        self.typed(f"sed -i s/{PASSWORD}/{PASSWORD}3/ {CNF}")
+        self.assertIn("has changed since the job was scheduled: DH_LDAP_PASSWORD", self.refusals())
+        self.said("unschedule", NEW[0])
+
+        job = self.run_at_its_time(lambda: self.prepend("DH_UNRELATED=1"))
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("refused", 0))
+        self.assertRegex(job["text"], "scheduled: DH_UNRELATED($|[^,])")
+
+        job = self.run_at_its_time(lambda: self.prepend("# approved"))
+        self.assertEqual((job["state"], job["cnf_changes"]), ("succeeded", ["DH_UNRELATED", "DH_LDAP_PASSWORD"]))
+        self.assertIn("DH_UNRELATED and DH_LDAP_PASSWORD", " ".join(self.judge(job).mail.split()))
+
+        journal = self.lab.journal("dh1", "--all", "-o", "export", f"DHETCD_JOB={job['job']}")
+        self.assertIn("Pending change in cluster.cnf: DH_UNRELATED: (not set) -> 1", journal)
+        self.assertNotIn(PASSWORD, journal + json.dumps(job))
+
+    def test_person_is_not_refused(self):
+        self.said("schedule", AT, "--no-check", "--on=2098-01-01", *NEW)
+        self.prepend("DH_UNRELATED=1")
+        self.typed(f"busctl call org.dhetcd1 /org/dhetcd1 org.dhetcd1.Manager AddScheduled s {address(2)}")
+        job = self.ended()
+        self.assertEqual((job["state"], job["cnf_changes"]), ("succeeded", ["DH_UNRELATED"]))
+
+    def test_waiting_site_is_not_refused(self):
+        self.said("cnf", "add", AT, *NEW)
+        self.said("install", AT, "--expect=etcd-setup-check")
+        job = self.run_at_its_time(lambda: self.prepend("DH_UNRELATED=1"))
+        self.assertEqual((job["state"], job["cnf_changes"]), ("succeeded", ["DH_UNRELATED"]))
+        self.judge(job)
+
+
+if __name__ == "__main__":
+    unittest.main()
