@@ -13,7 +13,8 @@ from . import coverage, paths, rootfs
 from .errors import LabError
 from .run import run
 
-OPTIONS = ["-Dprefix=/usr", "-Dsysconfdir=/etc", "-Dlocalstatedir=/var"]
+OPTIONS = ["-Dprefix=/usr", "-Dsysconfdir=/etc", "-Dlocalstatedir=/var",
+           "-Dc_link_args=/src/tests/lab/dhlab/crash-witness.c"]
 if os.environ.get("DHETCD_LAB_OPTIMIZATION"):
     OPTIONS.append(f"-Doptimization={os.environ['DHETCD_LAB_OPTIMIZATION']}")
 

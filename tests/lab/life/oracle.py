@@ -5,7 +5,7 @@ import contextlib
 import math
 import time
 
-from dhlab import LabError, clients
+from dhlab import LabError, clients, crashes
 from dhlab.client import Client
 from dhlab.run import wait_until
 
@@ -68,10 +68,8 @@ def check_nothing_open(world: World) -> None:
         for job in world.jobs(host):
             if job["state"] in ("queued", "running", "stuck"):
                 raise LabError(f"a job is open: {job['job']} is {job['state']}: {job['text']}", host.name)
-        crashes = host.exec(["journalctl", "-q", "-o", "cat", "_PID=1", "-g", "^dhetcd.*status=(6/ABRT|11/SEGV)"],
-                            check=False).stdout
-        if crashes:
-            raise LabError(f"a program has crashed: {crashes}", host.name)
+        if crashed := crashes.find(host):
+            raise LabError(f"a program has crashed: {crashed}", host.name)
 
 
 def check_clients(world: World, members: set[str]) -> list[str]:

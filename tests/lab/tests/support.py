@@ -14,7 +14,7 @@ import unittest
 LAB = pathlib.Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(LAB))
 
-from dhlab import Lab, LabError, fingerprint, layout, run  # noqa: E402  pylint: disable=wrong-import-position
+from dhlab import Lab, LabError, crashes, fingerprint, layout, run  # noqa: E402  pylint: disable=wrong-import-position
 
 CONF = "/etc/dhetcd/dhetcd.conf.d/50-test.conf"
 FAILPOINTS = "/var/lib/dhetcd/failpoints"
@@ -145,6 +145,7 @@ class LabCase(unittest.TestCase):
 
     lab_options = {}
     clients_work = True  # False while a test has broken a client folder on purpose
+    sent_signals: tuple[str, ...] = ()  # those, such as "SEGV", that the tests send to imitate a crash
 
     @classmethod
     def setUpClass(cls):
@@ -170,6 +171,14 @@ class LabCase(unittest.TestCase):
             self.show_journal()
             self.new_lab()  # the next test must not suffer from what this one left
         return result
+
+    def doCleanups(self):
+        self.addCleanup(self.assert_no_crash)  # Added last, it runs before a cleanup removes the lab.
+        return super().doCleanups()
+
+    def assert_no_crash(self) -> None:
+        hosts = self.lab.hosts if hasattr(self, "lab") else []
+        self.assertEqual([line for host in hosts for line in crashes.find(host, self.sent_signals)], [])
 
     def show_journal(self):
         for host in self.lab.hosts:

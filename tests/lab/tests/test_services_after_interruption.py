@@ -61,6 +61,8 @@ class InterruptionCase(SiteCase):
 
 
 class ServicesComeBack(InterruptionCase):
+    sent_signals = ("SEGV",)
+
     def assert_started_a_minute_after(self, moment: float) -> None:
         self.assertGreater(min(call.time for call in self.own_calls("start")), moment + 60)
 
