@@ -170,11 +170,14 @@ int verb_watch(int argc, char **argv) {
         const JobEntry *running = NULL;
         int k;
 
+        /* follow_job() retries a failed connection forever, so a remote host must answer once before it starts. */
+        if (argc <= 1 || args.host) {
+                k = find_job(NULL, &jobs, &running);
+                if (k != EXIT_DONE)
+                        return k;
+        }
         if (argc > 1)
                 return follow_job(argv[1], 0, FOLLOW_WATCH);
-        k = find_job(NULL, &jobs, &running);
-        if (k != EXIT_DONE)
-                return k;
         if (!running) {
                 say_note("No job is running", advise("To list finished jobs, run", "dhetcd list"));
                 return args.json != JSON_OFF ? print_json(json_null()) : EXIT_DONE;
