@@ -78,7 +78,16 @@ static int leave_out_silent_hosts(Work *w, const View *v, Error **reterr) {
         return 0;
 }
 
-/* A host whose etcd still answers is up, so sshd has probably only dropped one login. */
+/* A host is up if its etcd answers, or if its kernel refuses the connection because etcd does not run. */
+static bool host_is_up(Work *w, const ViewMember *m) {
+        if (member_works(m))
+                return quorum_peer_answers(w, m->peer_url);
+
+        return m->peer_url &&
+               etcd_metrics(w->etcd, m->peer_url, LIVENESS_TIMEOUT, &(EtcdMetrics){}, NULL) == -ECONNREFUSED;
+}
+
+/* If a host is up, its sshd has probably only dropped one login. */
 static int query_live_hosts_again(Work *w, View *v, Error **reterr) {
         bool is_needed = false;
         int r;
@@ -86,7 +95,7 @@ static int query_live_hosts_again(Work *w, View *v, Error **reterr) {
         FOREACH_VIEW_HOST (h, v) {
                 const ViewMember *m = view_member_at(v, h->address);
 
-                if (h->error && m && member_works(m) && quorum_peer_answers(w, m->peer_url))
+                if (h->error && m && host_is_up(w, m))
                         is_needed = true;
         }
         if (!is_needed)
