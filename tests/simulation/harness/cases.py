@@ -2,11 +2,12 @@
 """Runs one case, or sweeps: tries every fault at every call of a job."""
 
 import fnmatch
+import time
 import zlib
 from typing import NamedTuple
 
-from model import Violation, local
-from model.site import SCENARIOS
+from model import SECOND, Violation, local
+from model.site import SCENARIOS, Site
 
 from . import judge, sandbox, selection, services
 from .calls import Call
@@ -37,7 +38,13 @@ def parse(case: str) -> tuple[str, dict[str, str]]:
 
 def new_job(binary: int, case: str) -> Job:
     scenario, faults = parse(case)
-    return Job(binary, SCENARIOS[scenario], faults)
+    site = Site(SCENARIOS[scenario], int(time.time()) * SECOND)
+    if site.scenario.earlier_failure:
+        earlier = Job(binary, site, {site.scenario.earlier_failure: "killed"})
+        earlier.run()
+        assert earlier.hits and not earlier.violation, earlier.violation
+        site.end_earlier_job()
+    return Job(binary, site, faults)
 
 
 def finish(job: Job, case: str) -> Result:

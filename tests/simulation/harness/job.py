@@ -6,12 +6,11 @@ import copy
 import errno
 import pickle
 import signal
-import time
 from collections.abc import Callable
 from typing import NamedTuple
 
 from model import SECOND, Json, Violation, address_of, local, require
-from model.site import WINDOW, Scenario, Site
+from model.site import WINDOW, Site
 
 from .calls import Call, identify
 from .faults import FAULTS, NO_FAULT, Kind
@@ -38,12 +37,12 @@ class Hit(NamedTuple):
 
 
 class Job:
-    def __init__(self, binary: int, scenario: Scenario, faults: dict[str, str]) -> None:
+    def __init__(self, binary: int, site: Site, faults: dict[str, str]) -> None:
         self.binary = binary
         self.faults = faults  # by the name of the call
-        self.site = Site(scenario, int(time.time()) * SECOND)
+        self.site = site
         self.network = Network(self.site)
-        self.verbs = ["run", "revert"] if scenario.rollback else ["run"]
+        self.verbs = ["run", "revert"] if site.scenario.rollback else ["run"]
         self.recoveries = 0
         self.killed = False
         self.installer_canceled = False  # A cancellation has made the worker stop master_install.sh.

@@ -49,7 +49,8 @@ def group_of_leaving(scenario: str, call: Call, fault: str) -> Hashable:
     """The additions cover the steps that a removal or a replacement shares with them."""
     if fault == "old-returns":
         return call.name
-    if call.method in ("MemberRemove", "edit-cnf", "jar") or (scenario == "remove" and fault == "login-dropped"):
+    is_removal = SCENARIOS[scenario].kind == "remove"
+    if call.method in ("MemberRemove", "edit-cnf", "jar") or (is_removal and fault == "login-dropped"):
         return call.name
     if not SCENARIOS[scenario].installs:
         if call.stage not in LEAVING_STAGES:
@@ -76,6 +77,10 @@ def group_of(base: str, call: Call, fault: str) -> Hashable:
     if base.endswith(":silent-hour"):
         is_short = FAULTS[fault].kind == "short" and call.service == "ssh" and call.stage == "install-again"
         return each_method if is_short else None
+    if scenario in ("grow-slow", "upgrade-again"):
+        if fault not in ("fail", "crash"):
+            return None
+        return every_call if call.is_installer_phase() else call.stage
     if SCENARIOS[scenario].leaves:
         return group_of_leaving(scenario, call, fault)
     if base in ("1-to-3", "3-back-to-1") or fault not in FREQUENT_FAULTS or call.service == "installer":

@@ -69,7 +69,7 @@ def check_installation(job: Job, outcome: str) -> None:
                 "the summary is wrong about whether the installation is finished")
 
     cnf = installer.CNF.read_text()
-    edited = any(node in installer.etcd_nodes(cnf) for node in job.site.nodes)
+    edited = not job.site.scenario.earlier_failure and any(node in installer.etcd_nodes(cnf) for node in job.site.nodes)
     require(not edited or not local.logged_note("undone-step"), "the summary claims that cluster.cnf was restored")
     require(not edited or outcome != "refused", "the job was refused after it had edited cluster.cnf")
     if outcome == "rolled-back" and not runs and not job.recoveries and len(job.hits) == 1:

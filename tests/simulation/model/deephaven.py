@@ -57,6 +57,7 @@ class Deephaven:
     def __init__(self, etcd: Cluster, servers: int) -> None:
         self.etcd = etcd
         self.servers = {number: Server() for number in range(1, servers + 1)}
+        self.version = VERSION  # before the job
         self.bare: set[int] = set()  # the hosts that had no Deephaven before the job
         self.first_start = 0  # when the job first started a service
         self.first_stop = 0  # when the installer first stopped the configuration server
@@ -103,7 +104,7 @@ class Deephaven:
 
     def upgraded(self) -> set[int]:
         return {number for number, server in self.servers.items()
-                if server.version not in (VERSION, "") and number not in self.bare}
+                if server.version not in (self.version, "") and number not in self.bare}
 
     def start(self, number: int, names: list[str], monitored: list[str]) -> None:
         """Starts services at the worker's request. monit also starts an active one that it is told to monitor."""

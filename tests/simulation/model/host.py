@@ -176,7 +176,7 @@ class Host:
         if not self.files.enabled:
             require(self.number not in self.etcd.voters(), f"dh{self.number} was rolled back while it was a voter")
             self.etcd.stop(self.number)
-        elif self.number not in self.etcd.processes:
+        elif self.number not in self.etcd.processes and self.number != self.etcd.found_dead:
             self.start_etcd()
         return {"changed": self.files != before}
 

@@ -10,7 +10,6 @@ from .host import Host
 CNF = local.INSTALLER / "cluster.cnf"
 GENERATED = "DH_NODE_COUNT="
 PHASES = ("connect", "stop", "copy", "check", "configure", "start")  # of master_install.sh
-PHASE_TIME = 100 * SECOND  # A complete run takes ten minutes.
 KILLED = 137  # the exit status of a shell whose command has got SIGKILL
 CLEANUP = "\n".join(f"Removing temporary file {n}" for n in range(20))  # hides the cause from the last lines
 
@@ -38,6 +37,7 @@ class Installer:
         self.old_was_dead = False
         self.original = ""  # cluster.cnf before the job, without its generated part
         self.phase = 0  # the next one
+        self.phase_time = 100 * SECOND  # A complete run takes ten minutes.
         self.runs: list[str] = []  # "running", "terminated", "failed", "failed as expected" or "complete"
         self.stops_etcd = False  # as if monit supervised the members
         self.busy = 0  # the time that all runs have taken
@@ -178,8 +178,8 @@ class Installer:
         if phase == "check" and not self.etcd.has_quorum():
             return self.end_in_outage(1, "etcd_configure.sh.health_check: the etcd cluster is not healthy")
 
-        self.etcd.now += PHASE_TIME
-        self.busy += PHASE_TIME
+        self.etcd.now += self.phase_time
+        self.busy += self.phase_time
         self.phase += 1
         return self.end("complete", 0, "Installation complete") if self.phase == len(PHASES) else {}
 

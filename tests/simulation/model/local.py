@@ -64,6 +64,12 @@ def store_job(kind: str, nodes: list[int], options: Json, revert: bool) -> None:
         "state": "running", "revert": revert})
 
 
+def rename_job(job: str) -> None:
+    JOB_DIRECTORY.rename(JOB_DIRECTORY.with_name(job))
+    for path in (JOB_DIRECTORY.with_name(job) / "job.json", STATE / "installer-run.json"):
+        write_record(path, {**json.loads(path.read_text()), "job": job})
+
+
 def store_lock(lock: Json, plan: Json | None) -> None:
     write_record(LOCK, lock)
     if plan:

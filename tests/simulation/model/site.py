@@ -27,6 +27,9 @@ class Scenario(NamedTuple):
     locked: bool = False  # Another job holds dh2 for the first two minutes.
     leaves: int = 0  # the member that the job removes or replaces
     dead: bool = False  # That member's host was lost before the job.
+    etcd_dead: bool = False  # Only that member's etcd is dead, and its host answers.
+    slow: bool = False  # Each installer run stays within its time limit, but the job takes more than three hours.
+    earlier_failure: str = ""  # An earlier job with the same request has failed, because its installer was killed here.
 
     @property
     def installs(self) -> bool:
@@ -48,8 +51,11 @@ SCENARIOS = {
     "grow-monit": Scenario(1, 3, "grow", scheduled=True, lacks_etcd=True, stops_monit=True, stops_etcd=True),
     "grow-once": Scenario(1, 3, "grow", scheduled=True),
     "upgrade": Scenario(1, 3, "grow", upgrade=True),
+    "upgrade-again": Scenario(1, 3, "grow", upgrade=True, earlier_failure="install/dh1/installer.check/1"),
+    "grow-slow": Scenario(1, 3, "grow", lacks_etcd=True, slow=True),
     "remove": Scenario(3, 3, "remove", leaves=3),
     "remove-dead": Scenario(3, 3, "remove", leaves=3, dead=True),
+    "remove-dead-etcd": Scenario(3, 3, "remove", leaves=3, etcd_dead=True),
     "replace": Scenario(3, 4, "replace", leaves=4),
     "replace-dead": Scenario(3, 4, "replace", leaves=4, dead=True),
     "replace-install": Scenario(3, 4, "replace-install", leaves=4, lacks_etcd=True),
@@ -82,11 +88,16 @@ class Site:
             self.deephaven.servers[2].monit_stops = scenario.stops_monit
             self.installer.stops_etcd = scenario.stops_etcd
             self.installer.create_directory()
+        if scenario.slow:
+            self.installer.phase_time = 1500 * SECOND
         if scenario.dead:
             self.etcd.gone = self.etcd.found_dead = scenario.leaves
             self.installer.old_was_dead = True
             self.etcd.die(scenario.leaves)
             self.deephaven.servers[scenario.leaves].services.clear()
+        elif scenario.etcd_dead:
+            self.etcd.found_dead = scenario.leaves
+            self.etcd.die(scenario.leaves)
         elif scenario.leaves:
             self.etcd.leader = scenario.leaves  # The job has to hand the leadership over.
         if scenario.locked:
@@ -94,6 +105,16 @@ class Site:
         if scenario.passive_service:
             service = Service(now - 500 * SECOND, ran_before=True, passive=True)
             self.deephaven.servers[1].services["log_aggregator_service"] = service
+
+    def end_earlier_job(self) -> None:
+        """Makes the job that has just ended an earlier one, so that the rules apply to the next job alone.
+        A person starts the services in between, because a job starts only those that were running."""
+        local.rename_job("89abcdef")
+        for key in self.deephaven.missing():
+            self.deephaven.services()[key].started = self.etcd.now
+        self.etcd.backed_up = False
+        self.deephaven.version, self.deephaven.first_stop = self.installer.version, 0
+        self.installer = Installer(self.deephaven, self.hosts, self.installer.version, self.scenario.leaves)
 
     def nodes_vote(self) -> bool:
         """Returns whether the job has passed its point of no return. For a removal, that is the removal itself."""
