@@ -16,14 +16,11 @@ from dhlab.grpc import field
 CONFIG = "/etc/etcd/dh/latest/config.yaml"
 
 
-class ForcedByHand(LabCase):
+class ForcedCase(LabCase):
     """After a power cut, force-new-cluster keeps the last write in the database but not in the log (etcd#14009)."""
 
     seconds = 90
     lab_options = {"hosts": 3, "members": 2, "keys": 20, "etcd_version": "3.5.16", "switches": {"ca": "same"}}
-
-    change, difference = ("put", "/last-write", "precious"), "a test write has revision"
-    query, answer = ("get", "/last-write"), "precious"
 
     def start_once_with(self, line):
         key = line.partition(":")[0]
@@ -31,8 +28,8 @@ class ForcedByHand(LabCase):
                    f"echo '{line}' >>{CONFIG} && systemctl restart dh-etcd && "
                    f"cat /root/config >{CONFIG} && systemctl restart dh-etcd")
 
-    def test_the_addition_is_rolled_back_and_succeeds_after_the_advice(self):
-        self.lab.etcdctl("dh1", *self.change)
+    def drop_from_log(self, *change):
+        self.lab.etcdctl("dh1", *change)
         time.sleep(1)  # etcd commits its database every 100 ms.
         self.lab.cut_power("dh1")
         self.lab.cut_power("dh2")
@@ -41,6 +38,13 @@ class ForcedByHand(LabCase):
         self.start_once_with("force-new-cluster: true")
         self.clients_work = False  # They still list dh2.
 
+
+class ForcedByHand(ForcedCase):
+    change, difference = ("put", "/last-write", "precious"), "a test write has revision"
+    query, answer = ("get", "/last-write"), "precious"
+
+    def test_the_addition_is_rolled_back_and_succeeds_after_the_advice(self):
+        self.drop_from_log(*self.change)
         before = members(self.lab)
         said = " ".join(self.add(address(3), expect=ROLLED_BACK).split())
         self.assertIn(self.difference, said)
@@ -61,6 +65,15 @@ class LostLease(ForcedByHand):
 
     change, difference = ("lease", "grant", "3600"), "the lease"
     query, answer = ("lease", "list"), "found 1 leases"
+
+
+class LostUser(ForcedCase):
+    def test_the_doctor_finds_a_voter_that_was_added_by_hand(self):
+        self.drop_from_log("user", "add", "late", "--no-password")
+        by_hand.add_by_docs(self.lab, "dh1", "dh3")
+        findings = json.loads(self.dhetcd("doctor", "--json=short").stdout)
+        self.assertEqual([f["evidence"] for f in findings if f["id"] == "data-differs"],
+                         ["the voters have different user and role data, and no majority agrees"])
 
 
 class Churn(threading.Thread):
@@ -117,6 +130,7 @@ class BusyCluster(RealHostCase):
             report = self.lab.exec("dh1", ["dhetcd", "doctor"], check=False, timeout=120).stdout
             self.assertIn("last good backup", report)
             self.assertNotIn("data-differs", report)
+            self.assertNotIn("whether all voters have the same data", " ".join(report.split()))
             self.assertGreater(churn.rounds, rounds + 20)
             fast.stop()
             print(f"{churn.rounds - rounds} leases and compactions, and {fast.check(expect_writes=200)}")
