@@ -4,7 +4,7 @@
 import unittest
 
 from kinds import KindCase
-from support import FAILPOINTS, At, LabCase, address
+from support import FAILPOINTS
 
 BUILD = {"keys": 300, "meson_options": ["-Dfailpoints=true"]}
 
@@ -38,23 +38,6 @@ class KindsThatReinstall(BothEnds):
 class KindsThatMaintain(BothEnds):
     seconds, kinds = 22, ("backup", "verify-backup", "repair", "defrag", "renew", "restore", "prune-data")
     lab_options = {"hosts": 3, "members": 3, **BUILD}
-
-
-class CrashedWorker(LabCase):
-    seconds, sent_signals = 30, ("SEGV",)
-    lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}, **BUILD}
-
-    def add_with_crash(self, point):
-        kill = ["systemctl", "kill", "--kill-whom=main", "--signal=SEGV", "dhetcd-job-*"]
-        crash = At(self, point, lambda: self.lab.exec("dh1", kill))
-        said = " ".join(self.dhetcd("add", address(2)).stdout.split())
-        crash.done()
-        self.assertIn("the worker crashed with signal SEGV", said)
-        return self.newest_job()["state"]
-
-    def test_the_signal_is_reported(self):
-        self.assertEqual(self.add_with_crash("run.preflight.after-intent"), "failed")
-        self.assertEqual(self.add_with_crash("run.promote.after-commit"), "succeeded")
 
 
 if __name__ == "__main__":

@@ -600,5 +600,22 @@ class CutShort(RecoverCase):
         self.assert_unchanged(self.before, self.list_before)
 
 
+class CrashedWorker(LabCase):
+    seconds, sent_signals = 30, ("SEGV",)
+    lab_options = {"hosts": 2, "members": 1, "switches": {"ca": "same"}, "meson_options": ["-Dfailpoints=true"]}
+
+    def add_with_crash(self, point):
+        kill = ["systemctl", "kill", "--kill-whom=main", "--signal=SEGV", "dhetcd-job-*"]
+        crash = At(self, point, lambda: self.lab.exec("dh1", kill))
+        said = " ".join(self.dhetcd("add", address(2)).stdout.split())
+        crash.done()
+        self.assertIn("the worker crashed with signal SEGV", said)
+        return self.newest_job()["state"]
+
+    def test_the_signal_is_reported(self):
+        self.assertEqual(self.add_with_crash("run.preflight.after-intent"), "failed")
+        self.assertEqual(self.add_with_crash("run.promote.after-commit"), "succeeded")
+
+
 if __name__ == "__main__":
     unittest.main(verbosity=2)
