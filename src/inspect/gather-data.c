@@ -198,13 +198,18 @@ static int run_round(const Inspector *in, View *v, unsigned number, Round *round
         for (size_t i = 1; i < round->n; i++)
                 if (!keys_agree(round->voters, round->voters + i))
                         v->cluster.keys_agree = false;
+
+        /* If the users cannot be compared, the voters are still judged by their keys. */
+        r = compare_auth(in, v, round, &v->cluster.data_error);
+        if (r == -ECANCELED)
+                return r;
+
         judge_voters(round);
         return 0;
 }
 
 int inspect_data(const Inspector *in, View *v) {
         _cleanup_free_ Hashed *voters = xcalloc(v->cluster.n_members + 1, sizeof(Hashed));
-        _cleanup_free_ Error *auth_error = NULL;
         Round round = { .voters = voters };
         int r;
 
@@ -214,17 +219,11 @@ int inspect_data(const Inspector *in, View *v) {
         if (round.n < 2)
                 return 0;
 
-        r = compare_auth(in, v, &round, &auth_error);
-        if (r == -ECANCELED)
-                return r;
-
         for (unsigned number = 0; number < ROUNDS; number++) {
                 _cleanup_free_ Error *why = NULL;
 
                 free(TAKE_PTR(v->cluster.data_error));
                 r = run_round(in, v, number, &round, &why);
-                if (r >= 0)
-                        v->cluster.data_error = TAKE_PTR(auth_error);
                 if (r >= 0 || r == -ECANCELED)
                         return r;
 
