@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
 """The printed commands lead from the alert about a dead member to its replacement by a host that has no etcd."""
 
+import json
 import re
 import shlex
 import unittest
@@ -9,6 +10,7 @@ import unittest.mock
 import test_pages
 from support import REFUSED, address
 from dhlab import by_hand, services
+from test_install import INSTALLED
 from test_next_steps import FAILED, StepsCase
 from test_replace_with_installer import NEW, OLD, REPEAT_DEAD, ReplacementCase
 from test_whole_night import AT
@@ -34,6 +36,11 @@ class NewHostWithoutEtcd(ReplacementCase):
         self.assertEqual((self.commands(job), self.lab.installer_runs()), ([], 2))
         self.assert_replaced(old_stays=False)
 
+        self.typed(*[line["command"] for line in job["account"] if line["label"] == "Lost roles"])
+        nodes = json.loads(self.dhetcd("cnf", "show", "--json=short", AT).stdout)["nodes"]
+        self.assertEqual((nodes[-1]["addresses"], [role for role, has in nodes[-1]["roles"].items() if has]),
+                         ([OLD], ["QUERY"]))
+
     def test_from_a_plain_replacement(self):
         self.lose_old_host()
         refusal = self.ends("replace", "--yes", OLD, NEW, expect=REFUSED)
@@ -54,6 +61,23 @@ class NewHostWithoutEtcd(ReplacementCase):
                          {("stopped", True)})
         self.ends("install", AT)
         self.assert_replaced(old_stays=False)
+
+
+class OldHostReturns(ReplacementCase):
+    def test_keeps_its_roles_before_the_installer(self):
+        """The installer runs only after the replacement, and the host boots when its member has been removed."""
+        self.lab.make_ready()
+        self.lose_old_host()
+        self.lab.break_script("dh4", "enable_dh_etcd_systemd", "slow-30")
+        self.said("replace", "--yes", "--no-block", AT, "--all-roles", OLD, NEW)
+        self.wait("a learner is added", self.has_learner, 400)
+        self.lab.boot("dh3")
+        self.off = set()
+        job = self.ended()
+        self.assertEqual((job["state"], self.lab.installer_runs()), ("succeeded", 1))
+        self.assertNotIn("Lost roles", [line["label"] for line in job["account"]])
+        self.assert_deephaven_is_up()
+        self.assertIn(OLD, self.said("cnf", "show", f"--file={INSTALLED}"))
 
 
 class RemovedMember(StepsCase):
