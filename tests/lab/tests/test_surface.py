@@ -243,7 +243,7 @@ class OutageFields(SurfaceCase, SiteCase):
 
     def test_are_kept(self):
         self.lab.make_ready()
-        self.insert("half_done", f"on_node {address(4)} 'systemctl stop ssh'; exit 255")
+        self.insert("half_done", f"on_node {address(4)} 'systemctl stop ssh'; on_node {address(4)} true")
         self.dhetcd("grow", INSTALLER, address(2), address(3), timeout=600)
         job = self.shown()
         self.said[job["job"]] = job["text"]
