@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""A job repeats an installer run that an outage has ended, once in each step. It repeats no other failure."""
+"""What a job observes of a failed or hanging installer on real hosts. tests/simulation covers its decisions."""
 
 import time
 import unittest
@@ -12,7 +12,6 @@ from test_whole_night import AT
 
 FAILED = REFUSED  # the same exit status
 OUTAGE_EVENT = "b1c40ed2fd7a4b0d9a2c6dbb3f3f0af0"
-LOST_CONNECTION = "echo 'client_loop: send disconnect: Broken pipe'"
 
 
 class OutageCase(FaultCase, SiteCase):
@@ -39,27 +38,15 @@ class OutageCase(FaultCase, SiteCase):
 class RunIsRepeated(OutageCase):
     seconds = 150
 
-    def interrupt(self, run: str, fault) -> dict:
-        self.hold_at(f"master_install.{run}.stopped")
-        with fault:
+    def test_new_node_is_offline_in_the_first_run(self):
+        self.hold_at("master_install.first.stopped")
+        with self.offline("dh3"):
             self.disarm()
             time.sleep(20)
-        return self.ended()
-
-    def test_new_node_is_offline_in_the_first_run(self):
-        job = self.interrupt("first", self.offline("dh3"))
+        job = self.ended()
         self.assert_site_has_grown(job, runs=3)
         self.assert_outages(job, ("install", True))
-
-    def test_etcd_has_no_quorum_in_the_last_run(self):
-        """The installer's output does not mention ssh, so the job has to find the outage itself."""
-        self.lab.make_ready()
-        stall = "; ".join(f"on_node {address(n)} 'pkill -STOP -x etcd; systemd-run -q --on-active=20 "
-                          "--timer-property=AccuracySec=1 pkill -CONT -x etcd'" for n in (2, 3))
-        self.insert("half_done", f"! mkdir /tmp/stalled || {{ {stall}; }}")
-        job = self.grow()
-        self.assert_site_has_grown(job, runs=2)
-        self.assert_outages(job, ("install-again", True))
+        self.assertIn("ssh: connect to host", job["installer_outages"][0]["output"])
 
     def test_command_of_the_failed_run_is_awaited(self):
         """The daemons outlive the job, and must not delay it. A second command would fail on the lock."""
@@ -72,12 +59,6 @@ class RunIsRepeated(OutageCase):
         job = self.grow()
         self.assert_site_has_grown(job, runs=2)
         self.assert_outages(job, ("install-again", True))
-
-    def test_first_run_that_has_prepared_the_nodes_is_not_repeated(self):
-        self.insert("half_done", f"[ $run = last ] || {LOST_CONNECTION}")
-        job = self.grow()
-        self.assert_site_has_grown(job, runs=2)
-        self.assert_outages(job)
 
 
 class FirstRunFailsElsewhere(OutageCase):
@@ -122,75 +103,25 @@ class SilentInstaller(OutageCase):
         self.assertIn(("check-services", address(4)), [(step["id"], step.get("host")) for step in job["next_steps"]])
 
 
-class LongRunIsRepeated(OutageCase):
-    seconds = 360
-
-    def test_connection_breaks_while_the_installer_works_on_a_server(self):
-        self.lab.make_ready()
-        self.lab.set_switch("dh1", installer_takes="minutes")
-        self.start()
-        self.wait("the installer works on dh2",
-                  lambda: self.lab.exec("dh2", ["pgrep", "-xf", "sleep 45"], check=False).returncode == 0, 300)
-        with self.offline("dh2"):
-            time.sleep(25)
-        job = self.ended()
-        self.assert_site_has_grown(job, runs=2)
-        self.assert_outages(job, ("install-again", True))
-
-
 class RunIsNotRepeated(OutageCase):
     seconds = 100
 
     def setUp(self):
         super().setUp()
         self.lab.make_ready()
-
-    def assert_fails(self, line: str, *outages: tuple[str, bool], runs: int = 1, options: tuple[str, ...] = ()) -> None:
-        self.insert("half_done", line)
-        job = self.grow(*options, expect=FAILED)
-        self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install-again", runs))
-        self.assert_outages(job, *outages)
-
-    def test_ordinary_error(self):
-        self.assert_fails("echo 'Connection to dh4 closed.'; echo 'No space left on device'; exit 1")
-
-    def test_prompt(self):
-        self.assert_fails(f"{LOST_CONNECTION}; read -rp 'Try again? ' _ </dev/tty || exit 255")
-
-    def test_timeout(self):
-        self.lab.write("dh1", CONF, "[install]\nTimeoutSec=30\n")
-        self.assert_fails(f"{LOST_CONNECTION}; trap 'exit 255' TERM; sleep 600 & wait")
-
-    def test_second_outage(self):
-        self.assert_fails("exit 255", ("install-again", True), runs=2)
+        self.insert("half_done", "exit 255")
 
     def test_turned_off(self):
         self.lab.write("dh1", CONF, "[install]\nRepeatAfterOutage=no\n")
-        self.assert_fails("exit 255", ("install-again", False))
-
-    def test_too_late_in_the_window(self):
-        """The run ends 10 seconds before the window does, and has taken longer than that."""
-        end = int(time.time()) + 150
-        until = self.lab.exec("dh1", ["date", f"--date=@{end}", "+%T"]).stdout.strip()
-        self.assert_fails(f"sleep $(({end} - 10 - EPOCHSECONDS)); exit 255", ("install-again", False),
-                          options=(f"--until={until}",))
-
-    def test_cancellation_while_the_job_waits_for_the_site(self):
-        self.hold_at("master_install.last.stopped")
-        job = self.newest_job()["job"]
-        with self.stopped("dh4", "ssh"):
-            self.disarm()
-            self.wait("the installer has failed", lambda: not self.pids("master_install[.]sh"))
-            time.sleep(5)  # the job waits for a minute
-            self.dhetcd("cancel", job)
-        job = self.ended()
-        self.assertEqual((job["state"], self.lab.installer_runs()), ("failed", 1))
+        job = self.grow(expect=FAILED)
+        self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install-again", 1))
         self.assert_outages(job, ("install-again", False))
+        self.assertIn("Warning", [line["label"] for line in job["account"]])
+        self.assertEqual(self.judge(job).down, set())
 
-    def test_install(self):
-        self.insert("half_done", "exit 255")
+    def test_install_neither_repeats_nor_starts_services(self):
         job = self.ends("install", AT, expect=FAILED)
-        self.assertEqual(self.lab.installer_runs(), 1)
+        self.assertEqual((self.lab.installer_runs(), self.own_calls("start")), (1, []))
         self.assert_outages(job)
 
 
