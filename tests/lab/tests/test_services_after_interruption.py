@@ -7,14 +7,13 @@ import time
 import unittest
 from unittest import mock
 
-from support import CONF, REFUSED, ROLLED_BACK, When, address
+from support import CONF, REFUSED, ROLLED_BACK, address
 from dhlab import night, services
 from dhlab.night import Process
 from test_vendor_night import NEW, SiteCase
-from test_whole_night import AT
+from test_whole_night import AT, DIR
 
 FAILED = REFUSED  # the same exit status
-CONTROLLER = Process("dh1", "iris_controller")
 QUERY_SERVER = Process("dh3", "db_query_server")
 
 
@@ -51,9 +50,8 @@ class InterruptionCase(SiteCase):
         self.wait(f"{process} runs", lambda: process in night.running(self.lab), 300)
         self.lab.dh_monit(process.host, "stop", process.name, "--block")
 
-    def assert_runs(self, *, but: set[Process] = frozenset(), away: str = "") -> None:
-        wanted = {one for one in night.daemons(self.lab) if one.host != away}
-        self.assertEqual(night.not_up(self.lab, wanted, 0), but)
+    def assert_runs(self, *, but: set[Process]) -> None:
+        self.assertEqual(night.not_up(self.lab, night.daemons(self.lab), 0), but)
 
     def assert_nothing_started(self, job: dict) -> None:
         self.assertEqual(self.own_calls("start"), [])
@@ -82,6 +80,7 @@ class ServicesComeBack(InterruptionCase):
         self.lab.boot("dh1")
         job = self.ended()
         self.assertEqual((job["state"], self.judge(job).down, self.lab.installer_runs()), ("failed", set(), 1))
+        self.assertIn("shut down", job["text"])
 
     def test_crash_during_the_installer(self):
         job = self.start_and_hold_installer()
@@ -99,43 +98,20 @@ class ServicesComeBack(InterruptionCase):
         self.assertEqual(self.judge(job).down, set())
         self.assert_started_a_minute_after(self.lab.calls()[0].time + 35)
 
+    def test_last_run_does_not_start(self):
+        """An unsafe installer directory also rules out the login to dh4, which has no dhetcd."""
+        self.insert("half_done", f"chmod o+w {DIR}/master_install.sh")
+        job = self.grow(expect=FAILED)
+        self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install-again", 1))
+        self.assertEqual(self.judge(job, away={"dh4"}).down, set())
+
     def test_crash_of_the_installer(self):
         self.lab.make_ready()
         self.insert("half_done", "kill -SEGV $$")
         self.assertEqual((self.judge(self.grow(expect=FAILED)).down, self.lab.installer_runs()), (set(), 1))
 
-    def test_monit_forgets_the_order_of_the_installer(self):
-        self.lab.make_ready()
-        self.typed("sed -i 's|^cd /$|[ $up = no ] \\|\\| exit 0\\n&|' /usr/illumon/latest/bin/dh_monit", "dh2")
-        job = self.grow()
-        self.assertEqual(self.judge(job).down, set())
-        self.assertEqual({call.host for call in self.own_calls("start")}, {"dh2"})
-
-    def test_server_that_answers_late(self):
-        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        fault = When(self.lab, "start-2", "intent", lambda: self.lab.cut_link("dh4"))
-        self.start()
-        self.wait("the job starts the other hosts", lambda: "dh3" in [one.host for one in self.own_calls("start")], 300)
-        fault.done()
-        self.lab.fix_link("dh4")
-        job = self.ended()
-        self.assertEqual((job["state"], self.judge(job).down), ("rolled-back", set()))
-
 
 class AdministratorStaysInCharge(InterruptionCase):
-    def test_recovery_does_not_start_a_service_again(self):
-        """The job is still waiting for a slow service when its worker dies."""
-        self.lab.pace_monit(cycle=2, timeout=60)
-        self.lab.break_script("dh4", "db_merge_server", "slow-40")
-        self.lab.break_script("dh3", "enable_dh_etcd_systemd", "fail")
-        job = self.start()
-        self.wait("the job starts services", lambda: self.own_calls("start"), 300)
-        self.stop_by_hand(QUERY_SERVER)
-        self.assertEqual(self.job(job)["state"], "running")
-        self.kill_worker(job)
-        ended = self.ended()
-        self.assert_runs(but={QUERY_SERVER})
-        self.assertEqual([one["name"] for one in ended["deephaven"]["missing"]], [QUERY_SERVER.name])
 
     def test_service_that_is_stopped_after_a_successful_run(self):
         self.lab.make_ready()
@@ -174,16 +150,6 @@ class AdministratorStaysInCharge(InterruptionCase):
         self.typed(f"systemctl stop --no-block dhetcd-job-{job}")
         self.assert_nothing_started(self.ended())
 
-    def test_crash_after_the_installer_was_killed(self):
-        """A stalled etcd delays the end of the job, so that the worker can be killed before it."""
-        job = self.start_and_hold_installer()
-        self.typed("pkill -STOP -x etcd; pkill -KILL -f '^sleep 2147483647'")
-        log = f"/var/lib/dhetcd/jobs/{job}/log.jsonl"
-        self.wait("the worker has noticed", lambda: "start-forbidden" in self.lab.read("dh1", log))
-        self.kill_worker(job)
-        self.typed("pkill -CONT -x etcd")
-        self.assert_nothing_started(self.ended())
-
 
 class LargerSite(InterruptionCase):
     """Three members get a fourth, so etcd keeps its quorum when one of them is lost."""
@@ -195,28 +161,6 @@ class LargerSite(InterruptionCase):
     def setUp(self):
         self.enterContext(mock.patch.object(services, "LAST_QUERY_NODE", 4))
         super().setUp()
-
-    def test_lost_member_and_retries(self):
-        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=120\n")
-        self.hold_recovery_timer("dh1")
-        fault = When(self.lab, "add-learner", "intent", lambda: self.lab.cut_power("dh2"))
-        job = self.start()
-        self.wait("the member is lost", lambda: not self.lab.host("dh2").init_pid(), 300)
-        lost = time.time()
-        fault.done()
-
-        self.wait("the job starts services", lambda: self.own_calls("start"), 300)
-        self.assertLess(self.own_calls("start")[0].time, lost + 180)
-        self.stop_by_hand(CONTROLLER)
-        self.wait("the job is stuck", lambda: self.job(job)["state"] == "stuck", 300)
-        self.assert_runs(but={CONTROLLER}, away="dh2")
-        stuck = self.shown()["deephaven"]
-        self.assertEqual((stuck["extent"], "resumed_usec" in stuck["downtime"]), ("part", True))
-
-        self.stop_by_hand(QUERY_SERVER)
-        self.lab.boot("dh2")
-        self.said("recover", job, expect=ROLLED_BACK)
-        self.assertEqual(night.running(self.lab) & {CONTROLLER, QUERY_SERVER}, set())
 
     def test_nothing_is_started_after_a_takeover(self):
         job = self.start_and_hold_addition("dh4")

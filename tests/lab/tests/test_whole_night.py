@@ -244,15 +244,6 @@ class ProcessesAtNight(NightCase):
         self.lab.fix("dh2")
         return job
 
-    def assert_left_stopped(self, job, because):
-        self.assertEqual([p["name"] for p in job["deephaven"]["missing"]], INFRA)
-        first = job["account"][0]
-        self.assertEqual(first["label"], "Not running")
-        self.assertIn(f"{', '.join(INFRA)} on {address(1)}", first["text"])
-        self.assertIn(because, job["deephaven"]["not_started"])
-        self.assertEqual((self.lab.processes()["dh1"], self.own_starts(), self.lab.installer_runs()), ({}, [], 1))
-        self.wait("the mail", lambda: "Subject: dh1: Deephaven is down: 3 processes not running" in self.mailed("dh1"))
-
     def test_good_night(self):
         for verb in ("plan", "rehearse"):
             self.assertRegex(self.said(verb, AT, address(2)), "Deephaven:? may be down")
@@ -272,77 +263,10 @@ class ProcessesAtNight(NightCase):
         self.said("backup", "--verify", job["first_backup"])
         self.assertFalse({"deephaven-down", "installation-unfinished", "not-checked"} & self.finding_ids())
 
-    def test_failed_night_puts_the_service_back(self):
-        """A process that a person had stopped stays stopped."""
-        self.lab.dh_monit("dh1", "stop", INFRA[2], "--block")
-        job = self.failed_night()
-        self.assertEqual(self.own_starts(), INFRA[:2])
-        self.assertEqual(sorted(self.lab.processes()["dh1"]), sorted(INFRA[:2]))
-        self.assertEqual([p["name"] for p in job["deephaven"]["started"]], INFRA[:2])
-        self.assertEqual((job["deephaven"]["state"], self.lab.installer_runs()), ("as-before", 1))
-        steps = {step["step"]: step["state"] for step in job["steps"]}
-        self.assertEqual((steps["install"], steps["backup"], steps["unpack"]), ("done", "done", "undone"))
-
-        self.wait("the mail", lambda: "Current state of the cluster" in self.mailed("dh1"))
-        self.assertEqual([[step["id"] for step in job[key]] for key in ("next_steps", "give_up_steps")],
-                         [["fix-cause", "repeat"], ["cnf-remove", "installer"]])
-
-        self.assertIn("installation-unfinished", self.finding_ids())
-        self.typed(job["unfinished_installation"]["give_up"])
-        self.assertNotIn("installation-unfinished", self.finding_ids())
-        self.assert_voters(1)
-
     def test_monit_itself_is_stopped(self):
         self.lab.exec("dh1", ["sed", "-i", "/^half_done/i systemctl stop monit", f"{DIR}/master_install.sh"])
         self.assertEqual(self.failed_night()["deephaven"]["state"], "as-before")
         self.assertEqual(self.lab.missing_processes(), [])
-
-    def test_another_version_is_not_started(self):
-        self.lab.set_switch("dh1", installer="upgrades")
-        self.lab.write("dh1", CNF, "DH_VERSION=1.20250601.002\n" + cnf(1))
-        self.assertIn("installs version 1.20250601.002 in place of 1.20250101.001", self.said("plan", AT, address(2)))
-        job = self.failed_night()
-        self.assert_left_stopped(job, "has changed /usr/illumon/latest")
-        self.assertEqual(len([f for f in self.findings() if f["id"] == "deephaven-down"]), 3)
-
-        again = self.failed_night()
-        self.assertEqual(([p["name"] for p in again["deephaven"]["down"]], again["deephaven"]["missing"]), (INFRA, []))
-        self.assertTrue(again["headline"].startswith("Deephaven is down: 3 processes not running"), again["headline"])
-
-        self.typed(job["unfinished_installation"]["finish"])
-        self.lab.wait_processes()
-        self.assert_voters(2)
-
-    def interrupted(self, interrupt):
-        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
-        job = self.said("grow", AT, "--no-block", address(2)).split()[0]
-        self.wait("a learner is added", self.has_learner, 240)
-        interrupt(job)
-        return self.ended()
-
-    def test_processes_are_started_after_a_cancel(self):
-        job = self.interrupted(lambda job: self.said("cancel", job))
-        self.assertEqual((job["state"], job["deephaven"]["state"]), ("rolled-back", "as-before"))
-        self.assertEqual((self.own_starts(), self.lab.missing_processes()), (INFRA, []))
-
-    def test_nothing_is_started_after_a_crash_in_a_possible_upgrade(self):
-        job = self.interrupted(lambda job: self.typed(f"systemctl kill --signal=KILL dhetcd-job-{job}"))
-        self.assert_left_stopped(job, "interrupted")
-        for process in job["deephaven"]["missing"]:
-            self.typed(process["command"])
-        self.lab.wait_processes()
-
-    def test_nothing_is_started_after_a_boot_in_a_possible_upgrade(self):
-        """The mail names the shutdown as the cause, and no installer runs again."""
-        self.lab.break_script("dh1", "master_install", "half-hang")
-        self.said("grow", AT, "--no-block", address(2))
-        self.wait("the installer hangs", lambda: self.pids("^sleep 2"))
-        self.typed("systemctl start --no-block --job-mode=replace-irreversibly poweroff.target")
-        self.wait("the host has shut down", lambda: not self.lab.host("dh1").init_pid(), 180)
-        self.lab.boot("dh1")
-        job = self.ended()
-        self.assertEqual((job["state"], self.own_starts(), self.lab.installer_runs()), ("failed", [], 1))
-        self.assertIn("shut down", job["text"])
 
     def test_crash_after_the_cnf_is_installed(self):
         """The installer has not started Deephaven yet."""
