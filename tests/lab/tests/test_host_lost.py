@@ -20,7 +20,7 @@ JOB_SECONDS = 500  # a busy machine needs 200 s for the job, which then waits St
 def lost_in(**steps_by_host: tuple[str, ...]) -> Callable[[type], type]:
     """Adds a test for each host and step, such as test_generate_dh2.
 
-    Each step stands for one state of the job and the host. tests/simulation interrupts the calls in between."""
+    Each step leads to another way out. tests/simulation loses the host at all other calls."""
     def with_tests(cls):
         for host, steps in steps_by_host.items():
             for step in steps:
@@ -90,7 +90,7 @@ class LostCase(RealHostCase):
         return terminal.converse(self.lab.host(at), command, terminal.CONFIRM, 200).stdout
 
 
-@lost_in(dh2=("add-learner", "promote", "add-learner-2", "finish"), dh3=("generate", "promote-2", "verify"))
+@lost_in(dh2=("add-learner", "add-learner-2"), dh3=("verify",))
 class LostOfThree(LostCase):
     lab_options = {"hosts": 3, "members": 1, **FAILPOINTS}
     nodes = (2, 3)
@@ -104,15 +104,14 @@ class LostFirstOfThree(LostCase):
     nodes = (2, 3)
 
 
-@lost_in(dh1=("trust-new-ca", "promote-2", "unlock"), dh2=("trust-new-ca", "start-2", "verify"), dh4=("sync-2",),
-         dh5=("unlock",))
+@lost_in(dh1=("promote-2",), dh2=("trust-new-ca",))
 class LostOfFive(LostCase):
     seconds = 80
     lab_options = {"hosts": 5, "members": 3, **FAILPOINTS}
     nodes = (4, 5)
 
 
-@lost_in(dh2=("lock",), dh4=("lock",))
+@lost_in(dh2=("lock",))
 class LostBeforeItIsLocked(LostCase):
     """The job is refused, and cannot know whether its request for the lock has arrived."""
 

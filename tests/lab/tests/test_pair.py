@@ -6,14 +6,13 @@ import unittest
 from support import SUCCEEDED, ROLLED_BACK, LabCase, address, members, states
 
 FAILPOINTS = "/var/lib/dhetcd/failpoints"
-# Up to the second promotion; from there on what fails is tried again, not undone.
-UNDONE = ("promote.applied", "add-learner-2.applied", "start-2.applied", "sync-2.applied",
-          "promote-2.before-intent")
-FORWARD = ("finish", "restart", "verify", "unlock")
 
 
-class Pair:
-    """The job's host cannot write its log any more at the step."""
+class Pair(LabCase):
+    """The job's host cannot write its log any more at the step. tests/simulation fails every other write."""
+
+    seconds, independent = 35, True
+    lab_options = {"hosts": 3, "members": 1, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "new"}}
 
     def fail_at(self, point, expect):
         before, list_before = states(self.lab), members(self.lab)
@@ -51,25 +50,11 @@ class Pair:
             self.assertNotIn("done", phases)
             self.assertTrue([e for e in told if e["MESSAGE"].startswith(f'"dhetcd-worker run {job}" ended: ')])
 
+    def test_before_the_second_promotion(self):
+        self.fail_at("run.sync-2.applied", ROLLED_BACK)
 
-def case(point, expect):
-    return lambda self: self.fail_at(point, expect)
-
-
-for each in UNDONE:
-    setattr(Pair, f"test_{each.split('.')[0].replace('-', '_')}", case(f"run.{each}", ROLLED_BACK))
-for each in FORWARD:
-    setattr(Pair, f"test_{each}", case(f"forward.{each}.applied", SUCCEEDED))
-
-
-class PairSameCA(Pair, LabCase):
-    seconds, independent = 35, True
-    lab_options = {"hosts": 3, "members": 1, "meson_options": ["-Dfailpoints=true"], "switches": {"ca": "same"}}
-
-
-class PairNewCA(Pair, LabCase):
-    seconds, independent = 35, True
-    lab_options = {**PairSameCA.lab_options, "switches": {"ca": "new"}}
+    def test_after_the_second_promotion(self):
+        self.fail_at("forward.finish.applied", SUCCEEDED)
 
 
 if __name__ == "__main__":

@@ -1,13 +1,12 @@
 # SPDX-License-Identifier: LGPL-2.1-or-later
-"""An addition waits out a fault of up to 30 s. A lasting fault, a stop and a mistyped address still end it."""
+"""An addition waits out real faults of etcd, ssh, polkit and D-Bus. tests/simulation tries a fault at every call."""
 
 import contextlib
 import time
 import unittest
 
-from support import CONF, REFUSED, ROLLED_BACK, At, prepare_operators
+from support import CONF, ROLLED_BACK, prepare_operators
 from dhlab import night
-from test_schedule import clock
 from test_vendor_night import NEW, SiteCase
 from test_whole_night import AT, NightCase
 
@@ -49,13 +48,13 @@ class FaultCase(NightCase):
     def start(self):
         self.lab.exec("dh1", ["systemctl", "start", "--no-block", *UNITS])
 
-    def hold_at(self, point, start=None):
+    def hold_at(self, point):
         self.wait_at(point)
-        (start or self.start)()
+        self.start()
         self.wait(f"the worker is at {point}", self.is_reached, 300)
 
-    def assert_survives(self, point, fault, seconds=30, start=None):
-        self.hold_at(point, start)
+    def assert_survives(self, point, fault, seconds=30):
+        self.hold_at(point)
         with fault:
             self.disarm()
             time.sleep(seconds)
@@ -79,24 +78,12 @@ class ShortFaults(FaultCase):
     def test_stalled_leader_at_the_promotion(self):
         self.assert_survives("run.promote.after-intent", self.stalled("dh1"))
 
-    def test_no_leader_with_two_voters(self):
-        self.assert_survives("run.promote.applied", self.stalled("dh2"))
-
-    def test_member_is_down_during_the_verification(self):
-        fault = self.between("dh2", "systemctl stop dh-etcd", "systemctl start dh-etcd")
-        job = self.assert_survives("forward.verify.after-intent", fault)
-        self.assertEqual(job["tolerance"]["failures"], 1)
-
     def test_unreachable_node(self):
         self.assert_survives("run.unpack.after-intent", self.offline("dh3"))
 
     def test_polkit_is_down(self):
         prepare_operators(self.lab)
         self.assert_survives("run.unpack.after-intent", self.stopped("dh2", "polkit"), 10)
-
-    def test_sshd_is_down_in_the_opening_checks_of_a_schedule(self):
-        self.assert_survives("run.preflight.after-intent", self.stopped("dh2", "ssh"), 15,
-                             lambda: self.said("schedule", "--no-check", "--on", clock(10), *NEW))
 
     def test_bus_restarts_during_a_script(self):
         self.lab.break_script("dh2", ENABLE, "slow-10")
@@ -125,10 +112,6 @@ class NoNeedlessWaits(FaultCase):
         self.wait("the rollback starts", lambda: any(e.get("DHETCD_PHASE") == "undo" for e in self.journal(job)), 10)
         self.typed("systemctl start dh-etcd")
         self.assertEqual(self.ended()["state"], "rolled-back")
-
-    def test_mistyped_address(self):
-        job = self.ends("add", "10.128.1.15", expect=REFUSED)
-        self.assertLess(job["ended_usec"] - job["queued_usec"], 30e6)
 
     def test_script_that_fails_for_another_reason(self):
         self.lab.break_script("dh2", ENABLE, "half-fail")
@@ -175,16 +158,6 @@ class ShortFaultsOnSite(FaultCase, SiteCase):
         self.start()
         self.assert_added()
         self.assert_deephaven_runs(2)
-
-    def test_deephaven_is_not_stopped_for_a_node_that_has_just_died(self):
-        before = self.lab.processes()["dh1"]
-        fault = At(self, "run.install.after-intent", lambda: self.lab.cut_power("dh4"))
-        self.start()
-        fault.done()
-        job = self.ended()
-        self.assertEqual((job["failed_step"], self.lab.installer_runs()), ("install", 0))
-        self.assertIn("dh4", job["text"])
-        self.assertEqual(self.lab.processes()["dh1"], before)
 
 
 if __name__ == "__main__":
