@@ -79,7 +79,8 @@ class Run(TreeCase):
         self.write("tests/lab/lab", "#!/bin/sh\n")
         self.write("tests/lab/can-run", "#!/bin/sh\n")
         self.needs("")
-        for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/crash-matrix", "lab/states"):
+        for name in ("model/run", "fuzz/run", "crash/run", "lab/run-tests", "lab/mutants", "lab/crash-matrix",
+                     "lab/states"):
             self.program(name)
         for check in (TREE / "tests/check").iterdir():
             self.program(f"check/{check.name}")
@@ -211,8 +212,8 @@ class Run(TreeCase):
         self.program("crash/run", '[ "$1" != --list ] || echo kills mutants')
         self.call("tests/run", "--all", "--seed", "7", "package", "crash", "lab")
         self.assertEqual(self.calls(), [
-            "check/packaging 8", "check/packaging 9", "lab/run-tests --seed 7 --jobs 4 --all", "crash/run --list",
-            "crash/run --all --only kills --seed 7", "crash/run --all --only mutants --seed 7"])
+            "check/packaging 8", "check/packaging 9", "lab/run-tests --seed 7 --jobs 4 --all", "lab/mutants",
+            "crash/run --list", "crash/run --all --only kills --seed 7", "crash/run --all --only mutants --seed 7"])
 
     def test_a_lab_that_cannot_run_is_no_success(self):
         self.write("tests/lab/lab", "#!/bin/sh\necho 'not root'; exit 77\n")

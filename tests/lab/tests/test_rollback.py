@@ -6,7 +6,9 @@ import time
 import unittest
 from collections.abc import Callable
 
-from support import CONF, REFUSED, ROLLED_BACK, STOP_DAEMON, At, LabCase, When, address, members, states
+from support import CONF, REFUSED, ROLLED_BACK, STOP_DAEMON, STUCK, At, LabCase, When, address, members, states
+
+from dhlab import run
 
 MEMBERS, NEW = ("dh1", "dh2", "dh3"), "dh4"
 
@@ -421,6 +423,33 @@ class RollbackSameCA(Faults, LabCase):
     seconds, independent = 20, True
     lab_options = {"hosts": 4, "members": 3, "meson_options": ["-Dfailpoints=true"],
                    "switches": {"ca": "same", "latest": "absolute", "id_length": 8, "data_dir": "full"}}
+
+
+class UnrestorableFile(LabCase):
+    seconds = 40
+    lab_options = {"hosts": 2, "members": 1, "keys": 20, "switches": {"ca": "same"}}
+
+    def test_the_job_is_stuck_until_the_file_can_be_restored(self):
+        self.lab.write("dh1", CONF, "[recover]\nBudgetSec=2\n")
+        self.hold_recovery_timer("dh1")
+        before, list_before = states(self.lab), members(self.lab)
+        self.lab.break_script("dh2", "enable_dh_etcd_systemd", "hang")
+        self.dhetcd("add", "--no-block", address(2))
+        self.wait("the script hangs", lambda: self.script_hangs("dh2"))
+        self.lab.fix("dh2")
+        job = self.newest_job()["job"]
+
+        path = self.lab.host("dh2").path("/etc/etcd/dh/latest/config.yaml", follow=True)
+        run.run(["chattr", "+i", path])
+        self.addCleanup(run.run, ["chattr", "-i", path], check=False)
+        self.dhetcd("cancel", job)
+        done = self.lab.exec("dh1", ["dhetcd", "watch", job], check=False, timeout=300)
+        self.assertEqual(done.returncode, STUCK, "the rollback has ignored the file")
+        self.assertIn("config.yaml", self.job(job)["text"])
+
+        run.run(["chattr", "-i", path])
+        self.assertEqual(self.dhetcd("recover", job).returncode, ROLLED_BACK)
+        self.assert_unchanged(before, list_before)
 
 
 if __name__ == "__main__":
