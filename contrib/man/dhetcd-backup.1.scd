@@ -40,7 +40,7 @@ and locks nothing. A backup has the ID of its job, but can be restored without t
 # THE NIGHTLY BACKUP
 
 *dhetcd-backup.timer* starts *dhetcd-backup.service* between 00:30 and 01:00. It can be enabled on every member,
-because a host makes no backup if another has just made one.
+because a host makes no backup, and sends no notification, if another has just made one. A former member makes none.
 
 . *save* and *prove* create and verify the backup. If that fails, no verified backup is deleted.
 . *copy* sends it to as many other members as *Copies=* specifies. A host that is off or short of space is skipped

@@ -51,8 +51,8 @@ In JSON, each step has one of these IDs:
 *installer*
 	The installer has not yet run with the current members.
 
-*setup*, *revoke*, *timers*
-	A new member has no key from *dhetcd setup*, or a former member still has its key or its timers.
+*setup*, *revoke*
+	A new member has no key from *dhetcd setup*, or a former member still has its key.
 
 *clients*, *check-clients*, *client-incomplete*, *client-unreachable*
 	Other hosts lack the new CA, the final check of the clients failed, or a server does not list or cannot

@@ -255,6 +255,13 @@ static inline const char *member_address(const ViewMember *m) {
 /* Returns the address of a member, or else whatever names it. */
 const char *member_label(const ViewMember *m);
 
+/* Returns whether this host knows that its member has left the cluster. */
+static inline bool view_is_of_former_member(const View *v) {
+        const ViewHost *own = view_this_host(v);
+
+        return own && own->facts.left_by && !view_member_at(v, own->address);
+}
+
 /* Returns whether a host has the vendor's scripts that an addition needs. */
 bool host_has_deephaven(const HostFacts *facts);
 

@@ -86,6 +86,11 @@ static int monitor_doctor(sd_bus *bus, const Config *config, Error **reterr) {
         int r;
 
         r = ask_doctor(bus, &answer, &why);
+        if (doctor_ran_on_former_member(&answer)) { /* Its figures would raise alerts about the cluster. */
+                answer.cluster = NULL;
+                answer.figures = NULL;
+        }
+
         metrics = doctor_metrics_format(r < 0 ? NULL : &answer);
         textfile_publish(bus, config->textfile_directory, "dhetcd-doctor.prom", metrics);
         if (r >= 0)

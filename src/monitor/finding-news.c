@@ -39,6 +39,13 @@ static bool was_looked_for(const DoctorAnswer *now, const FindingRecord *f) {
         return true;
 }
 
+bool doctor_ran_on_former_member(const DoctorAnswer *answer) {
+        FOREACH_ITEM (f, answer, findings)
+                if (streq(f->id, "former-member") && streq(f->severity, "note"))
+                        return true;
+        return false;
+}
+
 static bool may_wait(const Reported *before, const DoctorAnswer *now, const Notification *news) {
         FOREACH_ITEM (f, news, appeared)
                 if (streq(f->id, "cluster-split"))
@@ -79,7 +86,7 @@ static const FindingRecord *find_main_finding(const FindingRecord *list, size_t 
 static char *describe_news(const Notification *news, size_t remaining) {
         const FindingRecord *first = news->n_appeared > 0 ? find_main_finding(news->appeared, news->n_appeared)
                                                           : find_main_finding(news->gone, news->n_gone);
-        size_t changes = news->n_appeared + news->n_gone;
+        size_t changes = news->n_appeared ?: news->n_gone;
         MemStream stream;
         FILE *out = memstream_open(&stream);
 
@@ -114,7 +121,8 @@ int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_
                         ret->appeared[ret->n_appeared++] = *f;
         }
         FOREACH_ITEM (f, before, findings) {
-                if (has_finding(now->findings, now->n_findings, f))
+                /* A former member no longer checks the cluster, so it cannot call a finding resolved. */
+                if (has_finding(now->findings, now->n_findings, f) || doctor_ran_on_former_member(now))
                         continue;
                 if (was_looked_for(now, f))
                         ret->gone[ret->n_gone++] = *f;

@@ -16,5 +16,7 @@ typedef struct Reported {
 } Reported;
 DECLARE_RECORD(Reported, reported);
 
+bool doctor_ran_on_former_member(const DoctorAnswer *answer);
+
 /* Returns 1 if there is news, else 0. Both results borrow from the arguments. */
 int finding_news(const Reported *before, const DoctorAnswer *now, Reported *ret_after, Notification *ret) _must_check_;

@@ -44,6 +44,17 @@ static void test_subject_of_a_dead_member(void **state) {
         assert_ptr_equal(strstr(news.text, "Problem: 10.0.0.3: No etcd (voter-silent), and 1 more\n"), news.text);
 }
 
+static void test_subject_counts_only_new_findings(void **state) {
+        FindingRecord elsewhere = room;
+
+        elsewhere.subject = "/srv";
+        assert_news(&told, &elsewhere, &quiet, "Problem: 10.0.0.2: No room (room-low)\n", 1);
+}
+
+static void test_former_member_resolves_nothing(void **state) {
+        assert_news(&told, &(FindingRecord){ .id = "former-member", .severity = "note" }, &quiet, NULL, 0);
+}
+
 static void test_unknown_is_not_gone(void **state) {
         assert_news(&told, NULL, &(DoctorFigures){ .silent_hosts = (char *[]){ (char *) room.host, NULL } }, NULL, 1);
         assert_news(&told, &(FindingRecord){ .id = DOCTOR_FAILED }, NULL, "Problem", 2);
@@ -83,6 +94,8 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(test_once),
                 cmocka_unit_test(test_subject_of_a_dead_member),
+                cmocka_unit_test(test_subject_counts_only_new_findings),
+                cmocka_unit_test(test_former_member_resolves_nothing),
                 cmocka_unit_test(test_unknown_is_not_gone),
                 cmocka_unit_test(test_schedule_not_examined),
                 cmocka_unit_test(test_during_a_job),

@@ -8,6 +8,7 @@
 #include "dhetcdd/job-account.h"
 #include "dhetcdd/job-view.h"
 #include "guidance/next-steps-text.h"
+#include "protocol/backup-catalog.h"
 #include "protocol/status-text.h"
 #include "units.h"
 
@@ -45,6 +46,11 @@ static void log_account(const Job *j, JobState state, JobView *view) {
                   JOB_SUMMARY_TITLE("%s") "\n%.*s", j->id, (int) strlen(text) - 1, text);
 }
 
+/* The timer runs on every member, but only one of them makes the night's backup. */
+static bool was_idle_night(const Job *j, JobState state, const JobView *view) {
+        return state == JOB_SUCCEEDED && streq(j->options.reason, BACKUP_NIGHTLY) && !view->notes.backup;
+}
+
 void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         const char *text = result->text;
         /* A retry that fails in the same way is logged at info level. No failed retry notifies anybody. */
@@ -69,7 +75,9 @@ void job_end(JobStore *s, Job *j, JobState state, const Error *result) {
         /* In the journal before the signal: who follows both has the last line when notified of the end. */
         log_event(endings[state].kind, again ? LOG_INFO : end_priority(state, &view), JOB_CONTEXT(j), "%s: %s", end,
                   view.cause ?: text);
-        if (!known) /* before it is on disk: after a crash twice rather than never */
+
+        /* The notification comes before the new state is stored, so that a crash may repeat it but cannot lose it. */
+        if (!known && !was_idle_night(j, state, &view))
                 start_notify_unit(s->bus, j);
         store_set_job(s, j, state, text);
         store_wake(s);

@@ -89,18 +89,6 @@ static void add_waiting_nodes(Work *w, char *const *members, const char *address
         }
 }
 
-static void leave_timers(Work *w, Tasks *left) {
-        _cleanup_(host_facts_done) HostFacts facts = {};
-        Host *old = work_old_member(w);
-
-        if (!old || host_is_lost(old) || host_examine(old->client, CALL_TIMEOUT, &facts, NULL) < 0)
-                return;
-        if (facts.backup.nightly || (facts.nights && facts.nights->doctor_timer))
-                tasks_add_on(left, old->address, "timers",
-                             format("Disable the timers of the former member %s", old->address),
-                             xstrdup("systemctl disable --now dhetcd-backup.timer dhetcd-doctor.timer"));
-}
-
 static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
         _cleanup_(revocation_done) Revocation result = {};
         _cleanup_free_ char *revoked = NULL, *missed = NULL;
@@ -121,7 +109,6 @@ static void revoke_old_member(Work *w, char *const *members, Tasks *left) {
         if (result.missed)
                 tasks_add(left, "revoke", format("Revoke the ssh key of %s, which %s may still accept", old, missed),
                           format("dhetcd setup --remove %s", old));
-        leave_timers(w, left);
 }
 
 /* Adds tasks for the hosts that have left and keep their keys. An addition that was undone is usually tried again, and

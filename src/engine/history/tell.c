@@ -73,7 +73,7 @@ void tell_of_stop(const History *h, const EntryHost *host, const HostFacts *fact
         tell(EVENT_MEMBER_STOPPED, host->left_by, host->address,
              format("%s returned with %s, and its etcd was stopped and disabled.\n"
                     "This was ordered by %s.%s Restart Deephaven's processes on that host.\n"
-                    "To make it a member again: dhetcd add --move-data-aside %s%s\n"
+                    "To make it a member again, run on a member: dhetcd add --move-data-aside %s%s\n"
                     "To undo the stop, run on %s: %ssystemctl enable --now --no-block " DH_ETCD_UNIT,
                     host->address, host->left_out ? "the old cluster's data" : "the data of a removed member", job,
                     kept, host->address, files, host->address, move));

@@ -236,14 +236,32 @@ static void run_check(Examiner *e) {
         }
 }
 
+/* A former member has lost its access to the other hosts, and may have outdated addresses and certificates. Its view of
+ * the cluster would look like a failure, so its doctor runs only the checks of what it can still harm or finish. */
+static bool applies_to_former_member(const Check *check) {
+        char *const ids[] = { "history-damaged",
+                              "cluster-split",
+                              "host-behind",
+                              "former-member",
+                              "lock-left",
+                              "job-stuck",
+                              "job-open",
+                              "installation-unfinished",
+                              "notification-failed",
+                              NULL };
+
+        return strv_contains(ids, check->id);
+}
+
 void checks_run(const View *v, Moment moment, const json_t *baseline, Findings *ret) {
         Examiner e = { .view = v, .moment = moment, .baseline = baseline, .findings = ret };
+        bool is_former = moment == MOMENT_DOCTOR && view_is_of_former_member(v);
 
         assert(moment < _MOMENT_MAX);
 
         *ret = (Findings){ .baseline = json_object() };
 
         for (e.check = checks; e.check < checks + n_checks; e.check++)
-                if (e.check->at[moment] != EFFECT_IGNORE)
+                if (e.check->at[moment] != EFFECT_IGNORE && (!is_former || applies_to_former_member(e.check)))
                         run_check(&e);
 }

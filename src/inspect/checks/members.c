@@ -28,7 +28,6 @@ static const ViewHost *find_survivor(const View *v) {
 
 static void advise_on_lost_quorum(const View *v, Finding *f) {
         const ViewHost *survivor = find_survivor(v), *backup = view_newest_backup(v);
-        const ViewHost *own = view_this_host(v);
         const char *unknown = NULL;
         bool any_examined = false;
 
@@ -40,9 +39,7 @@ static void advise_on_lost_quorum(const View *v, Finding *f) {
                         unknown = m->address;
         }
 
-        if (!any_examined && own && own->facts.left_by)
-                finding_command(f, NULL, "dhetcd history", advise_text("names the members; boot their hosts"));
-        else if (survivor || !any_examined)
+        if (survivor || !any_examined)
                 finding_command(f, survivor && !survivor->this_host ? survivor->address : NULL, "dhetcd rescue",
                                 advise_text("only shows a plan; first try to start the members that do not answer"));
         else if (unknown)

@@ -22,7 +22,6 @@ typedef struct Night {
         Pool *pool;
         Holders holders; /* until the step "check", without this job's backup */
         int turn;
-        bool former_member;
         StoredBackup made;
         char **copies;              /* the hosts that have got one */
         unsigned replaced, damaged; /* copies of earlier backups; the damaged ones remain so */
@@ -141,13 +140,12 @@ static int accept_other_backup(Work *w, Night *n, Error **reterr) {
                             SHORT(b->about.made_by ?: "another host"), b->about.job);
 }
 
-int night_begin(Work *w, bool former_member, Error **reterr) {
+int night_begin(Work *w, Error **reterr) {
         _cleanup_strv_ char **addresses = NULL;
         Night *n = xcalloc(1, sizeof(Night));
         int r;
 
         n->turn = -EBADF;
-        n->former_member = former_member;
         w->state = n;
 
         FOREACH_HOST (h, w, HOSTS_ALL)
@@ -467,17 +465,6 @@ static int copy_to_holder(Work *w, Night *n, Holder *h, Error **reterr) {
         return r;
 }
 
-static int night_copy_check(void *world, Error **reterr) {
-        const Work *w = world;
-        const Night *n = w->state;
-
-        if (n && n->former_member) {
-                skip_step(reterr, "this host is no longer a member");
-                return 0;
-        }
-        return check_nightly(world, reterr);
-}
-
 /* One host after the other gets its copy, so that the disks of a quorum are never busy together. A host that cannot
  * take one is passed over. */
 static int night_copy_apply(void *world, Error **reterr) {
@@ -505,7 +492,7 @@ const Step step_night_copy = {
         .name = "copy",
         .title = "Copying the backup to other members' hosts",
         .refuses = true,
-        .check = night_copy_check,
+        .check = check_nightly,
         .apply = night_copy_apply,
         .abandon = keep_backup,
 };

@@ -6,9 +6,8 @@
 
 #include "engine/work.h"
 
-/* Waits while another host makes the nightly backup. Sets Work.needless if that host's backup will do. A former
- * member's backup stays on its host, so that it never stands in for a member's. */
-int night_begin(Work *w, bool former_member, Error **reterr) _must_check_;
+/* Waits while another host makes the nightly backup. Sets Work.needless if that host's backup will do. */
+int night_begin(Work *w, Error **reterr) _must_check_;
 void night_free(void *state);
 
 /* These are skipped unless night_begin() was called. */

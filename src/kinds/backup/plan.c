@@ -3,12 +3,12 @@
 /* A snapshot of etcd's data alone, by any member's host. It needs a leader and no more, changes no host and locks none:
  * no plan is written, so that nothing is asked of any host where it fails, or its worker dies. */
 
-#include "basic/advice.h"
 #include "basic/error.h"
 #include "disk/backup/backup-store.h"
 #include "engine/cluster/cluster.h"
 #include "engine/gather.h"
 #include "engine/judge.h"
+#include "engine/notes.h"
 #include "engine/steps/backup.h"
 #include "engine/steps/skeleton.h"
 #include "night.h"
@@ -17,7 +17,20 @@ static int try_list(Work *w, void *userdata, Error **reterr) {
         return examine_list_members(w, userdata, reterr);
 }
 
+static bool is_nightly(const Work *w) {
+        return streq(w->request->options.reason, BACKUP_NIGHTLY);
+}
+
+static int skip_night_on_former_member(Work *w, Error **reterr) {
+        w->needless = "this host is no longer a member";
+        return note_summary(w, reterr, "this host is no longer a member, so it makes no nightly backup");
+}
+
 static int list_members(Work *w, Examined *x, Error **reterr) {
+        /* A former member may be unable to reach the cluster, which is no failure of the backups. */
+        if (is_nightly(w) && x->own.left_by && !streq(x->own.unit.active_state, "active"))
+                return skip_night_on_former_member(w, reterr);
+
         return cluster_persist(w, try_list, x, reterr);
 }
 
@@ -69,16 +82,15 @@ static bool is_former_member(Work *w, const Examined *x) {
 static int check_members_and_turn(Work *w, Examined *x, Error **reterr) {
         bool former = is_former_member(w, x);
 
+        if (former && is_nightly(w))
+                return skip_night_on_former_member(w, reterr);
         if (former)
                 work_event(w, EVENT_BACKUP_INCOMPLETE, LOG_WARNING, NULL,
-                           "This host is no longer a member, so the configuration in its backups may be outdated",
-                           advise("On a member, run", "systemctl enable --now dhetcd-backup.timer"));
+                           "This host is no longer a member, so the configuration in its backups may be outdated");
 
         leave_out_silent(w, x);
 
-        if (!streq(w->request->options.reason, BACKUP_NIGHTLY))
-                return 0;
-        return night_begin(w, former, reterr);
+        return is_nightly(w) ? night_begin(w, reterr) : 0;
 }
 
 static const Examination examination = {

@@ -135,11 +135,11 @@ class Copies(NightCase):
     def test_5_former_member(self):
         """Its timer is still enabled. The members make their own backup, with their configuration."""
         self.sh(f"dhetcd remove --yes {ALL[2]}")
+        stored = self.sh(f"ls {STORE} || :", "dh3")
         self.night("dh3")  # an earlier backup of dh1 may do for one run
-        stale = self.night("dh3")
-        self.assertIn("This host is no longer a member", self.said(stale, "dh3"))
+        self.assertIn("makes no nightly backup", self.said(self.night("dh3"), "dh3"))
+        self.assertEqual(self.sh(f"ls {STORE} || :", "dh3"), stored)
         made = self.night()
-        self.assertNotIn(stale, self.catalog())
         self.assertEqual(self.catalog()[made]["copies"], ALL[:2])
 
 

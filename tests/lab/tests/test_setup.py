@@ -419,7 +419,7 @@ class LeavingHosts(SetupCase):
 
         # A living member leaves for good. Its key comes back on one host, as from an image.
         keys = self.lab.read("dh2", KEYS)
-        self.assertIn("Disable the timers", self.succeeds("remove", "--yes", "dh4"))
+        self.succeeds("remove", "--yes", "dh4")
         self.assertEqual([self.logs_in("dh4", n) for n in (1, 2)], [False, False])
         self.assertIn("cannot be rolled back", self.dhetcd("rollback", "--yes", self.newest_job()["job"]).stderr)
         self.lab.host("dh2").path(KEYS).write_text(keys)
