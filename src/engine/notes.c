@@ -21,6 +21,7 @@ DEFINE_RECORD(EngineNotes, engine_notes,
         FIELD(fencing),
         FIELD(fenced),
         FIELD(without_etcd, .key = "without-etcd"),
+        FIELD(dead_host_answers, .key = "dead-host-answers"),
         FIELD(dead_member, .key = "dead-member"),
         FIELD(cuts_off, .key = "cuts-off"));
 /* clang-format on */

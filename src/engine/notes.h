@@ -73,5 +73,6 @@ typedef struct EngineNotes {
         char *const *without_etcd; /* as in PlanAnswer, like the next one */
         const char *cuts_off;
         const char *dead_member; /* the ID of the replaced member, if an earlier examination found it dead */
+        bool dead_host_answers;  /* the replaced member is dead, but its host is up and still has that member's files */
 } EngineNotes;
 DECLARE_RECORD_PART(EngineNotes, engine_notes);

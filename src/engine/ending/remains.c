@@ -115,6 +115,18 @@ static bool may_be_out_of_date(const Work *w, const Host *h) {
         return host_is_lost(h);
 }
 
+/* Returns whether the job has replaced a dead member, and that member's host answers now. */
+static bool describe_host_of_dead_member(Work *w, Host *h) {
+        return h == work_old_member(w) && NOTES(w, engine_notes).dead_host_answers && describe_host(w, h, NULL) >= 0;
+}
+
+static void add_enabled_etcd(const Work *w, const Host *h, Tasks *remains) {
+        if (!txn_is_back(w->transaction) && streq(h->facts.unit.unit_file_state, "enabled"))
+                tasks_add_on(remains, h->address, "host",
+                             format("etcd is still enabled on the former member %s. To stop it, run", h->address),
+                             xstrdup("systemctl disable --now " DH_ETCD_UNIT));
+}
+
 void remains_note(Work *w) {
         _cleanup_(tasks_done) Tasks remains = {};
 
@@ -123,10 +135,14 @@ void remains_note(Work *w) {
 
         (void) (query_hosts(w, refresh_facts, /* userdata= */ NULL) < 0);
         FOREACH_HOST (h, w, HOSTS_ALL) {
+                bool is_up = describe_host_of_dead_member(w, h);
+
                 add_data_of_host(w, h, &remains);
                 if (is_former_member(w, h))
                         add_secrets(h, &remains);
-                if (may_be_out_of_date(w, h))
+                if (is_up)
+                        add_enabled_etcd(w, h, &remains);
+                else if (may_be_out_of_date(w, h))
                         add_remainder(&remains, "host",
                                       format("The job continued without %s, so that host may be out of date. Once it "
                                              "is back, run",

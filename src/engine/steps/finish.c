@@ -102,6 +102,23 @@ static bool lacks_certificates(const Work *w, const Host *h) {
         return h->number > 0 && !host_leaves(h) && !h->facts.tls;
 }
 
+int finish_clients(Work *w, Host *h, Error **reterr) {
+        _cleanup_(membership_record_done) MembershipRecord membership = {};
+        int r;
+
+        r = on_hosts(w, lacks_certificates, describe_host, reterr);
+        if (r < 0)
+                return r;
+
+        r = nodes_membership(w, NODES_AFTER_JOB, &membership);
+        if (r < 0)
+                return r;
+
+        add_loopback_names(&membership);
+        return host_configure(h->client, w->job, step_finish.name,
+                              &(ConfigureRequest){ .membership = &membership, .renew = true }, CALL_TIMEOUT, reterr);
+}
+
 static int finish_apply(void *world, Error **reterr) {
         int r;
 

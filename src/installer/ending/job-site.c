@@ -40,6 +40,16 @@ static bool member_is_down(const char *address, void *work) {
         return false;
 }
 
+/* The history counts a dead member's host as unreachable until that host has got the job's entry. */
+static void forget_as_gone(SiteFacts *facts, const char *address, Pool **pool) {
+        _cleanup_strv_ char **others = NULL;
+
+        STRV_FOREACH (host, facts->gone)
+                if (!streq(*host, address))
+                        strv_append(&others, *host);
+        facts->gone = pool_texts(pool, others);
+}
+
 static void gather(Work *w, bool unfinished, JobSite *site) {
         _cleanup_(membership_record_done) MembershipRecord removed = {};
         const SiteQueries queries = { match_cnf, member_is_down, w, &removed };
@@ -47,6 +57,8 @@ static void gather(Work *w, bool unfinished, JobSite *site) {
         nodes_removed_by_jobs(&removed);
 
         site_gather(&site->facts, unfinished ? &site->run : NULL, &queries, &site->pool);
+        if (NOTES(w, engine_notes).dead_host_answers)
+                forget_as_gone(&site->facts, w->request->old, &site->pool);
 
         if (!unfinished || w->request->kind->runs_installer)
                 site->facts.options = w->request->options;

@@ -345,6 +345,8 @@ static void list_gone_hosts(const Work *w, const HistoryEntry *last, const Histo
         FOREACH_ITEM (host, last, hosts) {
                 if (host->member || !host_is_awaited(state, host))
                         continue;
+                if (NOTES(w, engine_notes).dead_host_answers && streq(host->address, w->request->old))
+                        continue;
                 if (is_urgent && !nodes && installed_cnf_nodes(&nodes, NULL) < 0)
                         return;
                 if (is_urgent &&

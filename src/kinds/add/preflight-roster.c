@@ -209,14 +209,35 @@ static int plan_without_old(Work *w, View *v, Error **reterr) {
         return 0;
 }
 
-bool old_member_has_expired(Work *w) {
+/* Returns whether the old member's host answers at the first attempt. */
+static bool describe_old_host(Work *w, HostFacts *ret) {
         _cleanup_(host_client_freep) HostClient *client = NULL;
-        _cleanup_(host_facts_done) HostFacts facts = {};
         SshOptions ssh = work_ssh_options(w);
 
+        ssh.reconnector = NULL;
         return address_is_local(w->request->old) == 0 &&
                host_client_new(w->request->old, /* local= */ false, &ssh, w->cancel_fd, &client) >= 0 &&
-               host_describe(client, CALL_TIMEOUT, &facts, NULL) >= 0 && member_has_expired(&facts, 0);
+               host_describe(client, CALL_TIMEOUT, ret, NULL) >= 0;
+}
+
+bool old_member_has_expired(Work *w) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        return describe_old_host(w, &facts) && member_has_expired(&facts, 0);
+}
+
+/* Damaged data has no member ID. The address and the installation then identify the member. */
+static int note_if_host_answers(Work *w, const HostFacts *own, const EtcdMember *old, Error **reterr) {
+        _cleanup_(host_facts_done) HostFacts facts = {};
+
+        if (streq(w->request->old, w->request->nodes[0]) || !describe_old_host(w, &facts))
+                return 0;
+        if (!facts.cluster_id || !streq(facts.cluster_id, own->cluster_id))
+                return 0;
+        if (facts.identity.member_id != 0 && facts.identity.member_id != old->id)
+                return 0;
+
+        return NOTE(w, engine_notes, dead_host_answers, true, reterr);
 }
 
 static int plan_as_dead(Work *w, const EtcdMember *old, const char *state) {
@@ -253,7 +274,7 @@ static int plan_expired(Work *w, View *v, const EtcdMember *old, Error **reterr)
 
 /* The member in whose place the new node comes is alive, and then one like the others until it leaves. Or it is dead,
  * and is added to the roster here, as a lost host. */
-static int plan_old(Work *w, View *v, Error **reterr) {
+static int plan_old(Work *w, const HostFacts *own, View *v, Error **reterr) {
         const EtcdMembers *members = v->cluster.list;
         const EtcdMember *old = NULL;
         _cleanup_free_ Error *why = NULL;
@@ -288,6 +309,10 @@ static int plan_old(Work *w, View *v, Error **reterr) {
         /* If its peer port answers, a firewall or a certificate keeps it from this host alone. */
         if (r != -EHOSTDOWN || quorum_peer_answers(w, old->peer_urls[0]))
                 return fail_with(reterr, r, why);
+
+        r = note_if_host_answers(w, own, old, reterr);
+        if (r < 0)
+                return r;
 
         return plan_as_dead(w, old, "is dead");
 }
@@ -327,7 +352,7 @@ int preflight_choose_hosts(Work *w, Examined *x, Error **reterr) {
                 return r;
 
         if (w->request->old) {
-                r = plan_old(w, v, reterr);
+                r = plan_old(w, &x->own, v, reterr);
                 if (r < 0 || w->needless)
                         return r;
         }

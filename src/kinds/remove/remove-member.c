@@ -10,7 +10,9 @@
 #include "engine/forecast.h"
 #include "engine/hosts.h"
 #include "engine/member-stop.h"
+#include "engine/notes.h"
 #include "engine/recover/lost-host.h"
+#include "engine/steps/finish.h"
 #include "engine/steps/verify.h"
 #include "remove.h"
 
@@ -87,9 +89,39 @@ static bool is_target(const Work *w, const Host *h) {
         return host_leaves(h);
 }
 
+static int retire_and_update(Work *w, Host *h, Error **reterr) {
+        int r;
+
+        r = member_retire(w, h, reterr);
+        if (r < 0)
+                return r;
+
+        return finish_clients(w, h, reterr);
+}
+
+/* The job has not locked or checked this host, because whatever has killed its etcd must not block the replacement.
+ * For the same reason, a failure here is only a warning. */
+static int retire_dead_member(Work *w, Host *h) {
+        _cleanup_free_ Error *why = NULL;
+        int r;
+
+        r = lock_for_job(w, h, (LockRequest){}, &why);
+        if (r >= 0) {
+                r = retire_and_update(w, h, &why);
+                RET_GATHER(r, host_unlock(h->client, w->job, /* outcome= */ NULL, CALL_TIMEOUT, NULL));
+        }
+        if (r < 0)
+                work_event(w, EVENT_HOST_LEFT_OUT, LOG_WARNING, h, "The job continues without %s: %s", h->address,
+                           CAUSE(why, r));
+        return 0;
+}
+
 static int remove_stop_apply(void *world, Error **reterr) {
         Work *w = world;
         Host *target = work_old_member(w);
+
+        if (host_is_lost(target) && NOTES(w, engine_notes).dead_host_answers)
+                return retire_dead_member(w, target);
 
         return host_is_lost(target) ? lost_host_leave_out(w, target, NULL, reterr)
                                     : on_hosts(w, is_target, member_retire, reterr);
@@ -102,7 +134,7 @@ static int remove_stop_check(void *world, Error **reterr) {
                 skip_step(reterr, "the new node is on the same host");
                 return 0;
         }
-        if (!(w->request->kind->adds && host_is_lost(work_old_member(w))))
+        if (!w->request->kind->adds || !host_is_lost(work_old_member(w)) || NOTES(w, engine_notes).dead_host_answers)
                 return 1;
 
         skip_step(reterr, "the member is dead");

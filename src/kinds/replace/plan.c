@@ -81,6 +81,8 @@ static int remove_dead_apply(void *world, Error **reterr) {
         }
         if (work_replaces_in_place(w))
                 return 0;
+        if (NOTES(w, engine_notes).dead_host_answers)
+                return lost_host_set_listed(w, old, true, reterr);
 
         return lost_host_leave_out(w, old, NULL, reterr);
 }

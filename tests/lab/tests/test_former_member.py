@@ -44,7 +44,7 @@ class FormerMember(RealHostCase):
         done = self.dhetcd("replace", "--yes", OLD, NEW)
         self.assertEqual(done.returncode, 0, done.stderr)
 
-        self.assertNotIn("is back", self.sh("dh1", f"dhetcd show {self.newest_job()['job']}"))
+        self.assertNotRegex(self.sh("dh1", f"dhetcd show {self.newest_job()['job']}"), "is back|unreachable")
         state = self.sh("dh3", "systemctl show --value -p UnitFileState -p ActiveState dh-etcd").split()
         self.assertIn("disabled", state)
         self.assertNotIn("activating", state)
