@@ -293,21 +293,48 @@ void check_data(Examiner *e) {
         }
 }
 
+static bool unit_is_running(const HostFacts *facts) {
+        return facts && (streq(facts->unit.active_state, "active") || streq(facts->unit.active_state, "activating"));
+}
+
+/* No host removes or replaces its own member. Returns the host that can, or NULL for this host. */
+static const char *where_to_remove(const View *v, const ViewMember *m) {
+        const ViewHost *h = view_host(v, m->address);
+
+        if (!h || !h->this_host)
+                return NULL;
+
+        FOREACH_VIEW_MEMBER (other, v)
+                if (other != m && !other->learner && member_works(other))
+                        return member_address(other);
+        return NULL;
+}
+
+static Advice *advise_removal(const View *v, const ViewMember *m, const char *purpose) {
+        return advise_on(where_to_remove(v, m), purpose, "dhetcd remove %s", m->address);
+}
+
 void check_data_damaged(Examiner *e, const ViewMember *m, const HostFacts *facts) {
-        _cleanup_free_ char *failure = start_failure_of(facts);
+        _cleanup_free_ char *failure = start_failure_of(facts), *replace = NULL;
         const ViewHost *survivor = find_survivor(e->view);
+        const char *where;
         Finding *f;
 
         if (m->learner || !host_data_is_damaged(facts))
                 return;
 
         f = finding_add(e, m->address, NULL, "etcd does not start: %s", failure ?: "?");
-        if (e->view->cluster.source == LIST_OF_QUORUM && survivor)
-                finding_command(f, survivor->this_host ? NULL : survivor->address,
-                                "dhetcd replace --move-data-aside %s %s", m->address, m->address,
-                                advise_text("it gets the others' data"));
+        if (e->view->cluster.source != LIST_OF_QUORUM || !survivor)
+                return advise_on_lost_quorum(e->view, f);
+
+        /* A replacement at the same address is refused while the unit keeps restarting. */
+        where = survivor->this_host ? NULL : survivor->address;
+        replace = format("dhetcd replace --move-data-aside %s %s", m->address, m->address);
+        if (unit_is_running(facts))
+                finding_command(f, m->address, "systemctl stop %s", DH_ETCD_UNIT,
+                                advise_on(survivor->address, "Then, to give it the others' data, run", "%s", replace));
         else
-                advise_on_lost_quorum(e->view, f);
+                finding_command(f, where, "%s", replace, advise_text("it gets the others' data"));
 }
 
 void check_data_unknown(Examiner *e) {
@@ -335,10 +362,6 @@ static bool has_data(const HostFacts *facts) {
         if (facts->data_directory.path)
                 return streq(facts->data_directory.state, "in-use");
         return streq(host_facts_directory(facts, facts->cluster_id ?: "").state, "in-use");
-}
-
-static bool unit_is_running(const HostFacts *facts) {
-        return facts && (streq(facts->unit.active_state, "active") || streq(facts->unit.active_state, "activating"));
 }
 
 /* Returns whether the member's host is known to have neither its data nor a running etcd. */
@@ -390,14 +413,15 @@ void check_new_learner(Examiner *e, const ViewMember *m, const HostFacts *facts)
                             m->error ?: PLAIN("it has no leader"));
 }
 
-/* The command includes the installer if this host has it, unless the member is the infrastructure node. */
+/* The command includes the installer if this host has it, unless the member is the infrastructure node or this host. */
 static Advice *advise_replacement(const View *v, const ViewMember *m, const char *purpose) {
+        const char *where = where_to_remove(v, m);
         const SiteFacts *site = &v->site;
         JobCommand command = { "replace", { .old = m->address }, (char *[]){ (char *) "NEW", NULL } };
 
-        if (!site->dir || !site->edited.known || site->member_host ||
+        if (where || !site->dir || !site->edited.known || site->member_host ||
             strv_contains(cnf_host(&site->edited, m->address).other_roles, "INFRA"))
-                return advise_job(/* host= */ NULL, purpose, &command);
+                return advise_job(where, purpose, &command);
 
         command.verb = KIND_REPLACE_INSTALL;
         command.options.installer_dir = site->dir;
@@ -433,27 +457,14 @@ static void set_unhealthy_message(const Examiner *e, Finding *f, const ViewMembe
                 finding_message(f, "member %s is not healthy either: %s. Only one dead member can be replaced",
                                 m->address, m->error ?: f->evidence,
                                 advise("To diagnose the cluster, run", "dhetcd doctor"),
-                                advise("If it is permanently lost, remove it first", "dhetcd remove %s", m->address));
+                                advise_removal(e->view, m, "If it is permanently lost, remove it first"));
                 return;
         }
 
         finding_message(f, "member %s is not healthy: %s", m->address, m->error ?: f->evidence,
                         advise("To diagnose the cluster, run", "dhetcd doctor"),
                         advise_replacement(e->view, m, "To put a new node in its place"),
-                        advise("If it is permanently lost", "dhetcd remove %s", m->address));
-}
-
-/* No host removes its own member. Returns NULL if this host can remove that one. */
-static const char *where_to_remove(const View *v, const ViewMember *m) {
-        const ViewHost *h = view_host(v, m->address);
-
-        if (!h || !h->this_host)
-                return NULL;
-
-        FOREACH_VIEW_MEMBER (other, v)
-                if (!other->learner && member_works(other))
-                        return member_address(other);
-        return NULL;
+                        advise_removal(e->view, m, "If it is permanently lost"));
 }
 
 void check_phantom_voter(Examiner *e, const ViewMember *m, const HostFacts *facts) {
@@ -512,8 +523,9 @@ void check_voter_silent(Examiner *e, const ViewMember *m, const HostFacts *facts
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT,
                                 advise_text("if that host is off, boot it first"));
         else if (!facts)
-                finding_command(f, NULL, "dhetcd remove %s", m->address,
-                                advise_text("if that host is permanently lost"),
+                finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT,
+                                advise_text("if that host is off, boot it first"),
+                                advise_removal(e->view, m, "If it is permanently lost"),
                                 advise_replacement(e->view, m, "Or, with a new host"));
         else if (!unit_is_running(facts))
                 finding_command(f, m->address, "systemctl start %s", DH_ETCD_UNIT);
