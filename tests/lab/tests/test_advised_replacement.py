@@ -80,6 +80,20 @@ class OldHostReturns(ReplacementCase):
         self.assertIn(OLD, self.said("cnf", "show", f"--file={INSTALLED}"))
 
 
+class OwnMember(ReplacementCase):
+    def test_refusal_leads_to_the_replacement(self):
+        """The member on the installer's host is to leave, and no other member has the installer."""
+        refusal = self.dhetcd("replace", "--yes", "--json=short", AT, address(1), NEW)
+        self.assertEqual(refusal.returncode, REFUSED)
+        steps = json.loads(refusal.stdout)["next"]
+        self.assertEqual([step["host"] for step in steps], [None, address(2), None])
+
+        for host, step in zip(("dh1", "dh2", "dh1"), steps):
+            self.lab.exec(host, ["bash", "-ec", step["command"].replace(" replace ", " replace --yes ")], timeout=900)
+        self.assertEqual(self.voters(), {address(2), address(3), NEW})
+        self.assert_deephaven_is_up()
+
+
 class RemovedMember(StepsCase):
     seconds = 240
     lab_options = {**StepsCase.lab_options, "members": 2}
